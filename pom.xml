@@ -40,6 +40,8 @@
     <module>server</module>
     <module>simulator</module>
     <module>testkit</module>
+    <module>micrometer</module>
+    <module>opentelemetry</module>
     <module>playground</module>
     <module>page</module>
     <module>lab</module>
@@ -69,9 +71,11 @@
     <version.junit>6.1.3</version.junit>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
     <version.logback>1.6.6</version.logback>
+    <version.micrometer>1.15.0</version.micrometer>
     <version.netty>4.2.18.Final</version.netty>
     <version.netty-4.1>4.1.135.Final</version.netty-4.1>
     <version.nullaway>0.14.3</version.nullaway>
+    <version.opentelemetry>1.68.0</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
     <version.protobuf>4.36.1</version.protobuf>
     <version.teavm>0.15.0</version.teavm>

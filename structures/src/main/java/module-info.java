@@ -6,4 +6,5 @@ module dev.balsa {
   requires tools.jackson.core;
 
   exports dev.balsa;
+  exports dev.balsa.telemetry;
 }

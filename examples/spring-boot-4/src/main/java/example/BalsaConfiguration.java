@@ -1,11 +1,8 @@
 package example;
 
 import dev.balsa.Balsa;
-import dev.balsa.node.Counter;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.binder.MeterBinder;
+import dev.balsa.micrometer.BalsaMetrics;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.LivenessState;
@@ -70,12 +67,7 @@ class BalsaConfiguration {
   }
 
   @Bean
-  MeterBinder balsaMetrics(Balsa balsa) {
-    return registry -> {
-      for (Counter counter : Counter.values()) {
-        String name = "balsa." + counter.name().toLowerCase(Locale.ROOT).replace('_', '.');
-        FunctionCounter.builder(name, balsa, b -> b.raftNode().count(counter)).register(registry);
-      }
-    };
+  BalsaMetrics balsaMetrics(Balsa balsa) {
+    return new BalsaMetrics(balsa);
   }
 }

@@ -18,7 +18,9 @@ import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
 import dev.balsa.requests.KeyHandle;
+import dev.balsa.requests.RequestObservers;
 import dev.balsa.requests.Requests;
+import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,14 +53,17 @@ public final class Balsa implements AutoCloseable {
   private final RunningMember member;
   private final Leadership leadership;
   private final Requests requests;
+  private final RequestObservers observers;
   private final KnownCommands known;
   private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
 
-  private Balsa(Cluster cluster, RunningMember member, Leadership leadership) {
+  private Balsa(
+      Cluster cluster, RunningMember member, Leadership leadership, RequestObservers observers) {
     this.cluster = cluster;
     this.member = member;
     this.leadership = leadership;
-    this.requests = new Requests(member, cluster.memberSettings());
+    this.requests = new Requests(member, cluster.memberSettings(), observers);
+    this.observers = observers;
     this.known = new KnownCommands(requests, member, this::members);
   }
 
@@ -76,17 +81,18 @@ public final class Balsa implements AutoCloseable {
 
   static Balsa start(Cluster cluster, long member) {
     Leadership leadership = new Leadership(member, RealThreads.INSTANCE);
+    RequestObservers observers = new RequestObservers(RealThreads.INSTANCE);
     MemberAssembly parts;
     try {
       refuseIfInterrupted(member, null);
-      parts = MemberAssembly.start(cluster, member, leadership);
+      parts = MemberAssembly.start(cluster, member, leadership, observers);
     } catch (LinkageError unusable) {
       throw BalsaStartException.of(member, unusable);
     } catch (BalsaStartException failed) {
       refuseIfInterrupted(member, failed);
       throw failed;
     }
-    return new Balsa(cluster, parts, leadership).begin();
+    return new Balsa(cluster, parts, leadership, observers).begin();
   }
 
   /**
@@ -98,8 +104,10 @@ public final class Balsa implements AutoCloseable {
   public static Balsa on(Cluster cluster, RunningMember member, Consumer<NodeObserver> observed) {
     Leadership leadership =
         new Leadership(MemberId.number(member.identity().memberId()), member.threads());
+    RequestObservers observers = new RequestObservers(member.threads());
     observed.accept(leadership);
-    return new Balsa(cluster, member, leadership).begin();
+    observed.accept(observers);
+    return new Balsa(cluster, member, leadership, observers).begin();
   }
 
   private Balsa begin() {
@@ -410,6 +418,11 @@ public final class Balsa implements AutoCloseable {
     Configuration now = member.node().status().members().configuration();
     long id = now.isNone() ? to : new MemberNumbers(MembershipTarget.from(now)).id(to);
     return member.threads().after(member.node().transferLeadership(id), MemberId::number);
+  }
+
+  /** Has an observer see the requests of all structures from now on, for metrics or traces. */
+  public void observe(RequestObserver observer) {
+    observers.add(observer);
   }
 
   /** The name of the cluster. */

@@ -32,5 +32,25 @@ public enum Counter {
    */
   SNAPSHOT_BYTES_REUSED,
   /** Times the disk became full. */
-  DISK_FULL
+  DISK_FULL;
+
+  /** One sentence for the help text of the metric. */
+  public String description() {
+    return switch (this) {
+      case ELECTIONS -> "Times this member became a candidate.";
+      case LEADER_CHANGES -> "Times it learned of another leader, or of none.";
+      case PROPOSALS -> "Commands it appended as a leader.";
+      case REFUSALS -> "Proposals, reads and changes its core refused.";
+      case READS -> "Linearizable reads that were confirmed here.";
+      case LOG_WRITES -> "Writes that were synced to its log.";
+      case LOG_ENTRIES -> "Entries that were synced to its log.";
+      case LOG_BYTES -> "Bytes of commands that were synced to its log.";
+      case APPLIED -> "Entries its state machine applied.";
+      case SNAPSHOTS_TAKEN -> "Snapshots it took of its state.";
+      case SNAPSHOTS_RESTORED -> "Snapshots that took the place of its state.";
+      case SNAPSHOT_BYTES_RECEIVED -> "Bytes of snapshots that others sent it.";
+      case SNAPSHOT_BYTES_REUSED -> "Bytes of them that its own snapshot had already.";
+      case DISK_FULL -> "Times its disk became full.";
+    };
+  }
 }

@@ -56,7 +56,7 @@ public record MemberAssembly(
   private static final long LOG_FLUSH_MILLIS_MAX = 200;
 
   /** Puts a member together and starts it; if a part fails, those before it are closed again. */
-  public static MemberAssembly start(Cluster cluster, long member, NodeObserver first) {
+  public static MemberAssembly start(Cluster cluster, long member, NodeObserver... first) {
     Member self = cluster.member(member);
     InetSocketAddress bind = bind(cluster, self);
     if (bind.isUnresolved()) {
@@ -78,8 +78,7 @@ public record MemberAssembly(
       SegmentedLog log = opened.log();
       rollback.add(log);
       MemberList.check(opened, cluster, member);
-      List<NodeObserver> observers = new ArrayList<>();
-      observers.add(first);
+      List<NodeObserver> observers = new ArrayList<>(List.of(first));
       observers.add(new MemberLog(member));
       cluster.observers().forEach(observing -> observers.add(observing.of(log)));
       PeerStore keeper = new PeerStore(directory, cluster.part().rejoins() && opened.isBlank());

@@ -44,8 +44,9 @@ public final class Requests implements StoreRequests {
   private final BlockingCall blockingCall;
   private final ClientSession session;
   private final Turns turns;
+  private final RequestObservers observers;
 
-  public Requests(RunningMember member, MemberSettings memberSettings) {
+  public Requests(RunningMember member, MemberSettings memberSettings, RequestObservers observers) {
     int timeoutMillis = memberSettings.node().timeouts().requestTimeoutMillis();
     this.node = member.node();
     this.store = member.store();
@@ -63,6 +64,7 @@ public final class Requests implements StoreRequests {
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     this.blockingCall = new BlockingCall(threads, 2L * timeoutMillis + 1000);
     this.turns = new Turns(threads);
+    this.observers = observers;
   }
 
   /** The longest command that leaves room for the bytes of a session. */
@@ -75,7 +77,7 @@ public final class Requests implements StoreRequests {
   @Override
   public <R extends Response> PendingResult<Bytes, R> write(Request request, Class<R> kind) {
     return new PendingResult<>(
-        () -> session.propose(Commands.encode(request, limits)),
+        () -> observers.write(session, request, Commands.encode(request, limits)),
         result -> Commands.decodeResponse(result).as(kind),
         blockingCall);
   }
@@ -83,12 +85,13 @@ public final class Requests implements StoreRequests {
   /** A command for a state machine of the program. */
   public <R> PendingResult<Bytes, R> command(MachineCommand command, Codec<R> answers) {
     return new PendingResult<>(
-        () -> session.propose(command.encode()), answers::decode, blockingCall);
+        () -> observers.command(session, command.encode()), answers::decode, blockingCall);
   }
 
   /** A linearizable read of a state machine of the program, by the thread that applies commands. */
   public <T extends @Nullable Object> PendingResult<T, T> ask(Supplier<T> question) {
-    return new PendingResult<>(() -> node.read(question), answer -> answer, blockingCall);
+    return new PendingResult<>(
+        () -> observers.read(() -> node.read(question)), answer -> answer, blockingCall);
   }
 
   /** A write without an answer, which a witness can begin, too. Applied once or more often. */
@@ -120,7 +123,8 @@ public final class Requests implements StoreRequests {
 
   /** The whole state, linearizably. */
   public PendingResult<StoreView, StoreView> state() {
-    return new PendingResult<>(() -> node.read(store::view), view -> view, blockingCall);
+    return new PendingResult<>(
+        () -> observers.read(() -> node.read(store::view)), view -> view, blockingCall);
   }
 
   /** The state as it was at most so long ago; without a message, if this member is as fresh. */

@@ -22,7 +22,7 @@ final class ArrowTest {
   /** Each module with all it may use, in the folders' names. */
   private static final Map<String, Set<String>> ARROWS =
       Map.ofEntries(
-          arrow("bom", LIBRARY + " simulator testkit"),
+          arrow("bom", LIBRARY + " simulator testkit micrometer opentelemetry"),
           arrow("core", ""),
           arrow("log", "core"),
           arrow("node", "core log"),
@@ -31,6 +31,8 @@ final class ArrowTest {
           arrow("structures", "core log node net kv"),
           arrow("simulator", "core log node kv"),
           arrow("testkit", LIBRARY + " simulator"),
+          arrow("micrometer", LIBRARY + " testkit"),
+          arrow("opentelemetry", LIBRARY + " testkit"),
           arrow("playground", "core"),
           arrow("page", "core playground"),
           arrow("etcd-api", ""),
@@ -38,19 +40,27 @@ final class ArrowTest {
           arrow("lab", LIBRARY + " etcd-api server simulator"),
           arrow("cli", LIBRARY + " etcd-api server simulator lab bench"),
           arrow("bench", LIBRARY + " etcd-api server simulator"),
-          arrow("examples", LIBRARY + " testkit"),
+          arrow("examples", LIBRARY + " testkit micrometer"),
           arrow("launcher", ""),
           arrow("tidy", ""));
 
   /** Where a package lives that does not carry its module's name; "" is dev.balsa itself. */
   private static final Map<String, String> MODULE_OF_PACKAGE =
       Map.of(
-          "", "structures",
-          "codec", "structures",
-          "machine", "structures",
-          "member", "structures",
-          "requests", "structures",
-          "etcd", "etcd-api");
+          "",
+          "structures",
+          "codec",
+          "structures",
+          "machine",
+          "structures",
+          "member",
+          "structures",
+          "telemetry",
+          "structures",
+          "requests",
+          "structures",
+          "etcd",
+          "etcd-api");
 
   /** The foreign packages that only some modules may know. */
   private static final Map<String, Set<String>> FOREIGN =

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -111,12 +112,22 @@ public final class ClientSession implements AutoCloseable {
    *     NodeLimits.Queues#proposalBytesMax()}; further ones are refused as overloaded
    */
   public CompletableFuture<Bytes> propose(Bytes command) {
+    return propose(command, payload -> {});
+  }
+
+  /**
+   * As {@link #propose(Bytes)}.
+   *
+   * @param onSend gets the payload of the log entry of each attempt, under the lock of the session
+   */
+  public CompletableFuture<Bytes> propose(Bytes command, Consumer<Bytes> onSend) {
     long cost = Request.Proposal.costBytes(command);
     if (!bytes.take(cost)) {
       return CompletableFuture.failedFuture(SessionCall.overloaded(bytes.taken()));
     }
     SessionCall call =
-        new SessionCall(command, clock.nanos() + times.timeouts().requestTimeoutMillis() * MILLI);
+        new SessionCall(
+            command, clock.nanos() + times.timeouts().requestTimeoutMillis() * MILLI, onSend);
     CompletableFuture<Bytes> answer = call.whenComplete((result, failure) -> bytes.give(cost));
     List<Asked> asked = new ArrayList<>();
     boolean closed;
@@ -173,7 +184,9 @@ public final class ClientSession implements AutoCloseable {
         new SessionCommand.Numbered(
             session, call.number, window.answeredBelow(), elapsedMillis(), call.command);
     sentNanos = clock.nanos();
-    asked.add(new Asked(node.apply(command.encode()), call, call.attempts()));
+    Bytes payload = command.encode();
+    call.onSend.accept(payload);
+    asked.add(new Asked(node.apply(payload), call, call.attempts()));
   }
 
   private long elapsedMillis() {

@@ -6,12 +6,14 @@ import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.RequestException.Unknown;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A command of a {@link ClientSession} until its answer. Guarded by the session's lock. */
 final class SessionCall extends CompletableFuture<Bytes> {
   final Bytes command;
   final long deadlineNanos;
+  final Consumer<Bytes> onSend;
 
   /** The number in the session; 0 before the first attempt. */
   long number;
@@ -26,9 +28,10 @@ final class SessionCall extends CompletableFuture<Bytes> {
   private NotDone refused =
       new NotDone(Reason.NO_LEADER, "no session could be opened in time; it is safe to try again");
 
-  SessionCall(Bytes command, long deadlineNanos) {
+  SessionCall(Bytes command, long deadlineNanos, Consumer<Bytes> onSend) {
     this.command = command;
     this.deadlineNanos = deadlineNanos;
+    this.onSend = onSend;
   }
 
   /**

@@ -2,8 +2,6 @@ package dev.balsa.server.services;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.FollowerStatus;
-import dev.balsa.core.HardState;
-import dev.balsa.core.RoleName;
 import dev.balsa.kv.StoreView;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Counter;
@@ -12,6 +10,7 @@ import dev.balsa.server.ServedMember;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
+import dev.balsa.telemetry.MemberGauge;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Locale;
 import java.util.Map;
@@ -37,67 +36,19 @@ public final class MetricsService {
     node(out, member.replica().status());
     for (Counter counter : Counter.values()) {
       String name = "balsa_" + counter.name().toLowerCase(Locale.ROOT) + "_total";
-      counter(out, name, help(counter), member.replica().count(counter));
+      counter(out, name, counter.description(), member.replica().count(counter));
     }
-    store(out, member.store().view());
     links(out);
     clients(out);
     return out.toString();
   }
 
-  private static String help(Counter counter) {
-    return switch (counter) {
-      case ELECTIONS -> "Times this member became a candidate.";
-      case LEADER_CHANGES -> "Times it learned of another leader, or of none.";
-      case PROPOSALS -> "Commands it appended as a leader.";
-      case REFUSALS -> "Proposals, reads and changes its core refused.";
-      case READS -> "Linearizable reads that were confirmed here.";
-      case LOG_WRITES -> "Writes that were synced to its log.";
-      case LOG_ENTRIES -> "Entries that were synced to its log.";
-      case LOG_BYTES -> "Bytes of commands that were synced to its log.";
-      case APPLIED -> "Entries its state machine applied.";
-      case SNAPSHOTS_TAKEN -> "Snapshots it took of its state.";
-      case SNAPSHOTS_RESTORED -> "Snapshots that took the place of its state.";
-      case SNAPSHOT_BYTES_RECEIVED -> "Bytes of snapshots that others sent it.";
-      case SNAPSHOT_BYTES_REUSED -> "Bytes of them that its own snapshot had already.";
-      case DISK_FULL -> "Times its disk became full.";
-    };
-  }
-
-  private static void node(StringBuilder out, NodeStatus status) {
-    gauge(
-        out,
-        "balsa_up",
-        "1 if the member runs.",
-        truth(status.phase() == NodeStatus.Phase.RUNNING));
-    gauge(out, "balsa_leads", "1 if it leads.", truth(status.role() == RoleName.LEADER));
-    gauge(
-        out,
-        "balsa_knows_leader",
-        "1 if it knows a leader.",
-        truth(status.leader() != HardState.NONE));
-    gauge(out, "balsa_term", "Its current term.", status.term());
-    gauge(out, "balsa_last_index", "Last entry of its log.", status.lastIndex());
-    gauge(out, "balsa_durable_index", "Last entry that is on its disk.", status.durableIndex());
-    gauge(out, "balsa_commit_index", "Last entry it knows to be committed.", status.commitIndex());
-    gauge(out, "balsa_applied_index", "Last entry it has applied.", status.appliedIndex());
-    gauge(
-        out, "balsa_snapshot_index", "Last entry of its newest snapshot.", status.snapshotIndex());
-    gauge(
-        out,
-        "balsa_leader_contact_millis",
-        "Milliseconds since it heard from the leader, -1 if never.",
-        status.lastContactMillis());
-    gauge(
-        out,
-        "balsa_disk_is_full",
-        "1 if its disk takes no more entries.",
-        truth(status.diskFull()));
-    gauge(
-        out,
-        "balsa_members_changing",
-        "1 while a change of the members is going on.",
-        truth(status.members().isChanging()));
+  private void node(StringBuilder out, NodeStatus status) {
+    StoreView view = member.store().view();
+    for (MemberGauge gauge : MemberGauge.values()) {
+      String name = "balsa_" + gauge.name().toLowerCase(Locale.ROOT);
+      gauge(out, name, gauge.description(), gauge.read(status, view, member.limits()));
+    }
     counter(
         out,
         "balsa_messages_dropped_total",
@@ -107,13 +58,6 @@ public final class MetricsService {
     for (FollowerStatus each : status.followers()) {
       sample(out, "balsa_follower_match_index", label(each.member()), each.matchIndex());
     }
-  }
-
-  private void store(StringBuilder out, StoreView view) {
-    gauge(out, "balsa_store_keys", "Keys in its store.", view.keyCount());
-    gauge(out, "balsa_store_bytes", "Bytes of keys and values in its store.", view.sizeBytes());
-    gauge(out, "balsa_store_bytes_max", "Its quota.", member.limits().storeBytesMax());
-    gauge(out, "balsa_store_revision", "Revision of its store.", view.revision());
   }
 
   private void links(StringBuilder out) {

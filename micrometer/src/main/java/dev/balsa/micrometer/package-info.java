@@ -1,0 +1,5 @@
+/** The metrics of an embedded member in Micrometer. */
+@NullMarked
+package dev.balsa.micrometer;
+
+import org.jspecify.annotations.NullMarked;

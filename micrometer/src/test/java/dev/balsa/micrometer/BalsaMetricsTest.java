@@ -1,0 +1,68 @@
+package dev.balsa.micrometer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.node.RequestException;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+@BalsaTest(members = 3)
+class BalsaMetricsTest {
+  private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+  @Test
+  void gaugesAndCountersFollowTheMember(TestCluster cluster) {
+    int leader = cluster.leader();
+    new BalsaMetrics(cluster.member(leader), "part", "a").bindTo(registry);
+    new BalsaMetrics(cluster.member(leader % 3 + 1), "part", "b").bindTo(registry);
+    double applied = registry.get("balsa.applied").tag("part", "a").functionCounter().count();
+
+    cluster.member(leader).counter("hits").add(1);
+
+    assertThat(gauge("balsa.leads", "a")).isOne();
+    assertThat(gauge("balsa.leads", "b")).isZero();
+    assertThat(gauge("balsa.store.keys", "a")).isOne();
+    assertThat(registry.get("balsa.applied").tag("part", "a").functionCounter().count())
+        .isGreaterThan(applied);
+  }
+
+  @Test
+  void requestsAreTimedByOperationAndOutcome(TestCluster cluster) {
+    int leader = cluster.leader();
+    Balsa member = cluster.member(leader);
+    new BalsaMetrics(member).bindTo(registry);
+
+    member.counter("hits").add(Long.MAX_VALUE);
+    member.counter("hits").get();
+    assertThatThrownBy(() -> member.counter("hits").add(1)).isInstanceOf(KvException.class);
+    cluster.cut(leader);
+    assertThatThrownBy(() -> member.counter("hits").add(-1))
+        .isInstanceOf(RequestException.Unknown.class);
+
+    assertThat(
+            List.of(
+                requests("Add", "done"),
+                requests("Read", "done"),
+                requests("Add", "not-done"),
+                requests("Add", "unknown")))
+        .containsOnly(1L);
+  }
+
+  private double gauge(String name, String part) {
+    return registry.get(name).tag("part", part).gauge().value();
+  }
+
+  private long requests(String operation, String outcome) {
+    return registry
+        .get("balsa.requests")
+        .tags("operation", operation, "outcome", outcome)
+        .timer()
+        .count();
+  }
+}

@@ -1,0 +1,63 @@
+package dev.balsa.opentelemetry;
+
+import dev.balsa.telemetry.RequestObserver;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.Tracer;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a span for each request: {@code balsa.observe(new BalsaTracing(openTelemetry))}. Its parent
+ * is the current span of the calling thread. A write has the events {@code sent}, {@code committed}
+ * and {@code applied}, again for each repetition, and the attribute {@code balsa.log.index}. Keys
+ * and values are never recorded. The other attributes follow OpenTelemetry's conventions for
+ * databases. Safe for use by many threads.
+ */
+public final class BalsaTracing implements RequestObserver {
+  private final Tracer tracer;
+
+  /** Uses the tracer {@code dev.balsa}. */
+  public BalsaTracing(OpenTelemetry openTelemetry) {
+    this.tracer = openTelemetry.getTracer("dev.balsa");
+  }
+
+  @Override
+  public Observation begin(String operation) {
+    return new RequestSpan(
+        tracer
+            .spanBuilder(operation)
+            .setSpanKind(SpanKind.CLIENT)
+            .setAttribute("db.system.name", "balsa")
+            .setAttribute("db.operation.name", operation)
+            .setStartTimestamp(Instant.now())
+            .startSpan());
+  }
+
+  /** The commit is reported afterwards and needs a time; so all times come from that one clock. */
+  private record RequestSpan(Span span) implements Observation {
+    @Override
+    public void sent() {
+      span.addEvent("sent", Instant.now());
+    }
+
+    @Override
+    public void applied(long index, long sinceCommitNanos) {
+      Instant now = Instant.now();
+      span.setAttribute("balsa.log.index", index)
+          .addEvent("committed", now.minusNanos(sinceCommitNanos))
+          .addEvent("applied", now);
+    }
+
+    @Override
+    public void ended(@Nullable Throwable failure) {
+      if (failure != null) {
+        span.setAttribute("error.type", failure.getClass().getSimpleName())
+            .setStatus(StatusCode.ERROR, String.valueOf(failure.getMessage()));
+      }
+      span.end(Instant.now());
+    }
+  }
+}

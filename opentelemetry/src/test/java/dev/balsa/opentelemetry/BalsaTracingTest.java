@@ -1,0 +1,78 @@
+package dev.balsa.opentelemetry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.ReplicatedCounter;
+import dev.balsa.node.RequestException;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.sdk.testing.junit5.OpenTelemetryExtension;
+import io.opentelemetry.sdk.trace.data.EventData;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@BalsaTest(members = 3)
+class BalsaTracingTest {
+  @RegisterExtension
+  static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
+
+  @Test
+  void aWriteIsAChildOfTheCallersSpanWithItsThreeEvents(TestCluster cluster) {
+    Balsa follower = traced(cluster.member(cluster.leader() % 3 + 1));
+    Span parent = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
+
+    Runnable write = () -> follower.counter("hits").add(1);
+    Context.current().with(parent).wrap(write).run();
+
+    assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add");
+    SpanData span = TELEMETRY.getSpans().getFirst();
+    assertThat(span.getParentSpanContext()).isEqualTo(parent.getSpanContext());
+    assertThat(span.getEvents())
+        .extracting(EventData::getName)
+        .containsExactly("sent", "committed", "applied");
+    assertThat(span.getAttributes().get(AttributeKey.longKey("balsa.log.index")))
+        .isEqualTo(follower.store().appliedIndex());
+  }
+
+  @Test
+  void aWriteWithoutAMajorityIsAnErrorThatWasOnlySent(TestCluster cluster) {
+    Balsa leader = traced(cluster.member(cluster.leader()));
+    leader.counter("hits").add(1);
+    cluster.cut(cluster.leader());
+
+    assertThatThrownBy(() -> leader.counter("hits").add(1)).isInstanceOf(RequestException.class);
+
+    SpanData span = TELEMETRY.getSpans().getLast();
+    assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
+    assertThat(span.getAttributes().get(AttributeKey.stringKey("error.type"))).isEqualTo("Unknown");
+    assertThat(span.getEvents()).extracting(EventData::getName).containsOnly("sent");
+  }
+
+  @Test
+  void anObserverThatThrowsDisturbsNeitherTheRequestNorTheTrace(TestCluster cluster) {
+    cluster
+        .member(1)
+        .observe(operation ->
+            failure -> {
+              throw new IllegalStateException("on purpose");
+            });
+    ReplicatedCounter hits = traced(cluster.member(1)).counter("hits");
+
+    assertThat(hits.add(2)).isEqualTo(2);
+    assertThat(hits.get()).isEqualTo(2);
+
+    assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add", "Read");
+  }
+
+  private static Balsa traced(Balsa member) {
+    member.observe(new BalsaTracing(TELEMETRY.getOpenTelemetry()));
+    return member;
+  }
+}

@@ -1,0 +1,160 @@
+package dev.balsa.requests;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Effect;
+import dev.balsa.core.Entry;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.requests.ErrorResponse;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeEvent;
+import dev.balsa.node.NodeObserver;
+import dev.balsa.node.sessions.ClientSession;
+import dev.balsa.telemetry.RequestObserver;
+import dev.balsa.telemetry.RequestObserver.Observation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the {@link RequestObserver}s of a member how its requests progress. Without an observer a
+ * request costs nothing more. Safe for use by many threads.
+ */
+public final class RequestObservers implements NodeObserver {
+  private static final System.Logger LOG = AsyncLogger.of(RequestObservers.class);
+
+  private final NanoClock clock;
+  private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean logged = new AtomicBoolean();
+
+  /** The open writes by the payloads of their entries, which session and number make unique. */
+  private final Map<Bytes, List<Observation>> writes = new ConcurrentHashMap<>();
+
+  /** When the commit index reached an index, for entries that are not applied yet. */
+  private final NavigableMap<Long, Long> commitNanos = new ConcurrentSkipListMap<>();
+
+  public RequestObservers(NanoClock clock) {
+    this.clock = clock;
+  }
+
+  /** Has an observer see the requests that begin from now on. */
+  public void add(RequestObserver observer) {
+    observers.add(observer);
+  }
+
+  /** Begins a read. */
+  <T extends @Nullable Object> CompletableFuture<T> read(Supplier<CompletableFuture<T>> read) {
+    if (observers.isEmpty()) {
+      return read.get();
+    }
+    List<Observation> observations = begin("Read");
+    return read.get().whenComplete((answer, failure) -> ended(observations, failure));
+  }
+
+  /** Begins a write to the store. */
+  CompletableFuture<Bytes> write(ClientSession session, Request request, Bytes command) {
+    if (observers.isEmpty()) {
+      return session.propose(command);
+    }
+    List<Observation> observations =
+        begin(request.getClass().getSimpleName().replace("Request", ""));
+    return propose(session, command, observations)
+        .whenComplete(
+            (result, failure) -> ended(observations, result == null ? failure : refusal(result)));
+  }
+
+  /** Begins a command for a state machine of the program. */
+  CompletableFuture<Bytes> command(ClientSession session, Bytes command) {
+    if (observers.isEmpty()) {
+      return session.propose(command);
+    }
+    List<Observation> observations = begin("Command");
+    return propose(session, command, observations)
+        .whenComplete((result, failure) -> ended(observations, failure));
+  }
+
+  private CompletableFuture<Bytes> propose(
+      ClientSession session, Bytes command, List<Observation> observations) {
+    List<Bytes> payloads = new CopyOnWriteArrayList<>();
+    return session
+        .propose(
+            command,
+            payload -> {
+              payloads.add(payload);
+              writes.put(payload, observations);
+              tell(observations, Observation::sent);
+            })
+        .whenComplete((result, failure) -> payloads.forEach(writes::remove));
+  }
+
+  private static @Nullable KvException refusal(Bytes result) {
+    return Commands.decodeResponse(result) instanceof ErrorResponse refused
+        ? new KvException(refused.error())
+        : null;
+  }
+
+  @Override
+  public void on(NodeEvent event) {
+    if (observers.isEmpty()) {
+      return;
+    }
+    if (event instanceof NodeEvent.TurnEnded turn && !writes.isEmpty()) {
+      for (Effect effect : turn.effects()) {
+        if (effect instanceof Effect.Commit commit) {
+          commitNanos.put(commit.index(), clock.nanos());
+        }
+      }
+    } else if (event instanceof NodeEvent.Applied applied) {
+      applied(applied.entry());
+    }
+  }
+
+  private void applied(Entry entry) {
+    commitNanos.headMap(entry.index()).clear();
+    List<Observation> observations = writes.isEmpty() ? null : writes.get(entry.payload());
+    if (observations != null) {
+      // The applier can overtake the end of the turn that committed the entry.
+      Map.Entry<Long, Long> commit = commitNanos.ceilingEntry(entry.index());
+      long sinceNanos = commit == null ? 0 : clock.nanos() - commit.getValue();
+      tell(observations, each -> each.applied(entry.index(), sinceNanos));
+    }
+  }
+
+  private List<Observation> begin(String operation) {
+    List<Observation> observations = new ArrayList<>();
+    tell(observers, observer -> observations.add(observer.begin(operation)));
+    return observations;
+  }
+
+  private void ended(List<Observation> observations, @Nullable Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    tell(observations, each -> each.ended(cause));
+  }
+
+  private <T> void tell(List<T> receivers, Consumer<T> news) {
+    for (T receiver : receivers) {
+      try {
+        news.accept(receiver);
+      } catch (RuntimeException thrown) {
+        if (!logged.getAndSet(true)) {
+          LOG.log(
+              System.Logger.Level.WARNING,
+              "an observer of requests failed; further failures are not logged",
+              thrown);
+        }
+      }
+    }
+  }
+}
