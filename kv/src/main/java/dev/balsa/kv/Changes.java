@@ -5,6 +5,7 @@ import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AddResponse;
 import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.ErrorResponse;
@@ -24,48 +25,38 @@ import dev.balsa.kv.requests.Response;
 import dev.balsa.kv.requests.ResponseOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
-import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one command to a store: invisible to readers until it is complete, dropped if it
  * fails.
  */
 final class Changes {
-  /*
-   * Everything happens on a private tree that shares its nodes with the one published, so a command
-   * that fails half way needs no undoing: all or nothing on every member.
-   */
 
   /** The length of the least number, with its sign. */
   private static final int NUMBER_BYTES_MAX = 20;
 
   private final StoreView before;
   private final RequestBudget budget;
-  private final long nextRevision;
-  private Tree tree;
-  private long sizeBytes;
-  private long hash;
-  private boolean written;
+  private final Draft draft;
 
   Changes(StoreView before, RequestBudget budget) {
     this.before = before;
     this.budget = budget;
-    this.nextRevision = before.revision() + 1;
-    this.tree = before.tree();
-    this.sizeBytes = before.sizeBytes();
-    this.hash = before.hash();
+    this.draft = new Draft(before);
   }
 
-  /** Does a command unless the store becomes larger by it than it allows. */
-  Response run(Command command) {
+  /** Does the command of an entry, unless the store becomes larger by it than it allows. */
+  StoreView.Trial apply(Command command, long index) {
     Response response = run(command.request());
-    boolean grew = sizeBytes > before.sizeBytes();
-    return grew && sizeBytes > command.storeBytesMax() && !(response instanceof ErrorResponse)
-        ? new ErrorResponse(KvError.NO_SPACE)
-        : response;
+    if (response instanceof ErrorResponse) {
+      return new StoreView.Trial(response, before.unchangedAt(index));
+    }
+    return StoreQuota.admit(command, before, draft)
+        ? new StoreView.Trial(response, published(index))
+        : new StoreView.Trial(
+            new ErrorResponse(KvError.NO_SPACE), StoreQuota.refused(before).unchangedAt(index));
   }
 
   /** Does a request. */
@@ -79,6 +70,10 @@ final class Changes {
         case PutSequentialRequest put -> putSequential(put);
         case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
+        case ControlRequest control -> new ControlChanges(before, draft).run(control);
+        // Only outside of a transaction does etcd take a negative revision for the current one.
+        case RangeRequest range when range.revision() < 0 ->
+            Ranges.answer(draft.tree(), draft.revision(), range, budget);
         case RequestOp op -> one(op);
       };
     } catch (KvException refused) {
@@ -88,11 +83,7 @@ final class Changes {
 
   /** The store afterwards. */
   StoreView published(long index) {
-    return new StoreView(tree, revision(), index, sizeBytes, hash);
-  }
-
-  private long revision() {
-    return written ? nextRevision : before.revision();
+    return draft.published(index);
   }
 
   private ResponseOp one(RequestOp op) {
@@ -106,8 +97,8 @@ final class Changes {
 
   private PutResponse put(PutRequest request) {
     budget.visit();
-    KeyValue old = tree.find(request.key());
-    if (request.lease() != 0) {
+    KeyValue old = draft.tree().find(request.key());
+    if (request.lease() != 0 && before.leases().get(request.lease()) == null) {
       throw new KvException(KvError.LEASE_NOT_FOUND);
     }
     if (old == null && (request.ignoreValue() || request.ignoreLease())) {
@@ -116,46 +107,36 @@ final class Changes {
     if (request.prevKv() && old != null) {
       budget.answer(old);
     }
-    write(old, request.key(), request.ignoreValue() && old != null ? old.value() : null, request);
-    return new PutResponse(nextRevision, request.prevKv() ? old : null);
-  }
-
-  private void write(@Nullable KeyValue old, Bytes key, @Nullable Bytes kept, PutRequest request) {
-    Bytes value = kept != null ? kept : compact(request.value());
-    replace(
+    draft.put(
         old,
-        old == null
-            ? new KeyValue(compact(key), value, nextRevision, nextRevision, 1, 0)
-            : new KeyValue(
-                old.key(),
-                value,
-                old.createRevision(),
-                nextRevision,
-                old.version() + 1,
-                old.lease()));
+        request.key(),
+        request.ignoreValue() && old != null ? old.value() : request.value(),
+        request.ignoreLease() && old != null ? old.lease() : request.lease());
+    return new PutResponse(draft.revision(), request.prevKv() ? old : null);
   }
 
   private PutSequentialResponse putSequential(PutSequentialRequest request) {
     Bytes prefix = request.prefix();
     KeyRange numbered = PutSequentialRequest.numbered(prefix);
     long number = 1;
-    if (tree.count(numbered) > 0) {
-      number = PutSequentialRequest.numberAbove(prefix, tree.lastOf(numbered, 1).from());
+    if (draft.tree().count(numbered) > 0) {
+      number = PutSequentialRequest.numberAbove(prefix, draft.tree().lastOf(numbered, 1).from());
     }
     if (number > PutSequentialRequest.NUMBER_MAX) {
       throw new KvException(KvError.SEQUENCE_EXHAUSTED);
     }
     Bytes key = PutSequentialRequest.key(prefix, number);
     put(PutRequest.of(key, request.value()));
-    return new PutSequentialResponse(nextRevision, key);
+    return new PutSequentialResponse(draft.revision(), key);
   }
 
   private AddResponse add(AddRequest request) {
-    KeyValue old = tree.find(request.key());
+    KeyValue old = draft.tree().find(request.key());
     try {
       long sum = Math.addExact(old == null ? 0 : number(old.value()), request.delta());
-      put(PutRequest.of(request.key(), Bytes.utf8(Long.toString(sum))));
-      return new AddResponse(nextRevision, sum);
+      budget.visit();
+      draft.put(old, request.key(), Bytes.utf8(Long.toString(sum)), old == null ? 0 : old.lease());
+      return new AddResponse(draft.revision(), sum);
     } catch (ArithmeticException | NumberFormatException impossible) {
       throw new KvException(KvError.NO_SUM);
     }
@@ -169,34 +150,30 @@ final class Changes {
   }
 
   private RangeResponse range(RangeRequest request) {
-    if (request.revision() > before.revision()) {
-      throw new KvException(KvError.FUTURE_REVISION);
-    }
-    if (request.revision() > 0 && request.revision() < before.revision()) {
-      throw new KvException(KvError.COMPACTED);
-    }
+    OldRevisions.check(before, request.revision());
     return Ranges.answer(
-        request.revision() > 0 ? before.tree() : tree, revision(), request, budget);
+        request.revision() > 0 ? OldRevisions.treeFor(before, request, budget) : draft.tree(),
+        draft.revision(),
+        request,
+        budget);
   }
 
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
     List<KeyValue> gone = new ArrayList<>();
-    tree.scan(
-        request.keys(),
-        pair -> {
-          budget.visit();
-          return gone.add(pair);
-        });
+    draft
+        .tree()
+        .scan(
+            request.keys(),
+            pair -> {
+              budget.visit();
+              return gone.add(pair);
+            });
     if (request.prevKv()) {
       gone.forEach(budget::answer);
     }
-    for (KeyValue pair : gone) {
-      tree = tree.without(pair.key());
-      sizeBytes -= pair.sizeBytes();
-      hash -= ContentHash.of(pair);
-      written = true;
-    }
-    return new DeleteRangeResponse(revision(), gone.size(), request.prevKv() ? gone : List.of());
+    gone.forEach(draft::delete);
+    return new DeleteRangeResponse(
+        draft.revision(), gone.size(), request.prevKv() ? gone : List.of());
   }
 
   /** Which list of a transaction is done, and of every transaction in that list. */
@@ -216,26 +193,28 @@ final class Changes {
   private boolean holds(Compare compare) {
     budget.visit();
     if (compare.rangeEnd().isEmpty()) {
-      KeyValue pair = tree.find(compare.key());
+      KeyValue pair = draft.tree().find(compare.key());
       return pair == null ? holdsOfNothing(compare) : compare.holds(pair);
     }
     KeyRange range = compare.keys();
-    if (tree.count(range) == 0) {
+    if (draft.tree().count(range) == 0) {
       return holdsOfNothing(compare);
     }
     boolean[] all = {true};
     boolean byValue = compare.target() == Compare.Target.VALUE;
-    tree.scan(
-        range,
-        pair -> {
-          if (byValue) {
-            budget.visitAndCompareValue(pair);
-          } else {
-            budget.visit();
-          }
-          all[0] = compare.holds(pair);
-          return all[0];
-        });
+    draft
+        .tree()
+        .scan(
+            range,
+            pair -> {
+              if (byValue) {
+                budget.visitAndCompareValue(pair);
+              } else {
+                budget.visit();
+              }
+              all[0] = compare.holds(pair);
+              return all[0];
+            });
     return all[0];
   }
 
@@ -251,18 +230,6 @@ final class Changes {
       responses.add(
           op instanceof TxnRequest inner ? txn(inner, decision.nested().get(nested++)) : one(op));
     }
-    return new TxnResponse(revision(), decision.succeeds(), responses);
-  }
-
-  private void replace(@Nullable KeyValue old, KeyValue pair) {
-    tree = tree.with(pair);
-    sizeBytes += pair.sizeBytes() - (old == null ? 0 : old.sizeBytes());
-    hash += ContentHash.of(pair) - (old == null ? 0 : ContentHash.of(old));
-    written = true;
-  }
-
-  /** A copy with an array of its own, so that a short key does not keep a whole batch in memory. */
-  private static Bytes compact(Bytes bytes) {
-    return Bytes.wrap(bytes.toArray());
+    return new TxnResponse(draft.revision(), decision.succeeds(), responses);
   }
 }

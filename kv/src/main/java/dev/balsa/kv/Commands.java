@@ -22,7 +22,7 @@ public final class Commands {
    * version before would read a command otherwise or not at all: members of one format refuse the
    * same bytes.
    */
-  static final int FORMAT = 2;
+  static final int FORMAT = 3;
 
   private Commands() {}
 
@@ -50,6 +50,7 @@ public final class Commands {
     out.varint(command.storeBytesMax());
     out.varint(command.answerBytesMax());
     out.varint(command.visitedKeysMax());
+    out.varint(command.historyBytesMax());
     RequestCodec.write(command.request(), out);
     return out.written();
   }
@@ -66,6 +67,7 @@ public final class Commands {
             in.varint("storeBytesMax"),
             in.varint("answerBytesMax"),
             in.varint("visitedKeysMax"),
+            in.varint("historyBytesMax"),
             RequestCodec.read(in));
     in.end();
     return command;

@@ -7,9 +7,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A 64-bit hash of a pair. The sum over all pairs is a hash of the store that a write can update.
+ * 64-bit hashes of the parts of a store. Their sum is a hash of the store that a write can update.
  */
-final class ContentHash {
+public final class ContentHash {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ODD = 0x9e3779b97f4a7c15L;
@@ -19,6 +19,7 @@ final class ContentHash {
   static long of(KeyValue pair) {
     long hash = add(0, pair.createRevision());
     hash = add(hash, pair.modRevision());
+    hash = add(hash, pair.sub());
     hash = add(hash, pair.version());
     hash = add(hash, pair.lease());
     hash = add(hash, pair.key());
@@ -27,18 +28,20 @@ final class ContentHash {
   }
 
   /** Spreads every bit over all bits. */
-  static long mixed(long value) {
+  public static long mixed(long value) {
     long mixed = value;
     mixed = (mixed ^ (mixed >>> 33)) * 0xff51afd7ed558ccdL;
     mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
     return mixed ^ (mixed >>> 33);
   }
 
-  private static long add(long hash, long value) {
+  /** The hash with one more number in it. */
+  public static long add(long hash, long value) {
     return Long.rotateLeft((hash ^ value) * ODD, 31);
   }
 
-  private static long add(long hash, Bytes bytes) {
+  /** The hash with more bytes, and their length, in it. */
+  public static long add(long hash, Bytes bytes) {
     byte[] array = bytes.sharedArray();
     int position = bytes.sharedOffset();
     int end = position + bytes.length();

@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutRequest;
@@ -23,6 +24,7 @@ record LimitCheck(StoreLimits limits) {
       case RangeRequest range -> keys(range.key(), range.rangeEnd());
       case DeleteRangeRequest delete -> keys(delete.key(), delete.rangeEnd());
       case TxnRequest txn -> txn(txn, limits.txnOpsMax(), 1);
+      case ControlRequest control -> null;
     };
   }
 

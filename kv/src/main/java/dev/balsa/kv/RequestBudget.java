@@ -47,7 +47,7 @@ public final class RequestBudget {
   }
 
   /** A budget without end. */
-  static RequestBudget unlimited() {
+  public static RequestBudget unlimited() {
     return new RequestBudget(Long.MAX_VALUE, Long.MAX_VALUE, () -> false);
   }
 
@@ -66,7 +66,7 @@ public final class RequestBudget {
     visit(1 + pair.value().length() / COMPARED_BYTES_PER_KEY);
   }
 
-  private void visit(int keys) {
+  void visit(int keys) {
     visitedKeys += keys;
     if (visitedKeys > visitedKeysMax) {
       throw new KvException(KvError.TOO_MANY_KEYS);

@@ -3,9 +3,11 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -41,6 +43,11 @@ final class RequestRules {
       case RangeRequest range -> key(range.key());
       case DeleteRangeRequest delete -> key(delete.key());
       case TxnRequest txn -> txn(txn);
+      case LeaseGrantRequest grant ->
+          grant.ttlSeconds() > LeaseGrantRequest.TTL_SECONDS_MAX
+              ? KvError.LEASE_TTL_TOO_LARGE
+              : null;
+      case ControlRequest control -> null;
     };
   }
 

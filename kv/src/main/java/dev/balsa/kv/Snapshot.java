@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.KeyRange;
@@ -20,10 +21,13 @@ public final class Snapshot {
    * Numbers as ByteWriter writes them:
    *
    *   "balsakv", one byte for the format
-   *   applied index, revision, number of pairs
+   *   applied index, revision
+   *   log time, leases, alarms, members (ControlState)
+   *   history (HistorySnapshot)
+   *   number of pairs
    *   for each pair, in the order of the keys:
    *     key, value (a length and as many bytes each)
-   *     create revision, mod revision, version, lease
+   *     create revision, mod revision, version, lease, sub
    *   state hash
    *   CRC32C of everything before
    *
@@ -33,7 +37,7 @@ public final class Snapshot {
    */
 
   /** The version of the format; the rest may look different in another version. */
-  static final int FORMAT = 1;
+  static final int FORMAT = 2;
 
   /**
    * The longest key or value, in bytes: as long as any command can make one, as none is longer than
@@ -45,7 +49,6 @@ public final class Snapshot {
   static final int PAIRS_MAX = Integer.MAX_VALUE;
 
   private static final Bytes MARK = Bytes.utf8("balsakv");
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
 
   private Snapshot() {}
 
@@ -57,9 +60,11 @@ public final class Snapshot {
     out.buffer().octet(FORMAT);
     out.buffer().varint(view.appliedIndex());
     out.buffer().varint(view.revision());
-    out.buffer().varint(view.keyCount());
+    view.control().write(out);
     try {
-      view.tree().scan(ALL, pair -> write(pair, out));
+      HistorySnapshot.write(view.history(), out);
+      out.buffer().varint(view.keyCount());
+      view.tree().scan(KeyRange.ALL, pair -> write(pair, out));
     } catch (UncheckedIOException failed) {
       throw failed.getCause();
     }
@@ -68,7 +73,7 @@ public final class Snapshot {
   }
 
   /** Returns true, to be shown the next pair. */
-  private static boolean write(KeyValue pair, SnapshotOutput out) {
+  static boolean write(KeyValue pair, SnapshotOutput out) {
     Check.that(
         pair.key().length() <= BYTES_MAX && pair.value().length() <= BYTES_MAX,
         "no command makes a key or value that a snapshot cannot hold");
@@ -79,6 +84,7 @@ public final class Snapshot {
     buffer.varint(pair.modRevision());
     buffer.varint(pair.version());
     buffer.varint(pair.lease());
+    buffer.varint(pair.sub());
     try {
       out.flow();
     } catch (IOException failed) {
@@ -97,6 +103,9 @@ public final class Snapshot {
     readFormat(in);
     long appliedIndex = in.varint("the applied index", 0, Long.MAX_VALUE);
     long revision = in.varint("the revision", 1, Long.MAX_VALUE);
+    ControlState control = readControl(in);
+    Leases leases = control.leases();
+    HistorySnapshot history = new HistorySnapshot(in, revision);
     int count = (int) in.varint("the number of pairs", 0, PAIRS_MAX);
     TreeBuilder tree = new TreeBuilder(count);
     long sizeBytes = 0;
@@ -105,19 +114,42 @@ public final class Snapshot {
     for (int i = 0; i < count; i++) {
       KeyValue pair = readPair(in, revision, before);
       tree.add(pair);
+      history.link(pair);
+      if (pair.lease() != 0) {
+        if (leases.get(pair.lease()) == null) {
+          throw in.malformed("has a key of the unknown lease " + pair.lease());
+        }
+        leases = leases.attached(pair);
+      }
       sizeBytes += pair.sizeBytes();
       hash += ContentHash.of(pair);
       before = pair.key();
     }
     long written = in.varint();
     in.end();
-    StoreView view = new StoreView(tree.built(), revision, appliedIndex, sizeBytes, hash);
+    StoreView view =
+        new StoreView(
+            tree.built(),
+            revision,
+            appliedIndex,
+            sizeBytes,
+            hash,
+            history.linked(),
+            control.withLeases(leases));
     if (view.stateHash() != written) {
       throw in.malformed(
           "has the state hash %016x, but its pairs make %016x"
               .formatted(written, view.stateHash()));
     }
     return view;
+  }
+
+  private static ControlState readControl(SnapshotInput in) throws IOException {
+    try {
+      return ControlState.read(in);
+    } catch (MalformedBytesException malformed) {
+      throw in.malformed("has a part that cannot be read (" + malformed.getMessage() + ")");
+    }
   }
 
   private static void readFormat(SnapshotInput in) throws IOException {
@@ -137,8 +169,7 @@ public final class Snapshot {
     }
   }
 
-  private static KeyValue readPair(SnapshotInput in, long revision, Bytes before)
-      throws IOException {
+  static KeyValue readPair(SnapshotInput in, long revision, Bytes before) throws IOException {
     Bytes key = in.bytes("a key");
     if (key.compareTo(before) <= 0) {
       throw in.malformed("has the key " + key + " after the key " + before);
@@ -147,6 +178,13 @@ public final class Snapshot {
     long createRevision = in.varint("a create revision", 2, revision);
     long modRevision = in.varint("a mod revision", createRevision, revision);
     long version = in.varint("a version", 1, Long.MAX_VALUE);
-    return new KeyValue(key, value, createRevision, modRevision, version, in.varint());
+    return new KeyValue(
+        key,
+        value,
+        createRevision,
+        modRevision,
+        version,
+        in.varint(),
+        (int) in.varint("a sub", 0, Integer.MAX_VALUE));
   }
 }

@@ -13,6 +13,9 @@ import dev.balsa.kv.requests.Response;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * many threads while that one goes on.
  */
 public final class Store implements StateMachine {
+  private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
   private volatile StoreView view = StoreView.EMPTY;
 
   /** An empty store. */
@@ -46,12 +50,10 @@ public final class Store implements StateMachine {
     Response response;
     try {
       Command command = Commands.decode(entry.payload());
-      Changes changes = new Changes(view, RequestBudget.of(command));
-      response = changes.run(command);
-      view =
-          response instanceof ErrorResponse
-              ? view.unchangedAt(entry.index())
-              : changes.published(entry.index());
+      StoreView.Trial done =
+          new Changes(view, RequestBudget.of(command)).apply(command, entry.index());
+      response = done.response();
+      view = done.after();
     } catch (MalformedBytesException malformed) {
       if (Commands.isOfAnotherFormat(entry.payload())) {
         throw malformed;
@@ -60,6 +62,7 @@ public final class Store implements StateMachine {
       response = new ErrorResponse(KvError.MALFORMED);
       view = view.unchangedAt(entry.index());
     }
+    tellListeners();
     return Commands.encodeResponse(response);
   }
 
@@ -90,6 +93,26 @@ public final class Store implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     view = Snapshot.read(snapshot);
+    tellListeners();
+  }
+
+  /**
+   * Calls a listener with each new view: after every command, and after a restore. The applier's
+   * thread calls it, so it must return at once. An exception from it stops the member.
+   */
+  public void addListener(Consumer<StoreView> listener) {
+    listeners.add(listener);
+  }
+
+  /** Ends the calls of a listener; one may still be under way. */
+  public void removeListener(Consumer<StoreView> listener) {
+    listeners.remove(listener);
+  }
+
+  private void tellListeners() {
+    for (Consumer<StoreView> listener : listeners) {
+      listener.accept(view);
+    }
   }
 
   /** The store as it is now. */

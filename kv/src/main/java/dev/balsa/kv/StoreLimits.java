@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of a member for requests of clients, checked where a request arrives. Members may
- * differ: the last three limits matter when a command is applied, so they travel in the command.
+ * differ: the last four limits matter when a command is applied, so they travel in the command.
  *
  * @param keyBytesMax the longest key, prefix or range end, in bytes; 1 to 1 MiB, standard 64 KiB
  * @param valueBytesMax the longest value, in bytes; 0 to 64 MiB, standard 1.5 MiB
@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param visitedKeysMax how many keys one request may look at; a pair whose value is compared with
  *     others counts once more for each KiB of it; 1 to 2^31, standard 1,000,000, which take some
  *     tenths of a second
+ * @param historyBytesMax the memory for old revisions, in bytes; 0 to 2^50, standard 64 MiB. A
+ *     write compacts the oldest revisions beyond it. History also gives way to pairs and leases,
+ *     down to a sixteenth of the quota, and never causes a refusal. With {@link #HISTORY_UNLIMITED}
+ *     no write compacts, and history counts against the quota, as in etcd
  */
 public record StoreLimits(
     int keyBytesMax,
@@ -36,7 +40,11 @@ public record StoreLimits(
     int txnDepthMax,
     long storeBytesMax,
     int answerBytesMax,
-    long visitedKeysMax) {
+    long visitedKeysMax,
+    long historyBytesMax) {
+  /** As {@code historyBytesMax}: only a request for it compacts the history. */
+  public static final long HISTORY_UNLIMITED = 0;
+
   /** The least {@code commandBytesMax}. */
   public static final int COMMAND_BYTES_LEAST = 64;
 
@@ -48,6 +56,7 @@ public record StoreLimits(
 
   private static final int ANSWER_BYTES_STANDARD = 4 * MIB;
   private static final long VISITED_KEYS_STANDARD = 1_000_000;
+  private static final long HISTORY_BYTES_STANDARD = 64L * MIB;
 
   /** Etcd's where it has one: 1.5 MiB for a request, 128 operations, a quota of 2 GiB. */
   public static final StoreLimits STANDARD =
@@ -67,6 +76,7 @@ public record StoreLimits(
     Check.range("storeBytesMax", storeBytesMax, 0, 1L << 50);
     Check.range("answerBytesMax", answerBytesMax, 0, ANSWER_BYTES_MOST);
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
+    Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);
   }
 
   /** Limits with standard ones for the work of a request. */
@@ -85,7 +95,8 @@ public record StoreLimits(
         txnDepthMax,
         storeBytesMax,
         ANSWER_BYTES_STANDARD,
-        VISITED_KEYS_STANDARD);
+        VISITED_KEYS_STANDARD,
+        HISTORY_BYTES_STANDARD);
   }
 
   /** The same limits with another length of commands. */
@@ -98,7 +109,8 @@ public record StoreLimits(
         txnDepthMax,
         storeBytesMax,
         answerBytesMax,
-        visitedKeysMax);
+        visitedKeysMax,
+        historyBytesMax);
   }
 
   /** The same limits with another quota. */
@@ -111,7 +123,22 @@ public record StoreLimits(
         txnDepthMax,
         newStoreBytesMax,
         answerBytesMax,
-        visitedKeysMax);
+        visitedKeysMax,
+        historyBytesMax);
+  }
+
+  /** The same limits with another amount of memory for old revisions. */
+  public StoreLimits withHistoryBytes(long newHistoryBytesMax) {
+    return new StoreLimits(
+        keyBytesMax,
+        valueBytesMax,
+        commandBytesMax,
+        txnOpsMax,
+        txnDepthMax,
+        storeBytesMax,
+        answerBytesMax,
+        visitedKeysMax,
+        newHistoryBytesMax);
   }
 
   /** Why a request breaks a rule of the API or one of these limits, or null if it does not. */

@@ -1,10 +1,12 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Request;
@@ -15,7 +17,10 @@ import dev.balsa.kv.tree.Tree;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store as it was after one command. It never changes, and holding it only costs the memory of
@@ -23,25 +28,41 @@ import java.util.concurrent.CancellationException;
  */
 public final class StoreView implements FrozenState {
   /** A store before its first command; etcd's revisions start at 1. */
-  static final StoreView EMPTY = new StoreView(Tree.EMPTY, 1, 0, 0, 0);
+  static final StoreView EMPTY =
+      new StoreView(Tree.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
 
   private final Tree tree;
   private final long revision;
   private final long appliedIndex;
-  private final long sizeBytes;
+  private final long pairBytes;
   private final long hash;
+  private final History history;
+  private final ControlState control;
 
-  StoreView(Tree tree, long revision, long appliedIndex, long sizeBytes, long hash) {
+  StoreView(
+      Tree tree,
+      long revision,
+      long appliedIndex,
+      long pairBytes,
+      long hash,
+      History history,
+      ControlState control) {
     this.tree = tree;
     this.revision = revision;
     this.appliedIndex = appliedIndex;
-    this.sizeBytes = sizeBytes;
+    this.pairBytes = pairBytes;
     this.hash = hash;
+    this.history = history;
+    this.control = control;
   }
 
   /** The same store after a later command that changed nothing. */
   StoreView unchangedAt(long index) {
-    return new StoreView(tree, revision, index, sizeBytes, hash);
+    return new StoreView(tree, revision, index, pairBytes, hash, history, control);
+  }
+
+  StoreView withControl(ControlState changed) {
+    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, changed);
   }
 
   /** The revision of the latest write, 1 before the first one. */
@@ -54,9 +75,76 @@ public final class StoreView implements FrozenState {
     return appliedIndex;
   }
 
-  /** The sum of {@link KeyValue#sizeBytes()}. */
+  /** The memory of the whole state, in bytes: {@link #liveBytes} and the history. */
   public long sizeBytes() {
-    return sizeBytes;
+    return liveBytes() + history.sizeBytes();
+  }
+
+  /**
+   * The memory that no compaction frees, in bytes: the sum of {@link KeyValue#sizeBytes()}, and the
+   * leases.
+   */
+  public long liveBytes() {
+    return pairBytes + control.sizeBytes();
+  }
+
+  /** The changes from {@link #compactRevision} up to {@link #revision}. */
+  public History history() {
+    return history;
+  }
+
+  /** The oldest revision that can be read and watched; 0 before the first compaction. */
+  public long compactRevision() {
+    return history.compactRevision();
+  }
+
+  /**
+   * The time that ticks have counted. It never runs faster than real time, and stands still without
+   * a leader.
+   */
+  public long logTimeMillis() {
+    return control.logTimeMillis();
+  }
+
+  /** The leases that have not ended. */
+  public Leases leases() {
+    return control.leases();
+  }
+
+  /** The raised alarms, the oldest first. */
+  public List<Alarm> alarms() {
+    return control.alarms();
+  }
+
+  /** The attributes that members have published, by their ids. */
+  public ImmutableTreeMap<Long, MemberAttributes> members() {
+    return control.members();
+  }
+
+  /** The present pair of a key, or null if the key is absent. */
+  public @Nullable KeyValue get(Bytes key) {
+    return tree.find(key);
+  }
+
+  /** Visits the present pairs of a range in order, until the visitor returns false. */
+  public void scan(KeyRange keys, Predicate<KeyValue> visitor) {
+    tree.scan(keys, visitor);
+  }
+
+  /**
+   * The pairs as they were at a revision. Takes about as long as a put for each key that was
+   * written since.
+   *
+   * @param oldRevision 0 or less for the current one
+   * @throws KvException if the revision is compacted or has not come
+   */
+  public RevisionView at(long oldRevision) {
+    long wanted = oldRevision > 0 ? oldRevision : revision;
+    OldRevisions.check(this, wanted);
+    return new RevisionView(
+        OldRevisions.undo(
+            tree, history.from(wanted + 1), wanted, KeyRange.ALL, RequestBudget.unlimited()),
+        wanted);
   }
 
   /** The number of keys. */
@@ -65,17 +153,17 @@ public final class StoreView implements FrozenState {
   }
 
   /**
-   * A hash of the revision and of every pair with its history. Equal content has equal hashes on
-   * every member and in every version of this format.
+   * A hash of the whole state but the applied index. Equal content has equal hashes on every member
+   * and in every version of this format.
    */
   public long stateHash() {
-    return ContentHash.mixed(hash + revision);
+    return ContentHash.mixed(hash + revision + history.hash() + control.hash());
   }
 
   /**
    * Reads, however much that is.
    *
-   * @throws KvException if the request is wrong or its revision is not the current one
+   * @throws KvException if the request is wrong or its revision is not kept
    */
   public RangeResponse range(RangeRequest request) {
     return range(request, RequestBudget.unlimited());
@@ -84,8 +172,8 @@ public final class StoreView implements FrozenState {
   /**
    * Reads within a budget.
    *
-   * @throws KvException if the request is wrong, its revision is not the current one, or the budget
-   *     does not suffice
+   * @throws KvException if the request is wrong, its revision is not kept, or the budget does not
+   *     suffice
    * @throws CancellationException if the budget says that the answer is not wanted any more
    */
   public RangeResponse range(RangeRequest request, RequestBudget budget) {
@@ -148,5 +236,13 @@ public final class StoreView implements FrozenState {
 
   long hash() {
     return hash;
+  }
+
+  long pairBytes() {
+    return pairBytes;
+  }
+
+  ControlState control() {
+    return control;
   }
 }

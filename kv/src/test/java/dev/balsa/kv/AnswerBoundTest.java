@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.requests.ControlResponse;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.ErrorResponse;
@@ -116,6 +117,7 @@ class AnswerBoundTest {
       case TxnResponse txn -> txn.responses().stream().mapToLong(each -> pairBytes(each)).sum();
       case PutSequentialResponse put -> 0;
       case AddResponse add -> 0;
+      case ControlResponse control -> 0;
       case ErrorResponse refused -> 0;
     };
   }

@@ -32,10 +32,20 @@ class CommandsTest {
   void theFormatIsFixed() {
     Command put = Some.command(300, Some.put("k", "vv"));
     assertThat(HexFormat.of().formatHex(Commands.encode(put).toArray()))
-        .isEqualTo("02" + "ac02" + "80808002" + "c0843d" + "01" + "016b" + "027676" + "00" + "00");
+        .isEqualTo(
+            "03"
+                + "ac02"
+                + "80808002"
+                + "c0843d"
+                + "80808020"
+                + "01"
+                + "016b"
+                + "027676"
+                + "00"
+                + "00");
     Response answer = new PutResponse(2, null);
     assertThat(HexFormat.of().formatHex(Commands.encodeResponse(answer).toArray()))
-        .isEqualTo("02" + "01" + "02" + "00");
+        .isEqualTo("03" + "01" + "02" + "00");
   }
 
   @Test
@@ -103,7 +113,7 @@ class CommandsTest {
   void deepNestingIsRefusedBeforeTheStackIsUsedUp() {
     byte[] deep = new byte[300_000];
     deep[0] = Commands.FORMAT;
-    for (int i = 4; i < deep.length; i += 3) {
+    for (int i = 5; i < deep.length; i += 3) {
       deep[i] = 4;
       if (i + 2 < deep.length) {
         deep[i + 2] = 1;
@@ -116,11 +126,11 @@ class CommandsTest {
 
   @Test
   void anAnnouncedLengthIsCheckedBeforeAnythingIsMadeOfIt() {
-    Bytes huge = Bytes.wrap(HexFormat.of().parseHex("02" + "000000" + "01" + "ffffffff07"));
+    Bytes huge = Bytes.wrap(HexFormat.of().parseHex("03" + "00000000" + "01" + "ffffffff07"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(huge))
         .withMessageContaining("announces 2147483647");
-    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("02" + "ffffffffffffffffffff01"));
+    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("03" + "ffffffffffffffffffff01"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(endless))
         .withMessageContaining("more than 64 bits");
@@ -130,7 +140,7 @@ class CommandsTest {
   void anotherFormatIsRefusedByName() {
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(Bytes.wrap(new byte[] {1, 0, 1})))
-        .withMessageContaining("is of format 1, and this version reads format 2 only");
+        .withMessageContaining("is of format 1, and this version reads format 3 only");
   }
 
   @Test

@@ -6,18 +6,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.codec.SnapshotOutput;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.PutRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class MalformedSnapshotTest {
   private static final Bytes KEY = Some.bytes("key");
-  private static final byte[] HEAD = "balsakv\1".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] HEAD = "balsakv\2".getBytes(StandardCharsets.US_ASCII);
 
   private final Some.Log log = new Some.Log();
 
@@ -51,8 +58,8 @@ class MalformedSnapshotTest {
   @Test
   void anotherFormatIsRefusedByItsNumber() throws IOException {
     byte[] whole = some();
-    whole[7] = 2;
-    expectRefused(whole, "is of format 2", "reads format 1 only", "use the version that wrote it");
+    whole[7] = 1;
+    expectRefused(whole, "is of format 1", "reads format 2 only", "use the version that wrote it");
   }
 
   @Test
@@ -66,7 +73,7 @@ class MalformedSnapshotTest {
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, which is not 0 to 67108880",
-        "at byte 15");
+        "at byte 22");
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX)),
         "ends in the middle of a key, 67108875 bytes short");
@@ -132,6 +139,13 @@ class MalformedSnapshotTest {
     log.apply(Some.put("key", "value"));
     log.apply(Some.put("a", "another"));
     log.apply(Some.put("zz", ""));
+    log.apply(new LeaseGrantRequest(7, 10));
+    log.apply(new PutRequest(KEY, KEY, 7, false, false, false));
+    log.apply(Some.delete("a", ""));
+    log.apply(new CompactionRequest(3));
+    log.apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT));
+    log.apply(
+        new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
     return SnapshotTest.written(log.store.freeze());
   }
 
@@ -160,6 +174,8 @@ class MalformedSnapshotTest {
     }
     out.varint(appliedIndex);
     out.varint(revision);
+    // No log time, leases, alarms, members, compaction or changes.
+    out.varint(0).varint(0).bytes(Bytes.wrap(new byte[2])).varint(0).varint(0);
     out.varint(pairs);
     return out;
   }
@@ -171,7 +187,7 @@ class MalformedSnapshotTest {
     out.varint(createRevision);
     out.varint(modRevision);
     out.varint(version);
-    out.varint(0);
+    out.varint(0).varint(0);
     return out;
   }
 }

@@ -3,13 +3,20 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseGrantResponse;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRenewResponse;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutResponse;
 import dev.balsa.kv.requests.PutSequentialRequest;
@@ -20,6 +27,8 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.kv.requests.ResponseOp;
+import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
 import java.math.BigInteger;
@@ -28,6 +37,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +48,14 @@ import org.jspecify.annotations.Nullable;
 final class Model {
   TreeMap<Bytes, KeyValue> pairs = new TreeMap<>();
   long revision = 1;
+  long compactRevision;
+  long logTimeMillis;
+  final TreeMap<Long, Lease> leases = new TreeMap<>();
+
+  /** Every change and the pairs of every revision, also the compacted ones. */
+  final List<Change> changes = new ArrayList<>();
+
+  final Map<Long, TreeMap<Bytes, KeyValue>> revisions = new HashMap<>(Map.of(1L, new TreeMap<>()));
   private TreeMap<Bytes, KeyValue> before = pairs;
   private boolean written;
 
@@ -58,10 +76,11 @@ final class Model {
         settle(txn);
       }
       Response response = run(request);
-      revision = now();
+      endRevision();
       return response;
     } catch (KvException refused) {
       pairs = before;
+      changes.removeIf(change -> change.revision() > revision);
       return new ErrorResponse(refused.error());
     }
   }
@@ -77,6 +96,7 @@ final class Model {
       case DeleteRangeRequest delete -> delete(delete);
       case PutSequentialRequest put -> sequential(put);
       case AddRequest add -> add(add);
+      case ControlRequest control -> control(control);
       case TxnRequest txn -> {
         List<ResponseOp> responses = new ArrayList<>();
         boolean succeeded = outcomes.get(txn);
@@ -88,17 +108,92 @@ final class Model {
     };
   }
 
+  private void endRevision() {
+    revision = now();
+    written = false;
+    revisions.put(revision, new TreeMap<>(pairs));
+  }
+
+  private void change(Bytes key, @Nullable KeyValue after) {
+    written = true;
+    int sub =
+        !changes.isEmpty() && changes.getLast().revision() == now()
+            ? changes.getLast().sub() + 1
+            : 0;
+    changes.add(
+        new Change(
+            now(), sub, key, after == null ? pairs.remove(key) : pairs.put(key, after), after));
+  }
+
+  private Response control(ControlRequest request) {
+    switch (request) {
+      case CompactionRequest(long to) -> {
+        refuseIf(to <= compactRevision, KvError.COMPACTED);
+        refuseIf(to > revision, KvError.FUTURE_REVISION);
+        compactRevision = to;
+      }
+      case LeaseGrantRequest(long id, long ttl) -> {
+        refuseIf(leases.containsKey(id), KvError.LEASE_EXISTS);
+        return new LeaseGrantResponse(revision, id, start(id, Math.max(1, ttl)));
+      }
+      case LeaseRenewRequest(List<Long> ids) -> {
+        return new LeaseRenewResponse(
+            revision,
+            ids.stream()
+                .map(id -> leases.containsKey(id) ? start(id, leases.get(id).ttlSeconds()) : 0)
+                .toList());
+      }
+      case LeaseRevokeRequest(long id) -> {
+        refuseIf(!leases.containsKey(id), KvError.LEASE_NOT_FOUND);
+        end(id);
+      }
+      case TickRequest(long from, long elapsed) -> {
+        logTimeMillis = Math.max(logTimeMillis, from + elapsed);
+        List.copyOf(leases.values()).stream()
+            .filter(lease -> lease.expiryMillis() <= logTimeMillis)
+            .sorted(Comparator.comparingLong(Lease::expiryMillis))
+            .forEach(lease -> end(lease.id()));
+      }
+      default -> throw new IllegalArgumentException("not in the model: " + request);
+    }
+    return new RevisionResponse(revision);
+  }
+
+  private static void refuseIf(boolean wrong, KvError error) {
+    if (wrong) {
+      throw new KvException(error);
+    }
+  }
+
+  private long start(long id, long ttl) {
+    leases.put(id, new Lease(id, ttl, logTimeMillis + 1000 * ttl + 500));
+    return ttl;
+  }
+
+  private void end(long id) {
+    keysOf(id).forEach(key -> change(key, null));
+    leases.remove(id);
+    endRevision();
+  }
+
+  List<Bytes> keysOf(long lease) {
+    return pairs.values().stream()
+        .filter(pair -> pair.lease() == lease)
+        .map(KeyValue::key)
+        .toList();
+  }
+
   private PutResponse put(PutRequest put) {
     KeyValue old = pairs.get(put.key());
-    if (put.lease() != 0) {
+    if (put.lease() != 0 && !leases.containsKey(put.lease())) {
       throw new KvException(KvError.LEASE_NOT_FOUND);
     }
     if (old == null && (put.ignoreValue() || put.ignoreLease())) {
       throw new KvException(KvError.KEY_NOT_FOUND);
     }
     written = true;
-    KeyValue created = new KeyValue(put.key(), put.value(), now(), now(), 1, 0);
-    pairs.put(
+    KeyValue created = new KeyValue(put.key(), put.value(), now(), now(), 1, put.lease());
+    change(
         put.key(),
         old == null
             ? created
@@ -108,7 +203,7 @@ final class Model {
                 old.createRevision(),
                 now(),
                 old.version() + 1,
-                0));
+                put.ignoreLease() ? old.lease() : put.lease()));
     return new PutResponse(now(), put.prevKv() ? old : null);
   }
 
@@ -139,7 +234,7 @@ final class Model {
     if (sum.bitLength() > 63) {
       throw new KvException(KvError.NO_SUM);
     }
-    put(PutRequest.of(add.key(), Bytes.utf8(sum.toString())));
+    put(new PutRequest(add.key(), Bytes.utf8(sum.toString()), 0, false, false, old != null));
     return new AddResponse(now(), sum.longValue());
   }
 
@@ -149,8 +244,7 @@ final class Model {
 
   private DeleteRangeResponse delete(DeleteRangeRequest delete) {
     List<KeyValue> gone = within(pairs, delete.key(), delete.rangeEnd());
-    gone.forEach(pair -> pairs.remove(pair.key()));
-    written |= !gone.isEmpty();
+    gone.forEach(pair -> change(pair.key(), null));
     return new DeleteRangeResponse(now(), gone.size(), delete.prevKv() ? gone : List.of());
   }
 
@@ -158,11 +252,14 @@ final class Model {
     if (range.revision() > revision) {
       throw new KvException(KvError.FUTURE_REVISION);
     }
-    if (range.revision() != 0 && range.revision() < revision) {
+    if (range.revision() != 0 && range.revision() < compactRevision) {
       throw new KvException(KvError.COMPACTED);
     }
     List<KeyValue> all =
-        within(range.revision() == 0 ? pairs : before, range.key(), range.rangeEnd());
+        within(
+            range.revision() == 0 ? pairs : Objects.requireNonNull(revisions.get(range.revision())),
+            range.key(),
+            range.rangeEnd());
     long count = all.size();
     if (range.countOnly()) {
       return new RangeResponse(now(), List.of(), false, count);

@@ -107,7 +107,8 @@ class RequestBudgetTest {
         Response expected = free.apply(request);
         for (int keys = 1; keys <= 200; keys = keys * 2) {
           Command command = Command.of(request, Some.limits(1 << 20, keys));
-          Response actual = new Changes(before.view(), RequestBudget.of(command)).run(command);
+          Response actual =
+              new Changes(before.view(), RequestBudget.of(command)).run(command.request());
           if (actual.equals(TOO_MANY)) {
             assertThat(allowed).as("%s with %d keys", request, keys).isFalse();
             refused++;

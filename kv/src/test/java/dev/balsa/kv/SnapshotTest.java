@@ -96,10 +96,12 @@ class SnapshotTest {
     log.apply(Some.put("a", "1"));
     log.apply(Some.put("b", ""));
     log.apply(Some.put("a", "23"));
+    String control = "0000" + "020000";
+    String history = "0003" + "020002" + "010002" + "010003" + "016101310202010000";
+    String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
+    String hashAndChecksum = "(([89a-f].)*[0-7].){2}";
     assertThat(HexFormat.of().formatHex(written(log.store.freeze())))
-        .startsWith(
-            "62616c73616b7601" + "030402" + "0161023233" + "02040200" + "016200" + "03030100")
-        .hasSize(2 * (8 + 3 + 9 + 7 + 10 + 5));
+        .matches("62616c73616b7602" + "0304" + control + history + pairs + hashAndChecksum);
   }
 
   @Test

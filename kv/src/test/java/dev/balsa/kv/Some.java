@@ -5,15 +5,21 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +58,7 @@ final class Some {
   /** Limits with others for the work of a request. */
   static StoreLimits limits(int answerBytesMax, long visitedKeysMax) {
     return new StoreLimits(
-        1 << 10, 1 << 20, 1 << 20, 128, 16, 1 << 30, answerBytesMax, visitedKeysMax);
+        1 << 10, 1 << 20, 1 << 20, 128, 16, 1 << 30, answerBytesMax, visitedKeysMax, 1 << 26);
   }
 
   /** Applies requests to a store as a node would. */
@@ -76,17 +82,39 @@ final class Some {
   /** Requests by chance, over few keys so that they meet. */
   static final class Requests {
     private final Random random;
+    private long tickedMillis;
 
     Requests(long seed) {
       random = new Random(seed);
     }
 
     Request any() {
-      return switch (random.nextInt(10)) {
+      return switch (random.nextInt(12)) {
         case 0 -> new PutSequentialRequest(key(), bytes("v" + random.nextInt(5)));
         case 1 -> new AddRequest(key(), random.nextInt(8) == 0 ? Long.MAX_VALUE : add());
+        case 2, 3 -> control();
         default -> op(0);
       };
+    }
+
+    private ControlRequest control() {
+      return switch (random.nextInt(10)) {
+        case 0 -> new CompactionRequest(random.nextInt(1, 50));
+        case 1, 2, 3 ->
+            new LeaseGrantRequest(
+                lease(), random.nextInt(20) == 0 ? Long.MAX_VALUE : random.nextInt(3));
+        case 4 -> new LeaseRevokeRequest(lease());
+        case 5 -> new LeaseRenewRequest(several(3, this::lease));
+        default -> {
+          // One in four is the tick before, once more.
+          tickedMillis += random.nextInt(4) == 0 ? 0 : 500;
+          yield new TickRequest(tickedMillis, 500);
+        }
+      };
+    }
+
+    private long lease() {
+      return one(new Long[] {-3L, 7L, Long.MAX_VALUE});
     }
 
     private long add() {
@@ -111,7 +139,7 @@ final class Some {
       return new PutRequest(
           key(),
           valued ? bytes("v" + random.nextInt(5)) : Bytes.EMPTY,
-          random.nextInt(40) == 0 ? 7 : 0,
+          random.nextInt(4) == 0 ? lease() : 0,
           random.nextBoolean(),
           touch,
           random.nextInt(12) == 0);

@@ -62,11 +62,13 @@ class StoreModelTest {
         errors.add(refused.error());
       }
     }
-    assertThat(kinds).hasSize(7);
+    assertThat(kinds).hasSize(10);
     assertThat(errors)
         .containsExactlyInAnyOrder(
             KvError.EMPTY_KEY,
             KvError.NO_SUM,
+            KvError.LEASE_EXISTS,
+            KvError.LEASE_TTL_TOO_LARGE,
             KvError.VALUE_PROVIDED,
             KvError.LEASE_PROVIDED,
             KvError.KEY_NOT_FOUND,
@@ -89,7 +91,7 @@ class StoreModelTest {
         sizeBytes += pair.sizeBytes();
       }
       assertThat(log.store.view().hash()).isEqualTo(hash);
-      assertThat(log.store.sizeBytes()).isEqualTo(sizeBytes);
+      assertThat(log.store.view().pairBytes()).isEqualTo(sizeBytes);
     }
   }
 

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MalformedBytesException;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
@@ -85,6 +86,7 @@ class StoreTest {
   void aTransactionThatFailsHalfWayChangesNothing() {
     log.apply(put("a", "1"));
     log.apply(put("a", "2"));
+    log.apply(new CompactionRequest(3));
     StoreView before = log.store.view();
     RangeRequest old =
         new RangeRequest(
@@ -157,7 +159,7 @@ class StoreTest {
   @Test
   void aWriteAboveTheQuotaIsRefusedAndAShrinkingOneIsNot() {
     log.apply(put("a", "x".repeat(100)));
-    long size = log.store.sizeBytes();
+    long size = log.store.view().liveBytes();
     assertThat(size).isEqualTo(KeyValue.OVERHEAD_BYTES + 101);
     ErrorResponse noSpace = new ErrorResponse(KvError.NO_SPACE);
     assertThat(log.apply(Some.command(size, put("b", "")))).isEqualTo(noSpace);
@@ -172,7 +174,8 @@ class StoreTest {
         .isInstanceOf(TxnResponse.class);
     assertThat(
             log.apply(
-                Some.command(log.store.sizeBytes() + KeyValue.OVERHEAD_BYTES + 1, put("c", ""))))
+                Some.command(
+                    log.store.view().liveBytes() + KeyValue.OVERHEAD_BYTES + 1, put("c", ""))))
         .isInstanceOf(PutResponse.class);
   }
 
@@ -180,8 +183,8 @@ class StoreTest {
   void storedBytesDoNotKeepTheirBatchInMemory() {
     log.apply(put("a", "1"));
     KeyValue pair = log.store.range(range("a", "")).kvs().getFirst();
-    assertThat(pair.key().sharedArray()).hasSize(1);
-    assertThat(pair.value().sharedArray()).hasSize(1);
+    assertThat(pair.key().sharedArray()).hasSize(2);
+    assertThat(pair.value().sharedArray()).hasSize(2);
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -69,6 +70,8 @@ public final class TransactionRequests implements StoreRequests {
   /** Notes what a request that was done has read and written. */
   private void note(Request request, Response response) {
     switch (request) {
+      case ControlRequest control ->
+          throw new IllegalArgumentException("a transaction cannot hold " + control);
       case RangeRequest range -> noteRead(range);
       case PutRequest put -> {
         if (put.prevKv() || put.ignoreValue() || put.ignoreLease()) {

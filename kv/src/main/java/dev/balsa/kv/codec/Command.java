@@ -10,13 +10,22 @@ import dev.balsa.kv.requests.Request;
  * @param storeBytesMax as {@link StoreLimits#storeBytesMax()}
  * @param answerBytesMax as {@link StoreLimits#answerBytesMax()}
  * @param visitedKeysMax as {@link StoreLimits#visitedKeysMax()}
+ * @param historyBytesMax as {@link StoreLimits#historyBytesMax()}
  * @param request what to do
  */
 public record Command(
-    long storeBytesMax, long answerBytesMax, long visitedKeysMax, Request request) {
+    long storeBytesMax,
+    long answerBytesMax,
+    long visitedKeysMax,
+    long historyBytesMax,
+    Request request) {
   /** A request under the limits of a member. */
   public static Command of(Request request, StoreLimits limits) {
     return new Command(
-        limits.storeBytesMax(), limits.answerBytesMax(), limits.visitedKeysMax(), request);
+        limits.storeBytesMax(),
+        limits.answerBytesMax(),
+        limits.visitedKeysMax(),
+        limits.historyBytesMax(),
+        request);
   }
 }

@@ -5,6 +5,7 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
@@ -29,17 +30,19 @@ public final class RequestCodec {
   private static final int TXN = 4;
   private static final int PUT_SEQUENTIAL = 5;
   private static final int ADD = 6;
+  private static final int CONTROL = 7;
 
   private RequestCodec() {}
 
   public static int sizeHint(Request request) {
     return switch (request) {
-      case PutRequest put -> 32 + put.key().length() + put.value().length();
-      case PutSequentialRequest put -> 32 + put.prefix().length() + put.value().length();
+      case PutRequest put -> 48 + put.key().length() + put.value().length();
+      case PutSequentialRequest put -> 48 + put.prefix().length() + put.value().length();
       case AddRequest add -> 32 + add.key().length();
       case RangeRequest range -> 64 + range.key().length() + range.rangeEnd().length();
       case DeleteRangeRequest delete -> 32 + delete.key().length() + delete.rangeEnd().length();
       case TxnRequest txn -> 256;
+      case ControlRequest control -> 64;
     };
   }
 
@@ -62,6 +65,7 @@ public final class RequestCodec {
         out.bytes(add.key());
         out.anyLong(add.delta());
       }
+      case ControlRequest control -> ControlCodec.write(control, out.octet(CONTROL));
       case RangeRequest range -> writeRange(range, out);
       case DeleteRangeRequest delete -> {
         out.octet(DELETE_RANGE);
@@ -86,6 +90,7 @@ public final class RequestCodec {
     return switch (type) {
       case PUT_SEQUENTIAL -> new PutSequentialRequest(in.bytes("prefix"), in.bytes("value"));
       case ADD -> new AddRequest(in.bytes("key"), in.anyLong("delta"));
+      case CONTROL -> ControlCodec.readRequest(in);
       default -> readOp(type, in, 1);
     };
   }
@@ -190,11 +195,11 @@ public final class RequestCodec {
 
   /** The order of the constants of every type written so is declared to be part of the format. */
   @SuppressWarnings("EnumOrdinal")
-  private static void constant(Enum<?> value, ByteWriter out) {
+  static void constant(Enum<?> value, ByteWriter out) {
     out.octet(value.ordinal());
   }
 
-  private static <E extends Enum<E>> E constant(ByteReader in, E[] constants) {
+  static <E extends Enum<E>> E constant(ByteReader in, E[] constants) {
     int ordinal = in.octet("a choice");
     if (ordinal >= constants.length) {
       throw in.malformed("has " + ordinal + " for one of " + constants.length + " choices");

@@ -3,6 +3,7 @@ package dev.balsa.kv.codec;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.requests.ControlResponse;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyValue;
@@ -25,6 +26,7 @@ public final class ResponseCodec {
   private static final int PUT_SEQUENTIAL = 5;
   private static final int ERROR = 6;
   private static final int ADD = 7;
+  private static final int CONTROL = 8;
 
   /** Room for the numbers of an answer without pairs. */
   private static final int SIZE_LEAST = 32;
@@ -44,6 +46,7 @@ public final class ResponseCodec {
           SIZE_LEAST + txn.responses().stream().mapToInt(ResponseCodec::sizeHint).sum();
       case PutSequentialResponse put -> SIZE_LEAST + put.key().length();
       case AddResponse add -> SIZE_LEAST;
+      case ControlResponse control -> SIZE_LEAST;
       case ErrorResponse refused -> SIZE_LEAST;
     };
   }
@@ -105,6 +108,7 @@ public final class ResponseCodec {
         out.varint(txn.responses().size());
         txn.responses().forEach(each -> write(each, out));
       }
+      case ControlResponse control -> ControlCodec.write(control, out.octet(CONTROL));
       case ErrorResponse refused -> {
         out.octet(ERROR);
         out.varint(refused.error().number());
@@ -118,6 +122,7 @@ public final class ResponseCodec {
       case PUT_SEQUENTIAL -> new PutSequentialResponse(in.varint("revision"), in.bytes("key"));
       case ADD -> new AddResponse(in.varint("revision"), in.anyLong("sum"));
       case ERROR -> new ErrorResponse(KvError.of(in.varint("error")));
+      case CONTROL -> ControlCodec.readResponse(in);
       default -> readOp(type, in, 1);
     };
   }

@@ -14,6 +14,9 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
   /** As a range end: no end. One zero byte, which as an ordinary end would enclose nothing. */
   public static final Bytes NO_END = Bytes.wrap(new byte[] {0});
 
+  /** Every key. */
+  public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
+
   /**
    * The keys that a request of etcd's API means by a key and a range end.
    *

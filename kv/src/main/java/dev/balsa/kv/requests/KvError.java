@@ -49,7 +49,13 @@ public enum KvError {
   NO_SUM(
       16,
       Code.INVALID_ARGUMENT,
-      "balsa: the value of the key is no number, or the sum has more than 64 bits");
+      "balsa: the value of the key is no number, or the sum has more than 64 bits"),
+  /** A lease has this id already. */
+  LEASE_EXISTS(17, Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
+  /** The time to live is above {@link LeaseGrantRequest#TTL_SECONDS_MAX}. */
+  LEASE_TTL_TOO_LARGE(18, Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
+  /** Clients have raised as many alarms as the store keeps. */
+  TOO_MANY_ALARMS(19, Code.RESOURCE_EXHAUSTED, "balsa: too many alarms are raised; disarm some");
 
   /** The kinds of errors that clients of etcd tell apart, with the numbers gRPC gives them. */
   public enum Code {
@@ -59,6 +65,8 @@ public enum KvError {
     NOT_FOUND(5),
     /** Something is used up. */
     RESOURCE_EXHAUSTED(8),
+    /** The state does not allow it. */
+    FAILED_PRECONDITION(9),
     /** It asks for a revision that is past or does not exist yet. */
     OUT_OF_RANGE(11);
 

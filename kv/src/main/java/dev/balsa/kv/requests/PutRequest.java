@@ -7,8 +7,8 @@ import dev.balsa.core.Bytes;
  *
  * @param key at least one byte
  * @param value may be empty; must be empty with {@code ignoreValue}
- * @param lease the lease to hang the key on, 0 for none; no lease exists yet, so any other is
- *     answered with {@link KvError#LEASE_NOT_FOUND}
+ * @param lease the lease to hang the key on, 0 for none; an unknown one is answered with {@link
+ *     KvError#LEASE_NOT_FOUND}
  * @param prevKv whether to answer with the pair that was there before
  * @param ignoreValue whether to keep the value that is there and only raise the revision; the key
  *     must exist

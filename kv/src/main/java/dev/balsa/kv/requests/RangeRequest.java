@@ -8,9 +8,8 @@ import dev.balsa.core.Bytes;
  * @param key the first key, at least one byte
  * @param rangeEnd as in {@link KeyRange#of}
  * @param limit the most pairs to answer with, 0 for all
- * @param revision the revision to read at, 0 for the current one; history is not kept yet, so an
- *     older one is answered with {@link KvError#COMPACTED} and one that has not come with {@link
- *     KvError#FUTURE_REVISION}
+ * @param revision the revision to read at, 0 for the current one; a compacted one is answered with
+ *     {@link KvError#COMPACTED} and one that has not come with {@link KvError#FUTURE_REVISION}
  * @param sortOrder ascending by key unless asked otherwise
  * @param sortTarget what to sort by
  * @param serializable whether the answer may come from the asked member's own state, which may be

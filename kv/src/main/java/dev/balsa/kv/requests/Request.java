@@ -1,4 +1,5 @@
 package dev.balsa.kv.requests;
 
 /** A client's request to the store. */
-public sealed interface Request permits RequestOp, PutSequentialRequest, AddRequest {}
+public sealed interface Request
+    permits RequestOp, PutSequentialRequest, AddRequest, ControlRequest {}

@@ -2,7 +2,7 @@ package dev.balsa.kv.requests;
 
 /** The answer to a {@link Request}. */
 public sealed interface Response
-    permits ResponseOp, PutSequentialResponse, AddResponse, ErrorResponse {
+    permits ResponseOp, PutSequentialResponse, AddResponse, ControlResponse, ErrorResponse {
   /**
    * This answer as the kind it must be.
    *

@@ -100,7 +100,7 @@ final class Leaf extends Node {
     int middle = pairs.length / 2;
     return new Halves(
         new Leaf(Arrays.copyOf(pairs, middle)),
-        pairs[middle].key(),
+        pairs[middle].copyOfKey(),
         new Leaf(Arrays.copyOfRange(pairs, middle, pairs.length)));
   }
 }

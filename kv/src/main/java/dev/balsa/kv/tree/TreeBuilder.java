@@ -33,7 +33,7 @@ public final class TreeBuilder {
     pairs[filled++] = pair;
     if (filled == pairs.length) {
       leaves.add(Leaf.of(pairs));
-      firstKeys.add(pairs[0].key());
+      firstKeys.add(pairs[0].copyOfKey());
       pairs = nextLeaf();
       filled = 0;
     }

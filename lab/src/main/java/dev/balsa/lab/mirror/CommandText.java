@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyRange;
@@ -135,6 +136,7 @@ public final class CommandText {
         }
       }
       case RangeRequest read -> {}
+      case ControlRequest control -> {}
     }
   }
 
@@ -157,6 +159,7 @@ public final class CommandText {
       return;
     }
     switch (request) {
+      case ControlRequest control -> {}
       case PutRequest put -> {
         if (!put.ignoreValue()) {
           fields.put(put.key(), value(put.value()));

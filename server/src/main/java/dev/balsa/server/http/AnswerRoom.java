@@ -3,6 +3,7 @@ package dev.balsa.server.http;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
@@ -68,6 +69,7 @@ public final class AnswerRoom {
       case PutRequest put -> put.prevKv() ? bytes(put.key(), Bytes.EMPTY, now) : 0;
       case PutSequentialRequest put -> 0;
       case AddRequest add -> 0;
+      case ControlRequest control -> 0;
       case DeleteRangeRequest delete ->
           delete.prevKv() ? bytes(delete.key(), delete.rangeEnd(), now) : 0;
       case RangeRequest range -> range.countOnly() ? 0 : bytes(range.key(), range.rangeEnd(), now);

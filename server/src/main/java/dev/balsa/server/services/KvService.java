@@ -7,6 +7,7 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.requests.ControlResponse;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutSequentialResponse;
@@ -163,6 +164,7 @@ public final class KvService {
       }
       case PutSequentialResponse put -> throw unknown(put);
       case AddResponse add -> throw unknown(add);
+      case ControlResponse control -> throw unknown(control);
     }
   }
 

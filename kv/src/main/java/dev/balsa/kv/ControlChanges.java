@@ -1,0 +1,176 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.AlarmResponse;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.ControlRequest;
+import dev.balsa.kv.requests.ControlResponse;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseGrantResponse;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRenewResponse;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.kv.requests.TickRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Does a {@link ControlRequest} on a draft. */
+final class ControlChanges {
+  /**
+   * A tick ends no further lease once it has deleted this many keys. A lease without keys counts as
+   * one.
+   */
+  static final int EXPIRED_KEYS_PER_TICK = 1000;
+
+  /** The most alarms that clients may raise. */
+  static final int ALARMS_MAX = 256;
+
+  private final StoreView before;
+  private final Draft draft;
+
+  ControlChanges(StoreView before, Draft draft) {
+    this.before = before;
+    this.draft = draft;
+  }
+
+  /** Throws a {@link KvException} to refuse the request. */
+  ControlResponse run(ControlRequest request) {
+    return switch (request) {
+      case CompactionRequest compaction -> compact(compaction.revision());
+      case LeaseGrantRequest grant -> grant(grant);
+      case LeaseRevokeRequest revoke -> revoke(revoke.id());
+      case LeaseRenewRequest renew -> renew(renew.ids());
+      case TickRequest tick -> tick(tick);
+      case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
+      case MemberAttributesRequest member -> {
+        draft.control(draft.control().withMember(member.attributes()));
+        yield done();
+      }
+    };
+  }
+
+  private RevisionResponse compact(long revision) {
+    if (revision <= OldRevisions.etcdCompactRevision(before)) {
+      throw new KvException(KvError.COMPACTED);
+    }
+    if (revision > before.revision()) {
+      throw new KvException(KvError.FUTURE_REVISION);
+    }
+    draft.compact(revision);
+    return done();
+  }
+
+  private LeaseGrantResponse grant(LeaseGrantRequest request) {
+    long id = request.id() != 0 ? request.id() : unusedId();
+    if (leases().get(id) != null) {
+      throw new KvException(KvError.LEASE_EXISTS);
+    }
+    long ttlSeconds = Math.max(1, request.ttlSeconds());
+    start(id, ttlSeconds);
+    return new LeaseGrantResponse(draft.revision(), id, ttlSeconds);
+  }
+
+  /**
+   * The same on every member. It depends on the index, so that the id of an ended lease does not
+   * come again.
+   */
+  private long unusedId() {
+    long seed = ContentHash.add(before.stateHash(), before.appliedIndex());
+    long id = 0;
+    while (id == 0 || leases().get(id) != null) {
+      id = ContentHash.mixed(seed++) >>> 1;
+    }
+    return id;
+  }
+
+  private LeaseRenewResponse renew(List<Long> ids) {
+    List<Long> ttlSeconds = new ArrayList<>(ids.size());
+    for (long id : ids) {
+      Lease lease = leases().get(id);
+      ttlSeconds.add(lease == null ? 0 : lease.ttlSeconds());
+      if (lease != null) {
+        start(id, lease.ttlSeconds());
+      }
+    }
+    return new LeaseRenewResponse(draft.revision(), ttlSeconds);
+  }
+
+  private void start(long id, long ttlSeconds) {
+    Lease lease = Lease.startingAt(before.logTimeMillis(), id, ttlSeconds);
+    draft.control(draft.control().withLeases(leases().with(lease)));
+  }
+
+  private RevisionResponse revoke(long id) {
+    Lease lease = leases().get(id);
+    if (lease == null) {
+      throw new KvException(KvError.LEASE_NOT_FOUND);
+    }
+    end(lease);
+    return done();
+  }
+
+  private RevisionResponse tick(TickRequest tick) {
+    long now = Math.max(before.logTimeMillis(), tick.fromMillis() + tick.elapsedMillis());
+    draft.control(draft.control().withLogTime(now));
+    int keys = 0;
+    for (Lease due = leases().due(now);
+        due != null && keys < EXPIRED_KEYS_PER_TICK;
+        due = leases().due(now)) {
+      keys += Math.max(1, end(due));
+    }
+    return done();
+  }
+
+  /** Returns the number of deleted keys. */
+  private int end(Lease lease) {
+    List<Bytes> keys = leases().keys(lease.id());
+    for (Bytes key : keys) {
+      draft.delete(Objects.requireNonNull(draft.tree().find(key)));
+    }
+    draft.endRevision();
+    draft.control(draft.control().withLeases(leases().without(lease)));
+    return keys.size();
+  }
+
+  private List<Alarm> alarm(AlarmRequest request) {
+    Alarm alarm = new Alarm(request.memberId(), request.type());
+    boolean none = alarm.type() == Alarm.Type.NONE;
+    return switch (request.action()) {
+      case GET ->
+          before.alarms().stream().filter(each -> none || each.type() == alarm.type()).toList();
+      case ACTIVATE -> none ? List.of() : activate(alarm);
+      case DEACTIVATE -> deactivate(alarm);
+    };
+  }
+
+  private List<Alarm> activate(Alarm alarm) {
+    draft.control(draft.control().withAlarm(alarm, true));
+    if (draft.control().alarms().size() > ALARMS_MAX) {
+      throw new KvException(KvError.TOO_MANY_ALARMS);
+    }
+    return List.of(alarm);
+  }
+
+  private List<Alarm> deactivate(Alarm alarm) {
+    draft.control(draft.control().withAlarm(alarm, false));
+    if (alarm.type() == Alarm.Type.NOSPACE) {
+      draft.control(draft.control().withAlarm(Alarm.QUOTA, false));
+    }
+    return draft.control().alarms().equals(before.alarms()) ? List.of() : List.of(alarm);
+  }
+
+  private Leases leases() {
+    return draft.control().leases();
+  }
+
+  private RevisionResponse done() {
+    return new RevisionResponse(draft.revision());
+  }
+}

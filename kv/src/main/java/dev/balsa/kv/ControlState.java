@@ -1,0 +1,106 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.ByteReader;
+import dev.balsa.core.ByteWriter;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.codec.ControlCodec;
+import dev.balsa.kv.codec.SnapshotInput;
+import dev.balsa.kv.codec.SnapshotOutput;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.MemberAttributes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The state of a store beside its keys and their history. Most writes leave it as it is. */
+record ControlState(
+    long logTimeMillis,
+    Leases leases,
+    List<Alarm> alarms,
+    ImmutableTreeMap<Long, MemberAttributes> members) {
+  static final ControlState EMPTY =
+      new ControlState(0, Leases.EMPTY, List.of(), ImmutableTreeMap.empty());
+
+  ControlState withLogTime(long millis) {
+    return new ControlState(millis, leases, alarms, members);
+  }
+
+  ControlState withLeases(Leases newLeases) {
+    return new ControlState(logTimeMillis, newLeases, alarms, members);
+  }
+
+  ControlState withAlarm(Alarm alarm, boolean raised) {
+    if (alarms.contains(alarm) == raised) {
+      return this;
+    }
+    List<Alarm> changed = new ArrayList<>(alarms);
+    if (!changed.remove(alarm)) {
+      changed.add(alarm);
+    }
+    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members);
+  }
+
+  ControlState withMember(MemberAttributes member) {
+    return new ControlState(
+        logTimeMillis,
+        leases,
+        alarms,
+        member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member));
+  }
+
+  /** Whether anything here ends by log time, so that the leader has to propose ticks. */
+  boolean needsTicks() {
+    return !leases.isEmpty();
+  }
+
+  /** The memory that counts against the quota. Alarms and members are few. */
+  long sizeBytes() {
+    return leases.sizeBytes();
+  }
+
+  long hash() {
+    return ContentHash.mixed(
+        ContentHash.add(ContentHash.add(leases.hash(), logTimeMillis), alarmsAndMembers()));
+  }
+
+  private Bytes alarmsAndMembers() {
+    ByteWriter out = new ByteWriter(16);
+    ControlCodec.writeList(alarms, out, alarm -> ControlCodec.writeAlarm(alarm, out));
+    ControlCodec.writeList(members.values(), out, member -> ControlCodec.writeMember(member, out));
+    return out.written();
+  }
+
+  /** Writes this part of a snapshot. The pairs say which keys a lease has. */
+  void write(SnapshotOutput out) throws IOException {
+    out.buffer().varint(logTimeMillis).varint(leases.size());
+    for (Lease lease : leases.all()) {
+      out.buffer().varint(lease.id()).varint(lease.ttlSeconds()).varint(lease.expiryMillis());
+      out.flow();
+    }
+    out.buffer().bytes(alarmsAndMembers());
+  }
+
+  static ControlState read(SnapshotInput in) throws IOException {
+    long logTimeMillis = in.varint("the log time", 0, Long.MAX_VALUE);
+    Leases leases = Leases.EMPTY;
+    for (long left = in.varint("the number of leases", 0, Integer.MAX_VALUE); left > 0; left--) {
+      leases =
+          leases.with(
+              new Lease(
+                  in.varint(),
+                  in.varint("a time to live", 1, LeaseGrantRequest.TTL_SECONDS_MAX),
+                  in.varint()));
+    }
+    ByteReader rest =
+        new ByteReader("the list of alarms and members", in.bytes("alarms and members"));
+    List<Alarm> alarms = ControlCodec.readList(rest, () -> ControlCodec.readAlarm(rest));
+    ControlState state = new ControlState(logTimeMillis, leases, alarms, ImmutableTreeMap.empty());
+    for (MemberAttributes member :
+        ControlCodec.readList(rest, () -> ControlCodec.readMember(rest))) {
+      state = state.withMember(member);
+    }
+    rest.end();
+    return state;
+  }
+}

@@ -1,0 +1,112 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.tree.Tree;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store while one command changes it. It keeps pairs, history, leases, sizes and hash in step. It
+ * shares its structures with the published view and alters none, so a command that fails half way
+ * needs no undoing.
+ */
+final class Draft {
+  private Tree tree;
+  private History history;
+  private ControlState control;
+  private long pairBytes;
+  private long pairHash;
+  private long nextRevision;
+  private int nextSub;
+  private boolean hasPut;
+
+  Draft(StoreView before) {
+    this.tree = before.tree();
+    this.history = before.history();
+    this.control = before.control();
+    this.pairBytes = before.pairBytes();
+    this.pairHash = before.hash();
+    this.nextRevision = before.revision() + 1;
+  }
+
+  Tree tree() {
+    return tree;
+  }
+
+  History history() {
+    return history;
+  }
+
+  ControlState control() {
+    return control;
+  }
+
+  void control(ControlState changed) {
+    control = changed;
+  }
+
+  long revision() {
+    return nextSub > 0 ? nextRevision : nextRevision - 1;
+  }
+
+  /** As {@link StoreView#liveBytes}. */
+  long liveBytes() {
+    return pairBytes + control.sizeBytes();
+  }
+
+  boolean hasPut() {
+    return hasPut;
+  }
+
+  /** Gives the following changes a revision of their own. */
+  void endRevision() {
+    nextRevision = revision() + 1;
+    nextSub = 0;
+  }
+
+  /** Writes a key whose present pair is {@code old}. The lease must be 0 or exist. */
+  void put(@Nullable KeyValue old, Bytes key, Bytes value, long lease) {
+    KeyValue pair =
+        old == null
+            ? new KeyValue(key, value, nextRevision, nextRevision, 1, lease, nextSub)
+            : new KeyValue(
+                key, value, old.createRevision(), nextRevision, old.version() + 1, lease, nextSub);
+    if (old != null) {
+      subtract(old, lease);
+    }
+    if (lease != 0 && (old == null || old.lease() != lease)) {
+      control = control.withLeases(control.leases().attached(pair));
+    }
+    tree = tree.with(pair);
+    pairBytes += pair.sizeBytes();
+    pairHash += ContentHash.of(pair);
+    history = history.with(new Change(nextRevision, nextSub++, key, old, pair));
+    hasPut = true;
+  }
+
+  /** Deletes a pair of the tree. */
+  void delete(KeyValue pair) {
+    subtract(pair, 0);
+    tree = tree.without(pair.key());
+    history = history.with(new Change(nextRevision, nextSub++, pair.key(), pair, null));
+  }
+
+  private void subtract(KeyValue old, long nextLease) {
+    pairBytes -= old.sizeBytes();
+    pairHash -= ContentHash.of(old);
+    if (old.lease() != 0 && old.lease() != nextLease) {
+      control = control.withLeases(control.leases().detached(old));
+    }
+  }
+
+  /** Does nothing if the history begins there or later. */
+  void compact(long revision) {
+    if (revision > history.compactRevision()) {
+      history = history.compacted(revision);
+    }
+  }
+
+  StoreView published(long index) {
+    return new StoreView(tree, revision(), index, pairBytes, pairHash, history, control);
+  }
+}

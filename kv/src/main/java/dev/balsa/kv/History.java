@@ -1,0 +1,197 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
+
+/** The changes of a store from its latest compaction on, ordered by revision and sub. Immutable. */
+public final class History {
+  static final History EMPTY = startingAt(0);
+
+  private static final int CHUNK = HistoryChunk.CHANGES_MAX;
+
+  /*
+   * A position counts slots from the start of the first chunk. Members that have restored a snapshot
+   * cut their chunks elsewhere, so no answer may depend on a position.
+   */
+  private final HistoryChunk[] full;
+  private final HistoryChunk last;
+  private final int start;
+  private final long compactRevision;
+  private final long fullBytes;
+  private final long fullHash;
+
+  private History(
+      HistoryChunk[] full,
+      HistoryChunk last,
+      int start,
+      long compactRevision,
+      long fullBytes,
+      long fullHash) {
+    this.full = full;
+    this.last = last;
+    this.start = start;
+    this.compactRevision = compactRevision;
+    this.fullBytes = fullBytes;
+    this.fullHash = fullHash;
+  }
+
+  static History startingAt(long compactRevision) {
+    return new History(new HistoryChunk[0], HistoryChunk.EMPTY, 0, compactRevision, 0, 0);
+  }
+
+  /** The oldest revision that can be read and watched; 0 before the first compaction. */
+  public long compactRevision() {
+    return compactRevision;
+  }
+
+  /** The number of changes. */
+  public int size() {
+    return end() - start;
+  }
+
+  /** The memory of the changes and of the pairs that they have replaced, in bytes. */
+  public long sizeBytes() {
+    return fullBytes + last.sizeBytes();
+  }
+
+  /**
+   * The kept changes of a revision and all later ones, as an immutable list with random access.
+   * Takes logarithmic time and copies nothing. A caller that must miss no change checks {@link
+   * #compactRevision} first.
+   */
+  public List<Change> from(long revision) {
+    return new Suffix(position(revision));
+  }
+
+  long hash() {
+    return fullHash + last.hash() + ContentHash.mixed(compactRevision);
+  }
+
+  History with(Change change) {
+    HistoryChunk grown = last.with(change);
+    if (grown.size() < CHUNK) {
+      return new History(full, grown, start, compactRevision, fullBytes, fullHash);
+    }
+    HistoryChunk[] more = Arrays.copyOf(full, full.length + 1);
+    more[full.length] = grown;
+    return new History(
+        more,
+        HistoryChunk.EMPTY,
+        start,
+        compactRevision,
+        fullBytes + grown.sizeBytes(),
+        fullHash + grown.hash());
+  }
+
+  /** Drops whole chunks unseen, and copies only those that hold the revision itself. */
+  History compacted(long revision) {
+    int first = position(revision);
+    int lastTouched = position(revision + 1) / CHUNK;
+    int dropped = first / CHUNK;
+    HistoryChunk[] kept = Arrays.copyOfRange(full, dropped, full.length);
+    long bytes = 0;
+    long hash = 0;
+    for (int i = 0; i < kept.length; i++) {
+      if (dropped + i <= lastTouched) {
+        kept[i] = kept[i].compacted(revision);
+      }
+      bytes += kept[i].sizeBytes();
+      hash += kept[i].hash();
+    }
+    return new History(
+        kept,
+        lastTouched == full.length ? last.compacted(revision) : last,
+        first % CHUNK,
+        revision,
+        bytes,
+        hash);
+  }
+
+  /** The least revision after which the changes take at most so many bytes. */
+  long revisionThatLeaves(long bytes) {
+    long left = sizeBytes();
+    int position = start;
+    for (int i = 0; i < full.length && left - full[i].sizeBytes() > bytes; i++) {
+      left -= full[i].sizeBytes();
+      position = (i + 1) * CHUNK;
+    }
+    long revision = compactRevision;
+    for (; left > bytes; position++) {
+      left -= at(position).sizeBytes();
+      revision = at(position).revision();
+    }
+    return revision;
+  }
+
+  /** The first change of a key after a revision. */
+  @Nullable Change firstAfter(long revision, Bytes key) {
+    long keyHash = HistoryChunk.keyHash(key);
+    int first = position(revision + 1);
+    for (int chunk = first / CHUNK; chunk <= full.length; chunk++) {
+      if (chunk == full.length || full[chunk].mayHave(keyHash)) {
+        int to = Math.min(end(), (chunk + 1) * CHUNK);
+        for (int i = Math.max(first, chunk * CHUNK); i < to; i++) {
+          if (at(i).key().equals(key)) {
+            return at(i);
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  private int end() {
+    return full.length * CHUNK + last.size();
+  }
+
+  private Change at(int position) {
+    int chunk = position / CHUNK;
+    return (chunk < full.length ? full[chunk] : last).get(position % CHUNK);
+  }
+
+  /**
+   * The position of the first change that is not before a revision. Searches from the end, where
+   * watchers read.
+   */
+  private int position(long revision) {
+    int high = end();
+    int step = 1;
+    while (high - step >= start && at(high - step).revision() >= revision) {
+      high -= step;
+      step *= 2;
+    }
+    int low = Math.max(start, high - step);
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (at(middle).revision() < revision) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private final class Suffix extends AbstractList<Change> implements RandomAccess {
+    private final int first;
+
+    Suffix(int first) {
+      this.first = first;
+    }
+
+    @Override
+    public Change get(int index) {
+      return at(first + Objects.checkIndex(index, size()));
+    }
+
+    @Override
+    public int size() {
+      return end() - first;
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The leases of a store, and the keys that are attached to each. Immutable. */
+public final class Leases {
+  /** The memory of a lease, in bytes. */
+  static final int LEASE_BYTES = 256;
+
+  /** The memory that attaching a key takes beside a copy of the key, in bytes. */
+  static final int ATTACHMENT_BYTES = 100;
+
+  static final Leases EMPTY = new Leases(ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 0, 0);
+
+  private record WithKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys) {}
+
+  private final ImmutableTreeMap<Long, WithKeys> byId;
+  private final ImmutableTreeMap<Lease, Lease> byExpiry;
+  private final long sizeBytes;
+  private final long hash;
+
+  private Leases(
+      ImmutableTreeMap<Long, WithKeys> byId,
+      ImmutableTreeMap<Lease, Lease> byExpiry,
+      long sizeBytes,
+      long hash) {
+    this.byId = byId;
+    this.byExpiry = byExpiry;
+    this.sizeBytes = sizeBytes;
+    this.hash = hash;
+  }
+
+  /** The number of leases. */
+  public int size() {
+    return byId.size();
+  }
+
+  /** Whether there is no lease. */
+  public boolean isEmpty() {
+    return byId.isEmpty();
+  }
+
+  /** The lease with an id, or null if there is none. */
+  public @Nullable Lease get(long id) {
+    WithKeys found = byId.get(id);
+    return found == null ? null : found.lease;
+  }
+
+  /** A new list of all leases, the next to expire first. */
+  public List<Lease> all() {
+    return byExpiry.values();
+  }
+
+  /** The keys of a lease, in order; none if there is no such lease. */
+  public List<Bytes> keys(long id) {
+    WithKeys found = byId.get(id);
+    return found == null ? List.of() : found.keys.keys();
+  }
+
+  /** The next lease to expire, if its time has come. */
+  @Nullable Lease due(long logTimeMillis) {
+    Lease next = byExpiry.first();
+    return next != null && next.expiryMillis() <= logTimeMillis ? next : null;
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Leaves the keys out: the hash of a pair covers its lease. */
+  long hash() {
+    return hash;
+  }
+
+  /** Adds a lease, or replaces the one with its id and keeps the keys. */
+  Leases with(Lease lease) {
+    WithKeys old = byId.get(lease.id());
+    if (old == null) {
+      return new Leases(
+          byId.with(lease.id(), new WithKeys(lease, ImmutableTreeMap.empty())),
+          byExpiry.with(lease, lease),
+          sizeBytes + LEASE_BYTES,
+          hash + lease.contentHash());
+    }
+    return old.lease.equals(lease)
+        ? this
+        : new Leases(
+            byId.with(lease.id(), new WithKeys(lease, old.keys)),
+            byExpiry.without(old.lease).with(lease, lease),
+            sizeBytes,
+            hash + lease.contentHash() - old.lease.contentHash());
+  }
+
+  /** Removes a lease whose keys are detached. */
+  Leases without(Lease lease) {
+    return new Leases(
+        byId.without(lease.id()),
+        byExpiry.without(lease),
+        sizeBytes - LEASE_BYTES,
+        hash - lease.contentHash());
+  }
+
+  /** Attaches a pair to the lease that it names, which must exist. */
+  Leases attached(KeyValue pair) {
+    WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
+    Bytes key = pair.copyOfKey();
+    return withKeys(old.lease, old.keys.with(key, key), ATTACHMENT_BYTES + key.length());
+  }
+
+  Leases detached(KeyValue pair) {
+    WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
+    return withKeys(
+        old.lease, old.keys.without(pair.key()), -ATTACHMENT_BYTES - pair.key().length());
+  }
+
+  private Leases withKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys, int moreBytes) {
+    return new Leases(
+        byId.with(lease.id(), new WithKeys(lease, keys)), byExpiry, sizeBytes + moreBytes, hash);
+  }
+}

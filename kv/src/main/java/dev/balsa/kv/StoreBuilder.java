@@ -1,0 +1,147 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.tree.Tree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Makes a store outside of a cluster, from changes that have their revisions already: for an import
+ * or a restore. Changes come in the order of revision and sub; leases may come at any time. For one
+ * thread.
+ */
+public final class StoreBuilder {
+  private Tree tree;
+  private History history;
+  private ControlState control;
+  private long revision;
+  private int sub = Integer.MAX_VALUE;
+  private final Map<Long, Long> ttlSecondsById = new TreeMap<>();
+
+  /** Begins with an empty store. */
+  public StoreBuilder() {
+    this(StoreView.EMPTY);
+  }
+
+  /**
+   * Begins with the state of a store, without the alarms and members of its cluster. Leases get
+   * their full time again.
+   */
+  public StoreBuilder(StoreView view) {
+    tree = view.tree();
+    history = view.history();
+    revision = view.revision();
+    control = view.control();
+    for (Alarm alarm : view.alarms()) {
+      control = control.withAlarm(alarm, false);
+    }
+    for (long id : view.members().keys()) {
+      control = control.withMember(new MemberAttributes(id, "", List.of(), List.of()));
+    }
+    view.leases().all().forEach(lease -> ttlSecondsById.put(lease.id(), lease.ttlSeconds()));
+  }
+
+  /**
+   * Writes a pair at its own {@link KeyValue#modRevision} and {@link KeyValue#sub}.
+   *
+   * @throws IllegalArgumentException if it does not come after the last change, or no store can
+   *     have it
+   */
+  public void put(KeyValue pair) {
+    Check.range("the length of a key", pair.key().length(), 1, Snapshot.BYTES_MAX);
+    Check.range("the length of a value", pair.value().length(), 0, Snapshot.BYTES_MAX);
+    Check.range("createRevision", pair.createRevision(), 2, pair.modRevision());
+    Check.range("version", pair.version(), 1, Long.MAX_VALUE);
+    add(new Change(pair.modRevision(), pair.sub(), pair.key(), tree.find(pair.key()), pair));
+    tree = tree.with(pair);
+  }
+
+  /**
+   * Deletes a key, which may be absent if its pair was compacted.
+   *
+   * @throws IllegalArgumentException if it does not come after the last change
+   */
+  public void delete(Bytes key, long atRevision, int atSub) {
+    KeyValue old = tree.find(key);
+    add(new Change(atRevision, atSub, key, old, null));
+    tree = old == null ? tree : tree.without(key);
+  }
+
+  private void add(Change change) {
+    if (change.sub() < 0
+        || change.revision() < revision
+        || (change.revision() == revision && change.sub() <= sub)) {
+      throw new IllegalArgumentException(
+          "change %s of revision %s is out of order: the store is at revision %s"
+              .formatted(change.sub(), change.revision(), revision));
+    }
+    revision = change.revision();
+    sub = change.sub();
+    history = history.with(change);
+  }
+
+  /**
+   * Adds or replaces a lease, which starts with its full time.
+   *
+   * @throws IllegalArgumentException if the id is 0, or the time is not 1 to {@link
+   *     LeaseGrantRequest#TTL_SECONDS_MAX}
+   */
+  public void lease(long id, long ttlSeconds) {
+    Check.range("ttlSeconds", ttlSeconds, 1, LeaseGrantRequest.TTL_SECONDS_MAX);
+    if (id == 0) {
+      throw new IllegalArgumentException("no lease has the id 0");
+    }
+    ttlSecondsById.put(id, ttlSeconds);
+  }
+
+  /**
+   * Drops the history before a revision, and raises the store's revision to it if that is lower.
+   */
+  public void compact(long compactRevision) {
+    if (compactRevision >= revision) {
+      revision = compactRevision;
+      sub = Integer.MAX_VALUE;
+    }
+    if (compactRevision > history.compactRevision()) {
+      history = history.compacted(compactRevision);
+    }
+  }
+
+  /**
+   * The store so far; takes a pass over all pairs. If a pair names an unknown lease, that lease has
+   * ended at the source, and it gets one second to live here.
+   *
+   * @param appliedIndex less than the index of the first entry that the store will apply
+   */
+  public StoreView build(long appliedIndex) {
+    List<KeyValue> pairs = new ArrayList<>(tree.size());
+    tree.scan(KeyRange.ALL, pairs::add);
+    Leases leases = Leases.EMPTY;
+    for (Map.Entry<Long, Long> lease : ttlSecondsById.entrySet()) {
+      leases =
+          leases.with(Lease.startingAt(control.logTimeMillis(), lease.getKey(), lease.getValue()));
+    }
+    long bytes = 0;
+    long hash = 0;
+    for (KeyValue pair : pairs) {
+      bytes += pair.sizeBytes();
+      hash += ContentHash.of(pair);
+      if (pair.lease() != 0) {
+        if (leases.get(pair.lease()) == null) {
+          leases = leases.with(Lease.startingAt(control.logTimeMillis(), pair.lease(), 1));
+        }
+        leases = leases.attached(pair);
+      }
+    }
+    return new StoreView(
+        tree, revision, appliedIndex, bytes, hash, history, control.withLeases(leases));
+  }
+}

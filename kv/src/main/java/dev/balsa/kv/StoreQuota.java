@@ -1,0 +1,69 @@
+package dev.balsa.kv;
+
+import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.requests.Alarm;
+
+/**
+ * Keeps a store within the memory that a command allows; see {@link StoreLimits#historyBytesMax()}.
+ */
+final class StoreQuota {
+  /** The alarm ends below this share of the quota. */
+  private static final int ALARM_PERCENT = 95;
+
+  private StoreQuota() {}
+
+  /**
+   * Judges the draft of a command that was done. If the quota allows it, this cuts its history and
+   * ends its alarm as needed.
+   *
+   * @return false if the command must be refused
+   */
+  static boolean admit(Command command, StoreView before, Draft draft) {
+    boolean keepsHistory = command.historyBytesMax() == StoreLimits.HISTORY_UNLIMITED;
+    long bytesBefore = keepsHistory ? before.sizeBytes() : before.liveBytes();
+    long bytes = draft.liveBytes() + (keepsHistory ? draft.history().sizeBytes() : 0);
+    // A deletion also adds a change to the history, but it is the way out of a full store.
+    boolean adds = draft.hasPut() || draft.liveBytes() > before.liveBytes();
+    if (adds
+        && ((bytes > bytesBefore && bytes > command.storeBytesMax()) || isClosedByClient(before))) {
+      return false;
+    }
+    if ((adds || bytes < bytesBefore) && bytes < command.storeBytesMax() / 100.0 * ALARM_PERCENT) {
+      draft.control(draft.control().withAlarm(Alarm.QUOTA, false));
+    }
+    if (!keepsHistory && (adds || draft.revision() > before.revision())) {
+      cutHistory(command, before, draft);
+    }
+    return true;
+  }
+
+  /** The store after a command that was not admitted. */
+  static StoreView refused(StoreView before) {
+    return isClosedByClient(before)
+        ? before
+        : before.withControl(before.control().withAlarm(Alarm.QUOTA, true));
+  }
+
+  private static boolean isClosedByClient(StoreView view) {
+    for (Alarm alarm : view.alarms()) {
+      if (alarm.type() == Alarm.Type.NOSPACE && !alarm.equals(Alarm.QUOTA)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * A full store keeps some history, and every store the changes of this command, so that watchers
+   * can follow. Cutting an eighth more than needed makes the cuts rare.
+   */
+  private static void cutHistory(Command command, StoreView before, Draft draft) {
+    long quota = command.storeBytesMax();
+    long spare = Math.max(quota - draft.liveBytes(), quota / 16);
+    long room = Math.max(0, Math.min(command.historyBytesMax(), spare));
+    if (draft.history().sizeBytes() > room) {
+      draft.compact(
+          Math.min(before.revision(), draft.history().revisionThatLeaves(room - room / 8)));
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package dev.balsa.kv.requests;
+
+/** A request that names no key: it concerns history, leases, alarms or members. */
+public sealed interface ControlRequest extends Request
+    permits CompactionRequest,
+        LeaseGrantRequest,
+        LeaseRevokeRequest,
+        LeaseRenewRequest,
+        TickRequest,
+        AlarmRequest,
+        MemberAttributesRequest {}

@@ -1,0 +1,8 @@
+package dev.balsa.kv.requests;
+
+/** The answer to a {@link ControlRequest}. */
+public sealed interface ControlResponse extends Response
+    permits RevisionResponse, LeaseGrantResponse, LeaseRenewResponse, AlarmResponse {
+  /** The store's revision afterwards. */
+  long revision();
+}

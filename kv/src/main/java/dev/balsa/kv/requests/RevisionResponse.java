@@ -1,0 +1,8 @@
+package dev.balsa.kv.requests;
+
+/**
+ * The answer to a {@link ControlRequest} that was done and has no other result.
+ *
+ * @param revision the store's revision afterwards
+ */
+public record RevisionResponse(long revision) implements ControlResponse {}
