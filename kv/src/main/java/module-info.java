@@ -4,5 +4,6 @@ module dev.balsa.kv {
   requires transitive dev.balsa.node;
 
   exports dev.balsa.kv.requests;
+  exports dev.balsa.kv.watch;
   exports dev.balsa.kv;
 }

@@ -1,0 +1,112 @@
+package dev.balsa.kv.watch;
+
+import static dev.balsa.kv.watch.WatchResponse.NO_WATCH_ID;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watchers that share a sink, as those of one call of etcd's {@code Watch} do. Only the thread
+ * of its hub may use it. Each method may leave work for {@link WatchHub#turn}.
+ */
+public final class WatchStream {
+  private final WatchHub hub;
+  final WatchSink sink;
+  final Map<Long, Watcher> watchers = new LinkedHashMap<>();
+  final SequencedSet<Watcher> unsynced = new LinkedHashSet<>();
+
+  /** The least revision that answers the open progress request. */
+  long progressRevision;
+
+  private long nextId;
+  private boolean closed;
+
+  WatchStream(WatchHub hub, WatchSink sink) {
+    this.hub = hub;
+    this.sink = sink;
+  }
+
+  /**
+   * Adds a watcher and sends {@link WatchResponse.Created}, or sends {@link WatchResponse.Refused}.
+   * "The next revision" is that after the hub's view, so call {@link WatchHub#advance} first. A
+   * closed stream sends nothing.
+   *
+   * @return the id of the watcher, or {@link WatchResponse#NO_WATCH_ID} if there is none
+   */
+  public long create(WatchRequest request) {
+    if (closed) {
+      return NO_WATCH_ID;
+    }
+    long revision = hub.view().revision();
+    String refusal = refusal(request);
+    if (refusal != null) {
+      sink.send(new WatchResponse.Refused(revision, refusal));
+      return NO_WATCH_ID;
+    }
+    long id = request.watchId() == 0 ? freeId() : request.watchId();
+    long first = request.startRevision() == 0 ? revision + 1 : request.startRevision();
+    hub.add(new Watcher(this, id, request, first));
+    sink.send(new WatchResponse.Created(id, revision));
+    return id;
+  }
+
+  /** Ends a watcher and sends {@link WatchResponse.Canceled}. An unknown id gets no answer. */
+  public void cancel(long watchId) {
+    Watcher watcher = watchers.get(watchId);
+    if (watcher != null) {
+      hub.remove(watcher);
+      sink.send(new WatchResponse.Canceled(watchId, hub.view().revision()));
+    }
+  }
+
+  /**
+   * Asks for one {@link WatchResponse.Progress} for the whole stream. It is sent when every watcher
+   * has all changes of the hub's present view. Requests that wait share one answer. As in etcd,
+   * there is none if the stream has no watcher, or one that starts beyond the next revision.
+   */
+  public void requestProgress() {
+    progressRevision = hub.view().revision();
+    hub.requestProgress(this);
+  }
+
+  /** Reports that the sink is ready again. */
+  public void onReady() {
+    hub.schedule(this);
+  }
+
+  /** Ends all watchers without a message. */
+  public void close() {
+    closed = true;
+    List.copyOf(watchers.values()).forEach(hub::remove);
+    hub.forget(this);
+  }
+
+  private @Nullable String refusal(WatchRequest request) {
+    if (request.startRevision() < 0) {
+      return "etcdserver: mvcc: required revision has been compacted";
+    }
+    if (request.keys().isEmpty()) {
+      return "mvcc: watcher range is empty";
+    }
+    if (request.watchId() == NO_WATCH_ID) {
+      return "balsa: the watch ID -1 stands for the whole stream; choose another ID";
+    }
+    if (request.watchId() != 0 && watchers.containsKey(request.watchId())) {
+      return "mvcc: duplicate watch ID provided on the WatchStream";
+    }
+    return hub.hasRoomFor(request)
+        ? null
+        : "balsa: too many watchers; cancel some, or give the member a larger heap";
+  }
+
+  private long freeId() {
+    while (watchers.containsKey(nextId)) {
+      nextId++;
+    }
+    return nextId++;
+  }
+}

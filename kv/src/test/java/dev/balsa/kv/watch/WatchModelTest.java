@@ -1,0 +1,186 @@
+package dev.balsa.kv.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.watch.WatchRequest.Option;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Random writes, compactions, snapshots and slow clients, against a plain list of all events. */
+class WatchModelTest {
+  private record Event(long revision, Bytes key, boolean deletion) {}
+
+  private record Cursor(WatchRequest request, long next) {}
+
+  @Test
+  void everyMessageIsExactlyTheNextPartOfTheHistory() throws IOException {
+    for (int seed = 0; seed < 200; seed++) {
+      try {
+        new Run(seed).run();
+      } catch (AssertionError | RuntimeException failure) {
+        throw new AssertionError("seed " + seed, failure);
+      }
+    }
+  }
+
+  private static final class Run {
+    final WatchedStore member = new WatchedStore();
+    final List<Event> events = new ArrayList<>();
+    final SortedSet<String> live = new TreeSet<>();
+    final List<Client> clients = List.of(new Client(), new Client(), new Client());
+    final Random random;
+
+    Run(int seed) {
+      random = new Random(seed);
+    }
+
+    void run() throws IOException {
+      for (int step = 0; step < 300; step++) {
+        step(clients.get(random.nextInt(clients.size())));
+      }
+      clients.forEach(client -> client.read(Integer.MAX_VALUE));
+      member.settle();
+      for (Client client : clients) {
+        client.cursors.values().forEach(each -> assertThat(due(each, Long.MAX_VALUE)).isEmpty());
+        client.stream.close();
+      }
+      assertThat(member.hub.watcherCount()).isZero();
+      assertThat(member.hub.slowWatcherCount()).isZero();
+      assertThat(member.hub.deadlineMillis()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    void step(Client client) throws IOException {
+      member.nowMillis += random.nextInt(100);
+      switch (random.nextInt(16)) {
+        case 0, 1, 2 -> put();
+        case 3 -> delete();
+        case 4, 5 -> client.create();
+        case 6 -> client.stream.requestProgress();
+        case 7, 8 -> client.read(random.nextInt(12));
+        case 9, 10 -> member.advance();
+        case 11 -> {
+          if (random.nextInt(4) == 0) {
+            member.apply(new CompactionRequest(member.store.revision() - random.nextInt(6)));
+            if (random.nextBoolean()) {
+              member.installSnapshot();
+            }
+          }
+        }
+        default -> member.hub.turn();
+      }
+    }
+
+    void put() {
+      String[] keys =
+          Stream.generate(this::key).limit(random.nextInt(1, 6)).distinct().toArray(String[]::new);
+      member.put(keys);
+      for (String key : keys) {
+        live.add(key);
+        events.add(new Event(member.store.revision(), Bytes.utf8(key), false));
+      }
+    }
+
+    void delete() {
+      String from = key();
+      member.apply(new DeleteRangeRequest(Bytes.utf8(from), KeyRange.NO_END, false));
+      for (String key : live.tailSet(from)) {
+        events.add(new Event(member.store.revision(), Bytes.utf8(key), true));
+      }
+      live.tailSet(from).clear();
+    }
+
+    String key() {
+      return Integer.toString(random.nextInt(10));
+    }
+
+    List<Event> due(Cursor cursor, long last) {
+      return events.stream()
+          .filter(event -> event.revision >= cursor.next && event.revision <= last)
+          .filter(event -> cursor.request.keys().contains(event.key))
+          .filter(event -> !cursor.request.has(event.deletion ? Option.NO_DELETE : Option.NO_PUT))
+          .toList();
+    }
+
+    private final class Client implements WatchSink {
+      final WatchStream stream = member.hub.open(this);
+      final Map<Long, Cursor> cursors = new TreeMap<>();
+      int room;
+
+      void read(int messages) {
+        room = messages;
+        stream.onReady();
+      }
+
+      void create() {
+        Bytes end = List.of(Bytes.EMPTY, KeyRange.NO_END, Bytes.utf8(key())).get(random.nextInt(3));
+        long revision = member.hub.view().revision();
+        long start = random.nextBoolean() ? 0 : Math.max(1, revision + random.nextInt(-15, 5));
+        Option[] options =
+            Stream.of(Option.values()).filter(any -> random.nextInt(4) == 0).toArray(Option[]::new);
+        WatchRequest request = WatchRequest.of(KeyRange.of(Bytes.utf8(key()), end), start, options);
+        long id = stream.create(request);
+        if (!request.keys().isEmpty()) {
+          cursors.put(id, new Cursor(request, start == 0 ? revision + 1 : start));
+        }
+      }
+
+      @Override
+      public boolean isReady() {
+        return room > 0;
+      }
+
+      @Override
+      public void send(WatchResponse response) {
+        switch (response) {
+          case WatchResponse.Events batch -> {
+            assertThat(room--).isPositive();
+            expect(
+                batch.watchId(),
+                batch.revision(),
+                batch.changes().stream()
+                    .map(each -> new Event(each.revision(), each.key(), each.after() == null))
+                    .toList());
+            if (random.nextInt(10) == 0) {
+              stream.cancel(random.nextInt(15));
+              create();
+            }
+          }
+          case WatchResponse.Progress(long id, long revision) -> {
+            assertThat(room--).isPositive();
+            for (long each : id < 0 ? List.copyOf(cursors.keySet()) : List.of(id)) {
+              expect(each, revision, List.of());
+            }
+          }
+          case WatchResponse.Compacted end ->
+              assertThat(take(end.watchId()).next).isLessThan(end.compactRevision());
+          case WatchResponse.Canceled end -> take(end.watchId());
+          default -> {}
+        }
+      }
+
+      void expect(long id, long revision, List<Event> received) {
+        Cursor cursor = take(id);
+        assertThat(revision).isGreaterThanOrEqualTo(cursor.next - 1);
+        assertThat(received).isEqualTo(due(cursor, revision));
+        cursors.put(id, new Cursor(cursor.request, revision + 1));
+      }
+
+      Cursor take(long id) {
+        return Objects.requireNonNull(cursors.remove(id), "a message after the last one");
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Tests of watches. */
+@NullMarked
+package dev.balsa.kv.watch;
+
+import org.jspecify.annotations.NullMarked;
