@@ -78,6 +78,7 @@
     <version.opentelemetry>1.68.0</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
     <version.protobuf>4.36.1</version.protobuf>
+    <version.snakeyaml>3.2</version.snakeyaml>
     <version.teavm>0.15.0</version.teavm>
   </properties>
 
@@ -162,6 +163,11 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${version.jackson}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${version.snakeyaml}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -2,6 +2,7 @@
 module dev.balsa.net {
   requires static org.jspecify;
   requires transitive dev.balsa.node;
+  requires java.naming;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.common;

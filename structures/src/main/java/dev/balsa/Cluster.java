@@ -17,6 +17,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -103,7 +104,8 @@ public record Cluster(
    *
    * @throws IllegalArgumentException if the name is empty or longer than 200 characters, members
    *     are none or more than {@link Configuration#VOTERS_MAX}, two share an id or an address, or
-   *     the quota of the store is more than a third of the heap of this program
+   *     the quota of the store is above {@link MemberSettings#quotaBytesMax} for the heap of this
+   *     program
    */
   public Cluster {
     if (name.isEmpty() || name.length() > NAME_LENGTH_MAX) {
@@ -323,14 +325,22 @@ public record Cluster(
 
   /**
    * The id of the cluster, between members and on disk: the first 8 bytes of the SHA-256 of its
-   * name, without the sign.
+   * name, without the sign. A name from {@link #nameOf} stands for its id.
    */
   public long clusterId() {
     return id(name);
   }
 
+  /** The name for a cluster of which only the id is known: {@code 0x} and 16 hexadecimal digits. */
+  public static String nameOf(long clusterId) {
+    return "0x" + HexFormat.of().toHexDigits(clusterId);
+  }
+
   /** The {@link #clusterId} of a cluster with a name. */
-  static long id(String name) {
+  public static long id(String name) {
+    if (name.matches("0x[0-9a-f]{16}")) {
+      return HexFormat.fromHexDigitsToLong(name.substring(2));
+    }
     try {
       byte[] hash =
           MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));

@@ -1,5 +1,6 @@
 package dev.balsa;
 
+import dev.balsa.core.Check;
 import dev.balsa.core.Settings;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.LogSettings;
@@ -42,7 +43,9 @@ public record MemberSettings(
   /** The quota of the store is the heap divided by this, unless it is said otherwise. */
   private static final int STORE_PART = 4;
 
-  /** The quota may be the heap divided by this at most; with more of it a snapshot could fail. */
+  /**
+   * The quota may be a small heap divided by this at most; with more of it a snapshot could fail.
+   */
   private static final int STORE_PART_LEAST = 3;
 
   /** Each kind of things that wait gets the heap divided by this. */
@@ -130,12 +133,20 @@ public record MemberSettings(
   }
 
   /**
+   * The largest quota for a heap, in bytes: a third of a small one. The queues stop growing, so a
+   * large one needs room for the state twice and 1 GiB.
+   */
+  public static long quotaBytesMax(long heapBytes) {
+    return Math.max(heapBytes / STORE_PART_LEAST, (heapBytes - (1L << 30)) / 2);
+  }
+
+  /**
    * Checks the quota of the store against a heap.
    *
-   * @throws IllegalArgumentException if it is more than a third of it
+   * @throws IllegalArgumentException if it is above {@link #quotaBytesMax}
    */
   static void checkQuota(long storeBytesMax, long heapBytes) {
-    long most = heapBytes / STORE_PART_LEAST;
+    long most = quotaBytesMax(heapBytes);
     if (storeBytesMax > most) {
       throw new IllegalArgumentException(
           "the quota of the store is %,d bytes, and a heap of %,d bytes has room for %,d; make the quota"
@@ -182,6 +193,62 @@ public record MemberSettings(
   /** The same settings with others of sessions. */
   public MemberSettings with(SessionLimits newSessions) {
     return new MemberSettings(consensus, node, log, net, snapshots, store, scrub, newSessions);
+  }
+
+  /**
+   * The same settings with another length of the longest command. Each bound that a command passes
+   * on its way grows as far as it must.
+   *
+   * @param bytes 64 to 32 MiB; the same on all members
+   */
+  public MemberSettings withCommandBytes(int bytes) {
+    Check.range("commandBytesMax", bytes, StoreLimits.COMMAND_BYTES_LEAST, 32 << 20);
+    // Room for the headers around a command.
+    int room = bytes + (64 << 10);
+    NodeLimits.Queues queues = node.queues();
+    NetLimits.Sizes sizes = net.sizes();
+    return new MemberSettings(
+        new Settings(
+            consensus.electionTimeoutMillis(),
+            consensus.heartbeatMillis(),
+            Math.max(consensus.commandBytesMax(), bytes),
+            consensus.appendBytesMax(),
+            consensus.windowBytesMax(),
+            Math.max(consensus.uncommittedBytesMax(), room),
+            consensus.recentBytesMax(),
+            consensus.readsMax(),
+            consensus.priority(),
+            consensus.leaseDriftPermille()),
+        new NodeLimits(
+            new NodeLimits.Queues(
+                Math.max(queues.proposalBytesMax(), room),
+                queues.readsMax(),
+                queues.peerMessagesMax(),
+                Math.max(queues.peerBytesMax(), 2L * room)),
+            node.applyBytesMax(),
+            node.timeouts()),
+        new LogSettings(
+            Math.max(log.segmentBytes(), 4 * Integer.highestOneBit(room)),
+            Math.max(log.recordBytesMax(), room),
+            log.batchBytesMax(),
+            log.tailBytesMax(),
+            log.group(),
+            log.owner(),
+            log.snapshotChunkBytes(),
+            log.snapshotFingerprintsMax()),
+        new NetLimits(
+            new NetLimits.Sizes(
+                sizes.frameBytesMax(),
+                Math.max(sizes.messageBytesMax(), 2 * room),
+                Math.max(sizes.bulkBytesMax(), 4L * room),
+                sizes.urgentBytesMax()),
+            net.times(),
+            net.retries(),
+            net.handshakes()),
+        snapshots,
+        store.withCommandBytes(bytes),
+        scrub,
+        sessions);
   }
 
   private static void atMost(String name, int value, String bound, int boundValue) {

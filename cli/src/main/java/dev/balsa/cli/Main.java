@@ -9,6 +9,7 @@ import dev.balsa.cli.client.SetCommand;
 import dev.balsa.cli.client.SnapshotCommand;
 import dev.balsa.cli.client.StatusCommand;
 import dev.balsa.cli.client.TransferCommand;
+import dev.balsa.cli.etcd.EtcdCommand;
 import dev.balsa.cli.files.CertCommand;
 import dev.balsa.cli.files.LogCommand;
 import dev.balsa.cli.files.RecoverCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Spec;
       "  balsa lab                  # three real nodes, explained step by step",
       "  balsa page                 # the protocol in a browser, slowly",
       "  balsa node --node 1        # one node of the lab, in this terminal",
+      "  balsa etcd                 # a server for etcdctl and all etcd clients",
       "  balsa set greeting hello   # write a key",
       "  balsa get greeting         # read it",
       "  balsa status               # the leader, and each node's progress",
@@ -73,7 +75,7 @@ public final class Main implements Runnable {
 
   /** Runs the command line and exits with its {@link ExitCode}. */
   public static void main(String[] args) {
-    if (args.length > 0 && args[0].equals("node")) {
+    if (args.length > 0 && (args[0].equals("node") || args[0].equals("etcd"))) {
       AsyncOutputStream.install();
     }
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
@@ -123,6 +125,7 @@ public final class Main implements Runnable {
     commands.put("lab", Later::lab);
     commands.put("page", Later::page);
     commands.put("node", NodeCommand::new);
+    commands.put("etcd", EtcdCommand::spec);
     commands.put("get", GetCommand::new);
     commands.put("set", SetCommand::new);
     commands.put("del", DelCommand::new);

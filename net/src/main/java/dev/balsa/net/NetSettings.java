@@ -52,7 +52,7 @@ public record NetSettings(
               + ": no such host; give an address of this machine");
     }
     security.check(bind, "the other members");
-    if (security instanceof Security.Tls tls) {
+    if (security instanceof Security.Tls tls && tls.namesMembers()) {
       if (tls.files().trusted() == null) {
         throw new IllegalArgumentException(
             "TLS between members needs the authority that issues their certificates; name the file"

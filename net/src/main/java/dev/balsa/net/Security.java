@@ -1,6 +1,7 @@
 package dev.balsa.net;
 
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsRules;
 import java.net.InetSocketAddress;
 
 /** How a port authenticates its clients or peers. */
@@ -30,5 +31,10 @@ public sealed interface Security {
         && !address.getAddress().isLoopbackAddress()) {
       throw new InsecureListenException(users, address);
     }
+  }
+
+  /** Whether certificates name the members, so that no member can pose as another one. */
+  default boolean namesMembers() {
+    return this instanceof Tls tls && tls.files().rules().peerName() == TlsRules.PeerName.MEMBER;
   }
 }

@@ -131,7 +131,7 @@ public final class TcpTransport implements Transport {
         new Acceptor(net, member -> Objects.requireNonNull(peers.get(member)).counters());
     net.wire(acceptor);
     try {
-      running = new Running(net, acceptor, acceptor.listen());
+      running = new Running(net, acceptor, acceptor.listen(settings.bind()));
     } catch (BindException e) {
       if (certificates != null) {
         certificates.close();
@@ -157,7 +157,7 @@ public final class TcpTransport implements Transport {
     try {
       return Certificates.load(
           tls.files(),
-          own,
+          tls.namesMembers() ? own : null,
           new Certificates.Watcher() {
             @Override
             public void loaded(String text) {
@@ -288,10 +288,7 @@ public final class TcpTransport implements Transport {
 
   /** Sends for a group, within its share of the queue if it has one. */
   void send(long group, @Nullable GroupSendQuota groupQuota, long to, PeerMessage message) {
-    Running now = running;
-    if (now == null) {
-      throw new IllegalStateException("the transport is not started");
-    }
+    Running now = started();
     if (to == settings.identity().memberId()) {
       throw new IllegalArgumentException("a message from member " + to + " to itself");
     }
@@ -359,11 +356,27 @@ public final class TcpTransport implements Transport {
    * @throws IllegalStateException if the transport was not started
    */
   public InetSocketAddress boundAddress() {
+    return started().address();
+  }
+
+  /**
+   * Listens at a further address.
+   *
+   * @throws BindException if the address cannot be used
+   * @throws InsecureListenException if it is not fit for the security
+   * @throws IllegalStateException if the transport was not started
+   */
+  public void listen(InetSocketAddress address) throws BindException {
+    settings.security().check(address, "the other members");
+    started().acceptor().listen(address);
+  }
+
+  private Running started() {
     Running now = running;
     if (now == null) {
       throw new IllegalStateException("the transport is not started");
     }
-    return now.address();
+    return now;
   }
 
   /** The state of the connection to each other member; empty before the start. */

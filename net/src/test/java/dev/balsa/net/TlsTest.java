@@ -278,7 +278,8 @@ class TlsTest {
         revoking(good, good.certificate()),
         good.certificate() + " has no list of revoked certificates");
     Path old = authority.file("old.key");
-    Files.writeString(old, "-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n");
+    Files.writeString(
+        old, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
     refused(
         TlsFiles.of(good.certificate(), old, authority.file("ca.crt")),
         "openssl pkcs8 -topk8 -nocrypt");

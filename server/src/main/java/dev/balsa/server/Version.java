@@ -9,6 +9,9 @@ import java.util.Properties;
 public final class Version {
   public static final String TEXT = read();
 
+  /** The release of etcd whose API is served. Clients choose their features by it. */
+  public static final String ETCD = "3.7.1";
+
   private Version() {}
 
   private static String read() {

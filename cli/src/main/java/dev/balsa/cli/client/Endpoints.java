@@ -53,7 +53,7 @@ public final class Endpoints {
       description = "The certificate to show to members that demand one.")
   private @Nullable Path certificate;
 
-  @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM, PKCS #8).")
+  @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM).")
   private @Nullable Path key;
 
   /** Whether any were named on the command line. */

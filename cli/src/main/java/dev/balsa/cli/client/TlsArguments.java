@@ -19,7 +19,7 @@ public final class TlsArguments {
       description = "This member's certificate for the others (PEM); re-read when it changes.")
   private @Nullable Path peerCertificate;
 
-  @Option(names = "--peer-key-file", paramLabel = "FILE", description = "Its key (PEM, PKCS #8).")
+  @Option(names = "--peer-key-file", paramLabel = "FILE", description = "Its key (PEM).")
   private @Nullable Path peerKey;
 
   @Option(

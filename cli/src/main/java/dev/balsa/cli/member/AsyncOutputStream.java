@@ -39,15 +39,13 @@ public final class AsyncOutputStream extends OutputStream {
 
   /** Puts such streams in the place of {@link System#out} and {@link System#err}. */
   public static void install() {
-    System.setOut(printing("balsa-stdout", FileDescriptor.out));
-    System.setErr(printing("balsa-stderr", FileDescriptor.err));
+    System.setOut(printing("balsa-stdout", new FileOutputStream(FileDescriptor.out)));
+    System.setErr(printing("balsa-stderr", new FileOutputStream(FileDescriptor.err)));
   }
 
-  private static PrintStream printing(String threadName, FileDescriptor descriptor) {
-    return new PrintStream(
-        new AsyncOutputStream(threadName, new FileOutputStream(descriptor)),
-        true,
-        StandardCharsets.UTF_8);
+  /** Prints lines to a target through such a stream. */
+  public static PrintStream printing(String threadName, OutputStream target) {
+    return new PrintStream(new AsyncOutputStream(threadName, target), true, StandardCharsets.UTF_8);
   }
 
   static String gap(long lines) {

@@ -105,7 +105,7 @@ public final class MemberRun {
   }
 
   /** The message of the operating system. */
-  private static String reason(Throwable thrown) {
+  public static String reason(Throwable thrown) {
     Throwable root = thrown;
     for (Throwable cause = thrown.getCause(); cause != null; cause = cause.getCause()) {
       root = cause;

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 
 /** Tells systemd that the member has opened its ports, if systemd has started it and waits. */
-final class Systemd {
+public final class Systemd {
   private Systemd() {}
 
   /**
    * Has the program of systemd say so, since Java cannot write to that kind of socket. It needs
    * {@code NotifyAccess=all} in the unit.
    */
-  static void ready(PrintWriter err) {
+  public static void ready(PrintWriter err) {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
     }

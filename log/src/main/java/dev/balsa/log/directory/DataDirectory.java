@@ -365,7 +365,11 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static void make(Path directory) throws IOException {
+  /**
+   * Creates a directory durably, readable only by this user, unless it exists. The path is
+   * absolute.
+   */
+  public static void make(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
     }

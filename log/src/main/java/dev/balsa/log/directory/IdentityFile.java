@@ -87,18 +87,27 @@ final class IdentityFile {
    *
    * @return null if there is none, and no log either
    */
-  static @Nullable IdentitySlot look(Disk disk, Path directory, long clusterId, long memberId)
-      throws IOException {
+  static @Nullable IdentitySlot look(Disk disk, Path directory) throws IOException {
     List<String> names = disk.list();
-    @Nullable String segment =
-        names.stream().filter(name -> SegmentHeader.idOf(name) > 0).findFirst().orElse(null);
     IdentitySlot newest = newer(read(disk, directory, names, 0), read(disk, directory, names, 1));
     if (newest == null) {
-      refuseUnlessNew(directory, names, segment);
-      return null;
+      refuseUnlessNew(directory, names, anySegment(names));
     }
-    refuseUnlessUsable(directory, newest, clusterId, memberId, segment);
     return newest;
+  }
+
+  /** As {@link #look(Disk, Path)}, and refuses a directory that this member cannot use. */
+  static @Nullable IdentitySlot look(Disk disk, Path directory, long clusterId, long memberId)
+      throws IOException {
+    IdentitySlot newest = look(disk, directory);
+    if (newest != null) {
+      refuseUnlessUsable(directory, newest, clusterId, memberId, anySegment(disk.list()));
+    }
+    return newest;
+  }
+
+  private static @Nullable String anySegment(List<String> names) {
+    return names.stream().filter(name -> SegmentHeader.idOf(name) > 0).findFirst().orElse(null);
   }
 
   private static @Nullable IdentitySlot newer(@Nullable IdentitySlot a, @Nullable IdentitySlot b) {

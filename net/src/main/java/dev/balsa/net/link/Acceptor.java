@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ public final class Acceptor {
   private final LongFunction<LinkCounters> counters;
   private final Set<Inbound> strangers = new LinkedHashSet<>();
   private final Map<Long, Inbound> members = new ConcurrentHashMap<>();
-  private @Nullable Channel listening;
+  private final List<Channel> listening = new CopyOnWriteArrayList<>();
 
   /** Counts the traffic from a member in its {@code counters}. */
   public Acceptor(NetContext net, LongFunction<LinkCounters> counters) {
@@ -45,12 +46,11 @@ public final class Acceptor {
   }
 
   /**
-   * Listens. Called once, by the thread that starts the transport.
+   * Listens. By any thread but the event loop.
    *
    * @return the address, with the port that the system chose if it was 0
    */
-  public InetSocketAddress listen() throws BindException {
-    InetSocketAddress address = net.settings().bind();
+  public InetSocketAddress listen(InetSocketAddress address) throws BindException {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(net.loops().group())
@@ -69,7 +69,7 @@ public final class Acceptor {
     if (!bound.isSuccess()) {
       throw bindException(address, WireFormatException.text(bound.cause()));
     }
-    listening = bound.channel();
+    listening.add(bound.channel());
     bound
         .channel()
         .pipeline()
@@ -219,9 +219,7 @@ public final class Acceptor {
 
   /** The transport closes. */
   public void stop() {
-    if (listening != null) {
-      listening.close();
-    }
+    listening.forEach(Channel::close);
     List<Inbound> all = new ArrayList<>(strangers);
     all.addAll(members.values());
     for (Inbound inbound : all) {

@@ -21,6 +21,9 @@ final class Connector {
   /** Bytes that the kernel may hold unsent: more would be ahead of a heartbeat on a slow link. */
   private static final long UNSENT_BYTES = 128 << 10;
 
+  /** In the place of a port. A resumed session would skip the check of the certificate. */
+  private static final int NO_SESSION_CACHE = -1;
+
   private final NetContext net;
 
   Connector(NetContext net) {
@@ -73,7 +76,11 @@ final class Connector {
                   @Override
                   protected void initChannel(Channel channel) {
                     if (tls != null) {
-                      channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+                      channel
+                          .pipeline()
+                          .addLast(
+                              tls.newHandler(
+                                  channel.alloc(), to.getHostString(), NO_SESSION_CACHE));
                     }
                     channel.pipeline().addLast(connection);
                   }

@@ -9,7 +9,6 @@ import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.NetSettings;
-import dev.balsa.net.Security;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.wire.HelloFrame;
@@ -119,7 +118,7 @@ public final class NetContext {
   }
 
   private Certified certified(Connection from) {
-    return settings.security() instanceof Security.Tls
+    return settings.security().namesMembers()
         ? CertificateNames.certified(settings.cluster(), from.certifiedNames())
         : Certified.NOT_ASKED;
   }

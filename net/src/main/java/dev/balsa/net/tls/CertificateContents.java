@@ -4,6 +4,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +110,7 @@ final class CertificateContents {
     if (!untimely.isEmpty()) {
       throw new CertificateFilesException(untimely, null);
     }
-    PrivateKey secret = Pem.key(files.key(), key, own.getPublicKey().getAlgorithm());
+    PrivateKey secret = Pem.key(files.key(), key, own.getPublicKey());
     checkPair(own, secret);
     if (name != null && !CertificateNames.of(own).contains(name)) {
       throw new CertificateFilesException(
@@ -122,15 +124,18 @@ final class CertificateContents {
     X509Certificate[] chained = chain.toArray(X509Certificate[]::new);
     try {
       TrustManagerFactory trust = trust();
-      String[] protocols =
-          files.allowTls12() ? new String[] {"TLSv1.3", "TLSv1.2"} : new String[] {"TLSv1.3"};
+      TlsRules.PeerName peerName = files.rules().peerName();
       SslContext server =
-          common(SslContextBuilder.forServer(secret, chained), trust, protocols)
+          common(SslContextBuilder.forServer(secret, chained), trust)
               .clientAuth(trust == null ? ClientAuth.NONE : ClientAuth.REQUIRE)
               .build();
       SslContext client =
-          common(SslContextBuilder.forClient().keyManager(secret, chained), trust, protocols)
-              .endpointIdentificationAlgorithm(null)
+          common(
+                  SslContextBuilder.forClient().keyManager(secret, chained),
+                  peerName == TlsRules.PeerName.UNCHECKED
+                      ? InsecureTrustManagerFactory.INSTANCE
+                      : trust)
+              .endpointIdentificationAlgorithm(peerName == TlsRules.PeerName.HOST ? "HTTPS" : null)
               .build();
       return new CurrentCertificates(own, server, client);
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
@@ -142,10 +147,18 @@ final class CertificateContents {
    * A session that is resumed is not checked again, so it must not outlive its certificate for
    * long.
    */
-  private static SslContextBuilder common(
-      SslContextBuilder builder, @Nullable TrustManagerFactory trust, String[] protocols) {
+  private SslContextBuilder common(SslContextBuilder builder, @Nullable TrustManagerFactory trust) {
+    TlsRules rules = files.rules();
     SslContextBuilder common =
-        builder.sslProvider(SslProvider.JDK).protocols(protocols).sessionTimeout(1);
+        builder
+            .sslProvider(SslProvider.JDK)
+            .protocols(rules.protocols())
+            .ciphers(rules.enabledSuites())
+            .sessionTimeout(1);
+    if (trust != null && rules.restrictsNames()) {
+      return common.trustManager(
+          new AllowedNames((X509TrustManager) trust.getTrustManagers()[0], rules));
+    }
     return trust == null ? common : common.trustManager(trust);
   }
 

@@ -9,6 +9,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /** The names that certificates give to members. */
@@ -67,5 +70,22 @@ public final class CertificateNames {
       return Set.of();
     }
     return names;
+  }
+
+  /**
+   * The common name of a certificate's subject; the last one of several, empty if there is none.
+   */
+  public static String commonName(X509Certificate certificate) {
+    try {
+      for (Rdn part :
+          new LdapName(certificate.getSubjectX500Principal().getName()).getRdns().reversed()) {
+        if (part.getType().equalsIgnoreCase("CN")) {
+          return part.getValue().toString();
+        }
+      }
+      return "";
+    } catch (InvalidNameException unreadable) {
+      return "";
+    }
   }
 }

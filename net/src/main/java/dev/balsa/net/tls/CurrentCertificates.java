@@ -8,7 +8,7 @@ import java.security.cert.X509Certificate;
  *
  * @param own this side's certificate
  * @param server for connections that others make
- * @param client for connections that this side makes; it does not look at host names, since
- *     certificates name members, not addresses
+ * @param client for connections that this side makes; it looks at host names only under {@link
+ *     TlsRules.PeerName#HOST}
  */
 public record CurrentCertificates(X509Certificate own, SslContext server, SslContext client) {}

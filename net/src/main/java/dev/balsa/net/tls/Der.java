@@ -102,4 +102,10 @@ final class Der {
     }
     return of(0x06, body.toByteArray());
   }
+
+  /** The first element of a well-formed sequence; that element must be shorter than 128 bytes. */
+  static byte[] firstElement(byte[] sequence) {
+    int start = 2 + (sequence[1] < 0 ? sequence[1] & 0x7f : 0);
+    return Arrays.copyOfRange(sequence, start, start + 2 + (sequence[start + 1] & 0x7f));
+  }
 }

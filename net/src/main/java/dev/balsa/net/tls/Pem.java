@@ -1,11 +1,13 @@
 package dev.balsa.net.tls;
 
 import java.io.ByteArrayInputStream;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.CRL;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
@@ -78,7 +80,9 @@ final class Pem {
   /** The lists of revoked certificates of a file; at least one. */
   static List<X509CRL> revoked(Path file, byte[] text) throws CertificateFilesException {
     List<X509CRL> lists = new ArrayList<>();
-    for (Block block : blocks(file, text)) {
+    // etcd reads its lists as DER.
+    boolean isDer = text.length > 0 && text[0] == Der.SEQUENCE;
+    for (Block block : isDer ? List.of(new Block(CRL_LABEL, text)) : blocks(file, text)) {
       if (block.label.equals(CRL_LABEL)) {
         try {
           CRL list =
@@ -100,14 +104,17 @@ final class Pem {
   /**
    * The private key of a file.
    *
-   * @param algorithm of the public key in its certificate
+   * @param own the public key in its certificate
    */
-  static PrivateKey key(Path file, byte[] text, String algorithm) throws CertificateFilesException {
+  static PrivateKey key(Path file, byte[] text, PublicKey own) throws CertificateFilesException {
+    String algorithm = own.getAlgorithm();
     for (Block block : blocks(file, text)) {
-      if (block.label.equals(KEY)) {
+      boolean isBare = block.label.equals("RSA " + KEY) || block.label.equals("EC " + KEY);
+      if (isBare || block.label.equals(KEY)) {
         try {
           return KeyFactory.getInstance(algorithm)
-              .generatePrivate(new PKCS8EncodedKeySpec(block.bytes));
+              .generatePrivate(
+                  new PKCS8EncodedKeySpec(isBare ? pkcs8(block.bytes, own) : block.bytes));
         } catch (GeneralSecurityException e) {
           throw new CertificateFilesException(
               file + " has no " + algorithm + " key, which its certificate is made for", e);
@@ -124,6 +131,14 @@ final class Pem {
     }
     throw new CertificateFilesException(
         file + " has no private key; it must be PEM, with BEGIN PRIVATE KEY", null);
+  }
+
+  /** PKCS #8 is a key of PKCS #1 or SEC 1 behind the algorithm that its public key names, too. */
+  private static byte[] pkcs8(byte[] bare, PublicKey own) {
+    return Der.sequence(
+        Der.integer(BigInteger.ZERO),
+        Der.firstElement(own.getEncoded()),
+        Der.of(Der.OCTET_STRING, bare));
   }
 
   static String certificate(byte[] bytes) {

@@ -8,33 +8,48 @@ import org.jspecify.annotations.Nullable;
  * handshake, so that they can be replaced while it runs.
  *
  * @param certificate this side's certificate, followed by the chain to the authority
- * @param key its private key, PKCS #8 and not encrypted; only this process's user should be able to
- *     read it
+ * @param key its private key, PKCS #8, PKCS #1 or SEC 1 and not encrypted; only this process's user
+ *     should be able to read it
  * @param trusted certificates of the authorities that the other side's certificate must come from;
  *     null if the other side needs none
  * @param revoked lists of revoked certificates, one for each authority, or null. A list that is
  *     past its next update stops every handshake
- * @param allowTls12 whether TLS 1.2 is spoken too, and not 1.3 alone
+ * @param rules versions, cipher suites and names
  */
 public record TlsFiles(
-    Path certificate,
-    Path key,
-    @Nullable Path trusted,
-    @Nullable Path revoked,
-    boolean allowTls12) {
+    Path certificate, Path key, @Nullable Path trusted, @Nullable Path revoked, TlsRules rules) {
   /** The longest of these files that is read, in bytes. */
   public static final int FILE_BYTES_MAX = 1 << 20;
 
   /**
    * Checks that the files fit together.
    *
-   * @throws IllegalArgumentException if there are revoked certificates of no trusted authority
+   * @throws IllegalArgumentException if there are revoked certificates or allowed names, and no
+   *     trusted authority
    */
   public TlsFiles {
     if (revoked != null && trusted == null) {
       throw new IllegalArgumentException(
           "a list of revoked certificates needs the authority that issued it; name its file too");
     }
+    if (rules.restrictsNames() && trusted == null) {
+      throw new IllegalArgumentException(
+          "allowed names need the authority that vouches for them; name its file too");
+    }
+  }
+
+  /**
+   * Files with the standard rules.
+   *
+   * @param allowTls12 whether TLS 1.2 is spoken too, and not 1.3 alone
+   */
+  public TlsFiles(
+      Path certificate,
+      Path key,
+      @Nullable Path trusted,
+      @Nullable Path revoked,
+      boolean allowTls12) {
+    this(certificate, key, trusted, revoked, TlsRules.standard(allowTls12));
   }
 
   /** The files of a side that demands a certificate of the other, too; TLS 1.3 alone. */

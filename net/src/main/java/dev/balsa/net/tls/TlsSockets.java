@@ -62,8 +62,7 @@ public final class TlsSockets {
     char[] none = new char[0];
     own.setKeyEntry(
         "own",
-        Pem.key(
-            key, CertificateContents.bytes(key), chain.getFirst().getPublicKey().getAlgorithm()),
+        Pem.key(key, CertificateContents.bytes(key), chain.getFirst().getPublicKey()),
         none,
         chain.toArray(X509Certificate[]::new));
     KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");

@@ -1,0 +1,78 @@
+package dev.balsa.cli.etcd;
+
+import dev.balsa.MemberSettings;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.server.ServerSettings;
+import dev.balsa.server.http.OpenFiles;
+import dev.balsa.server.http.RateLimits;
+import java.util.Set;
+
+/** Turns etcd's flags into Balsa's times and bounds. */
+final class FlagSettings {
+  private static final int REQUEST_MILLIS = 5_000;
+  private static final int REQUEST_BYTES_MOST = 32 << 20;
+
+  private FlagSettings() {}
+
+  static MemberSettings member(Flags flags) {
+    int election = electionMillis(flags);
+    int heartbeat = flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / 3);
+    MemberSettings base = MemberSettings.STANDARD.withCommandBytes(requestBytes(flags));
+    StoreLimits store = base.store();
+    return base.with(base.consensus().withTimes(election, heartbeat))
+        .with(
+            base.node()
+                .withTimeouts(requestMillis(flags), base.node().timeouts().closeTimeoutMillis()))
+        .with(OpenFiles.fit(base.net(), OpenFiles.free()))
+        .with(
+            new StoreLimits(
+                1 << 20,
+                store.commandBytesMax(),
+                store.commandBytesMax(),
+                flags.integer(Flag.MAX_TXN_OPS, 1, 10_000),
+                store.txnDepthMax(),
+                quotaBytes(flags, Runtime.getRuntime().maxMemory()),
+                store.answerBytesMax(),
+                store.visitedKeysMax(),
+                StoreLimits.HISTORY_UNLIMITED));
+  }
+
+  private static int electionMillis(Flags flags) {
+    return flags.integer(Flag.ELECTION_TIMEOUT, 10, 50_000);
+  }
+
+  /** As in etcd, a request outlasts an election. */
+  private static int requestMillis(Flags flags) {
+    return REQUEST_MILLIS + 2 * electionMillis(flags);
+  }
+
+  private static int requestBytes(Flags flags) {
+    return flags.integer(
+        Flag.MAX_REQUEST_BYTES, StoreLimits.COMMAND_BYTES_LEAST, REQUEST_BYTES_MOST);
+  }
+
+  /** A negative quota, which is none in etcd, is the largest one that fits. */
+  static long quotaBytes(Flags flags, long heapBytes) {
+    long asked = flags.number(Flag.QUOTA_BACKEND_BYTES, -1, 1L << 50);
+    long most = MemberSettings.quotaBytesMax(heapBytes);
+    if (asked > most) {
+      throw new IllegalArgumentException(
+          ("%s is %d (%,d MiB). Balsa keeps the store in memory, and its heap of %,d MiB"
+                  + " has room for %d (%,d MiB); lower the quota, or give the member more memory")
+              .formatted(
+                  Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
+    }
+    if (asked == 0) {
+      return Math.min(StoreLimits.STANDARD.storeBytesMax(), most);
+    }
+    return asked < 0 ? most : asked;
+  }
+
+  static ServerSettings server(Flags flags) {
+    // One client, such as kube-apiserver, may be all the load there is.
+    RateLimits unlimited = RateLimits.STANDARD.withRequests(0, 1).withBytes(0, 1);
+    return ServerSettings.STANDARD
+        .with(unlimited)
+        .withHosts(Set.copyOf(flags.list(Flag.HOST_WHITELIST)));
+  }
+}

@@ -1,0 +1,115 @@
+package dev.balsa.cli.etcd;
+
+import dev.balsa.BalsaStartException;
+import dev.balsa.Cluster;
+import dev.balsa.Member;
+import dev.balsa.QuorumRecovery;
+import dev.balsa.cli.Failure;
+import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.log.directory.StoredMember;
+import dev.balsa.member.MemberAssembly;
+import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which member of which cluster a process is. The flags decide at the first start, and the data
+ * directory at all later ones.
+ *
+ * @param members the addresses to begin with; those in the log come before them
+ * @param joins whether the member was added to a cluster that existed
+ */
+record MemberIdentity(long clusterId, long number, List<Member> members, boolean joins) {
+  static MemberIdentity of(Flags flags) throws IOException {
+    StoredMember stored = stored(flags.dataDirectory());
+    if (stored == null) {
+      return first(flags);
+    }
+    long clusterId = stored.identity().clusterId();
+    long number = MemberId.number(stored.identity().memberId());
+    List<Member> alone =
+        List.of(
+            Member.of(number, flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS).getFirst().address()));
+    List<Member> members =
+        stored.startedWith().stream()
+            .map(each -> Member.of(each.member(), each.address()))
+            .toList();
+    if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
+      MemberIdentity survivor = new MemberIdentity(clusterId, number, alone, false);
+      QuorumRecovery.begin(survivor.cluster(flags), number, Cluster.nameOf(clusterId));
+      EtcdLog.warn(
+          Flag.FORCE_NEW_CLUSTER
+              + " has made this member the only one; leave the flag out at the next start");
+      return survivor;
+    }
+    if (members.isEmpty()) {
+      members = stored.initialVoters().size() == 1 ? alone : first(flags).members();
+    }
+    return new MemberIdentity(clusterId, number, members, stored.initialVoters().isEmpty());
+  }
+
+  /** Refuses the directory of a real etcd: a member would start beside those data, and be empty. */
+  static void refuseDirectoryOfEtcd(Path directory) {
+    if (Files.exists(directory.resolve("member/wal"))
+        || Files.exists(directory.resolve("member/snap"))) {
+      throw new Failure(
+          ExitCode.WRONG_IDENTITY,
+          "The directory "
+              + directory
+              + " holds the data of etcd, and nothing was changed. Take a snapshot with "
+              + "'etcdctl snapshot save snap.db', and import it into a new directory; "
+              + "docs/etcd.md has the steps.");
+    }
+  }
+
+  private static @Nullable StoredMember stored(Path directory) {
+    try {
+      return StoredMember.at(directory);
+    } catch (DataDirectoryException e) {
+      throw new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static MemberIdentity first(Flags flags) {
+    String name = flags.text(Flag.NAME);
+    List<MemberUrl> advertised = flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS);
+    String list = flags.text(Flag.INITIAL_CLUSTER);
+    InitialCluster initial =
+        list.isEmpty() || list.equals("default=" + Flag.LISTEN_PEER_URLS.standard)
+            ? new InitialCluster(new TreeMap<>(Map.of(name, advertised)))
+            : InitialCluster.parse(list);
+    long number = initial.number(name);
+    boolean isTls = flags.urls(Flag.LISTEN_PEER_URLS).getFirst().isTls();
+    if (initial.urls().size() > 1
+        && initial.urls().values().stream().anyMatch(urls -> urls.getFirst().isTls() != isTls)) {
+      throw new IllegalArgumentException(
+          "--initial-cluster and --listen-peer-urls mix http and https; all members use TLS, or none");
+    }
+    if (flags.oneOf(Flag.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing")) {
+      throw new IllegalArgumentException("--initial-cluster-state existing is not supported");
+    }
+    return new MemberIdentity(
+        initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN)),
+        number,
+        initial.members(),
+        false);
+  }
+
+  /** The cluster with the directory and the bounds of the flags, and without security. */
+  Cluster cluster(Flags flags) {
+    Cluster cluster =
+        Cluster.of(members)
+            .name(Cluster.nameOf(clusterId))
+            .directory(flags.dataDirectory())
+            .settings(FlagSettings.member(flags))
+            .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address());
+    return joins ? cluster.joining() : cluster;
+  }
+}
