@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import java.util.Objects;
 import dev.balsa.node.divergence.HashedMachine;
 import dev.balsa.node.divergence.StateHashes;
 import java.io.IOException;
@@ -17,5 +18,14 @@ public final class SnapshotContent {
    */
   public static void restore(InputStream content, StateMachine machine) throws IOException {
     new HashedMachine(machine, 1, new StateHashes()).restore(content);
+  }
+
+  /**
+   * The content of a snapshot with which the nodes of a new cluster begin.
+   *
+   * @throws NullPointerException if the machine takes no snapshots
+   */
+  public static FrozenState of(StateMachine machine) {
+    return Objects.requireNonNull(new HashedMachine(machine, 1, new StateHashes()).freeze());
   }
 }

@@ -41,8 +41,19 @@ public record Bootstrap(long id, List<Long> voters) {
    * @param voters ascending
    */
   public static Bootstrap of(long clusterId, List<Long> voters) {
-    ByteBuffer bytes = ByteBuffer.allocate((1 + voters.size()) * Long.BYTES).putLong(clusterId);
+    return of(clusterId, voters, List.of());
+  }
+
+  /**
+   * As {@link #of(long, List)}, for a cluster that begins with data.
+   *
+   * @param origin numbers that identify the data
+   */
+  public static Bootstrap of(long clusterId, List<Long> voters, List<Long> origin) {
+    ByteBuffer bytes = ByteBuffer.allocate((1 + voters.size() + origin.size()) * Long.BYTES);
+    bytes.putLong(clusterId);
     voters.forEach(bytes::putLong);
+    origin.forEach(bytes::putLong);
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes.array());
       return new Bootstrap(positive(ByteBuffer.wrap(hash).getLong()), voters);

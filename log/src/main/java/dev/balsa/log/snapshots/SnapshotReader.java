@@ -80,6 +80,11 @@ public final class SnapshotReader implements Closeable {
    * content only after the stream has ended without an exception.
    */
   public InputStream content() {
+    return content(scan);
+  }
+
+  /** As {@link #content()}, of a file that belongs to no open log. */
+  public static InputStream content(SnapshotScan scan) {
     return new Content(scan);
   }
 

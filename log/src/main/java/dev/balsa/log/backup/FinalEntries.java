@@ -1,0 +1,79 @@
+package dev.balsa.log.backup;
+
+import dev.balsa.core.Entry;
+import dev.balsa.core.LogId;
+import dev.balsa.log.listing.LogItem;
+import dev.balsa.log.listing.LogScanner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+/**
+ * The entries after a snapshot that a log has in the end. Its files also contain the entries that a
+ * later leader has replaced.
+ */
+final class FinalEntries {
+  /** Receives entries. */
+  interface Visitor {
+    void accept(Entry entry) throws IOException;
+  }
+
+  /** For each run of the final log with one term: its first index, and the term. */
+  private final NavigableMap<Long, Long> terms = new TreeMap<>();
+
+  private long lastIndex;
+  private long nextIndex;
+
+  private FinalEntries(long nextIndex) {
+    this.nextIndex = nextIndex;
+  }
+
+  /** Visits them in order, up to an index. The files must be sound and must not change. */
+  static void forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor) throws IOException {
+    FinalEntries entries = new FinalEntries(snapshot.index() + 1);
+    log.cat(entries::note);
+    Map.Entry<Long, Long> run = entries.terms.floorEntry(snapshot.index());
+    if (run != null && run.getValue() != snapshot.term()) {
+      // The member had received a snapshot that contradicts its log, and not yet dropped the log (§7).
+      return;
+    }
+    try {
+      log.cat(item -> entries.visit(item, toIndex, visitor));
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  private void note(LogItem item) {
+    if (item instanceof LogItem.EntryAppended appended) {
+      endWith(appended.entry().index(), appended.entry().term());
+    } else if (item instanceof LogItem.StartMoved moved && moved.resets()) {
+      endWith(moved.start().index(), moved.start().term());
+    }
+  }
+
+  private void endWith(long index, long term) {
+    terms.tailMap(index, true).clear();
+    if (terms.isEmpty() || terms.lastEntry().getValue() != term) {
+      terms.put(index, term);
+    }
+    lastIndex = index;
+  }
+
+  /** Index and term identify an entry (§5.3). */
+  private void visit(LogItem item, long toIndex, Visitor visitor) {
+    if (item instanceof LogItem.EntryAppended appended
+        && appended.entry().index() == nextIndex
+        && nextIndex <= Math.min(toIndex, lastIndex)
+        && Objects.requireNonNull(terms.floorEntry(nextIndex)).getValue() == appended.entry().term()) {
+      try {
+        visitor.accept(appended.entry());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      nextIndex++;
+    }
+  }
+}

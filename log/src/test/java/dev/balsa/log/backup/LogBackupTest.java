@@ -1,0 +1,196 @@
+package dev.balsa.log.backup;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.HardState;
+import dev.balsa.core.LogId;
+import dev.balsa.core.Recovered;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.log.snapshots.SnapshotWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+class LogBackupTest {
+  private static final LogSettings SMALL = LogSettings.STANDARD.withSizes(1 << 16, 1 << 12);
+  private static final Configuration FORMER = new Configuration(List.of(7L, 8L, 9L));
+
+  @TempDir Path folder;
+  private DataDirectory directory;
+  private SegmentedLog log;
+  private int folders;
+
+  /** The content of a restored directory. */
+  private record Restored(String snapshot, List<String> commands, Recovered recovered, long bootstrapId) {}
+
+  @BeforeEach
+  void open() throws IOException {
+    directory = DataDirectory.open(newFolder(), 1, 7, Bootstrap.of(1, FORMER.voters()));
+    log = directory.openLog(SMALL);
+    log.append(new HardState(5, 7), List.of());
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    log.close();
+    directory.close();
+  }
+
+  private Path newFolder() {
+    return folder.resolve("folder-" + folders++);
+  }
+
+  private void append(long index, long term, String... commands) throws IOException {
+    for (int i = 0; i < commands.length; i++) {
+      log.append(null, List.of(new Entry(index + i, term, EntryKind.COMMAND, Bytes.utf8(commands[i]))));
+    }
+    log.sync();
+  }
+
+  private void snapshot(long index, long term) throws IOException {
+    try (SnapshotWriter writer = log.snapshots().create(new SnapshotMeta(index, term, FORMER))) {
+      writer.write(Bytes.utf8("state " + index).toArray());
+      writer.commit();
+    }
+  }
+
+  private LogBackup backup() throws IOException {
+    return LogBackup.create(directory.path(), newFolder(), Instant.EPOCH);
+  }
+
+  private static NewMember member(Path path) {
+    return new NewMember(path, 1, 1, List.of(new Configuration.Address(1, "a:1")), SMALL);
+  }
+
+  private Restored restore(LogBackup backup, long toIndex) throws IOException {
+    Path path = newFolder();
+    member(path).restore(LogBackup.open(backup.folder()), toIndex, List.of(Bytes.utf8("end")));
+    try (DataDirectory data = DataDirectory.open(path, 1, 1, Bootstrap.JOINING);
+        SegmentedLog restored = data.openLog(SMALL)) {
+      List<String> commands = new ArrayList<>();
+      for (long index = restored.start().index() + 1; index <= restored.lastIndex(); index++) {
+        commands.add(restored.read(index, 1).getFirst().payload().utf8().strip());
+      }
+      String state = "";
+      if (restored.snapshots().newest() != null) {
+        try (SnapshotReader reader = restored.snapshots().openNewest()) {
+          assertThat(reader.meta().configuration().voters()).containsExactly(1L);
+          state = Bytes.wrap(reader.content().readAllBytes()).utf8();
+        }
+      }
+      return new Restored(state, commands, restored.recovered(), data.bootstrap().id());
+    }
+  }
+
+  @Test
+  void aRestoreHasTheFinalLogWithoutTheFormerMembers() throws IOException {
+    append(1, 1, "a", "replaced", "replaced", "replaced", "replaced");
+    append(2, 2, "b", "c");
+    log.append(null, List.of(Entry.of(4, 2, FORMER)));
+    append(5, 3, "e");
+    snapshot(2, 2);
+    Restored restored = restore(backup(), 5);
+    assertThat(restored.snapshot()).isEqualTo("state 2");
+    assertThat(restored.commands()).containsExactly("c", "", "e", "end");
+    assertThat(restored.recovered().configurations()).isEmpty();
+    assertThat(restored.recovered().hardState().term()).isEqualTo(5 + NewMember.TERM_BUMP);
+  }
+
+  @Test
+  void aLogThatTheSnapshotContradictsIsLeftOut() throws IOException {
+    append(1, 1, "a", "never committed", "never committed");
+    snapshot(2, 2);
+    assertThat(restore(backup(), 3).commands()).containsExactly("end");
+  }
+
+  @Test
+  void onlyMembersWithTheSameDataBelongTogether() throws IOException {
+    append(1, 1, "a", "b");
+    LogBackup backup = backup();
+    Restored earlier = restore(backup, 1);
+    assertThat(earlier.commands()).containsExactly("a", "end");
+    assertThat(earlier.bootstrapId())
+        .isEqualTo(restore(backup, 1).bootstrapId())
+        .isNotIn(restore(backup, 2).bootstrapId(), restore(backup(), 1).bootstrapId(), Bootstrap.of(1, List.of(1L)).id());
+    assertThatThrownBy(() -> restore(backup, 3)).hasMessageContaining("from 0 to 2, not up to 3");
+  }
+
+  @Test
+  void backupsOfARunningLogHaveAllDurableEntriesAndOutliveItsFiles() throws Exception {
+    Map<LogBackup, Long> durableBefore = new LinkedHashMap<>();
+    for (int round = 0; round < 6; round++) {
+      FutureTask<LogBackup> backup = new FutureTask<>(this::backup);
+      long durable = log.durableIndex();
+      Thread.ofPlatform().start(backup);
+      for (long index = durable + 1; index <= durable + 35; index++) {
+        append(index, 1, index + " ".repeat(4000));
+        if (index % 20 == 0) {
+          snapshot(index, 1);
+          log.append(null, new LogId(index, 1), List.of());
+        }
+      }
+      durableBefore.put(backup.get(), durable);
+    }
+    for (Map.Entry<LogBackup, Long> each : durableBefore.entrySet()) {
+      LogBackup backup = each.getKey();
+      assertThat(backup.lastIndex()).isGreaterThanOrEqualTo(each.getValue());
+      List<String> expected = new ArrayList<>();
+      LongStream.rangeClosed(backup.snapshotIndex() + 1, backup.lastIndex())
+          .forEach(index -> expected.add(Long.toString(index)));
+      expected.add("end");
+      assertThat(restore(backup, backup.lastIndex()).commands()).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void aBackupWithAFileMissingOrCutShortIsRefused() throws IOException {
+    append(1, 1, "a", "b");
+    snapshot(1, 1);
+    log.append(null, new LogId(1, 1), List.of());
+    log.sync();
+    Path backup = backup().folder();
+    List<String> names = FileDisk.at(backup).list();
+    assertThat(names).hasSize(3);
+    for (String name : names) {
+      Path file = backup.resolve(name);
+      byte[] whole = Files.readAllBytes(file);
+      Files.delete(file);
+      assertThatThrownBy(() -> LogBackup.open(backup), name).isInstanceOf(DamagedBackupException.class);
+      Files.write(file, Arrays.copyOf(whole, whole.length / 2));
+      assertThatThrownBy(() -> LogBackup.open(backup), name).isInstanceOf(DamagedBackupException.class);
+      Files.write(file, whole);
+    }
+  }
+
+  @Test
+  void aFailureLeavesNoDirectoryAndNoDataAreOverwritten() {
+    Path path = newFolder();
+    NewMember.Content failing = out -> {
+      throw new IOException("full");
+    };
+    assertThatThrownBy(() -> member(path).beginWith(failing, 0, List.of())).hasMessage("full");
+    assertThat(path).doesNotExist();
+    assertThatThrownBy(() -> member(directory.path()).beginWith(out -> {}, 0, List.of()))
+        .hasMessageContaining("name a new or empty folder");
+  }
+}
