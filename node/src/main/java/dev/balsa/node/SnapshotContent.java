@@ -1,10 +1,10 @@
 package dev.balsa.node;
 
-import java.util.Objects;
 import dev.balsa.node.divergence.HashedMachine;
 import dev.balsa.node.divergence.StateHashes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 
 /** The content of a node's snapshot: the node's own data, then the state machine's. */
 public final class SnapshotContent {

@@ -2,6 +2,7 @@ package dev.balsa.log.backup;
 
 import java.io.IOException;
 import java.nio.file.Path;
+
 /** A backup is damaged, incomplete, or no backup at all. */
 public final class DamagedBackupException extends IOException {
   private static final long serialVersionUID = 1;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+
 /**
  * The entries after a snapshot that a log has in the end. Its files also contain the entries that a
  * later leader has replaced.
@@ -31,12 +32,14 @@ final class FinalEntries {
   }
 
   /** Visits them in order, up to an index. The files must be sound and must not change. */
-  static void forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor) throws IOException {
+  static void forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor)
+      throws IOException {
     FinalEntries entries = new FinalEntries(snapshot.index() + 1);
     log.cat(entries::note);
     Map.Entry<Long, Long> run = entries.terms.floorEntry(snapshot.index());
     if (run != null && run.getValue() != snapshot.term()) {
-      // The member had received a snapshot that contradicts its log, and not yet dropped the log (§7).
+      // The member had received a snapshot that contradicts its log, and not yet dropped the log
+      // (§7).
       return;
     }
     try {
@@ -67,7 +70,8 @@ final class FinalEntries {
     if (item instanceof LogItem.EntryAppended appended
         && appended.entry().index() == nextIndex
         && nextIndex <= Math.min(toIndex, lastIndex)
-        && Objects.requireNonNull(terms.floorEntry(nextIndex)).getValue() == appended.entry().term()) {
+        && Objects.requireNonNull(terms.floorEntry(nextIndex)).getValue()
+            == appended.entry().term()) {
       try {
         visitor.accept(appended.entry());
       } catch (IOException e) {

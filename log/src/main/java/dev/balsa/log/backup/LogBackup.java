@@ -16,10 +16,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Properties;
-import java.time.DateTimeException;
 
 /**
  * A folder with the newest snapshot and the log of one member. It does not depend on the state
@@ -43,8 +43,8 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
   private static final int ATTEMPTS_MAX = 10;
 
   /**
-   * Makes a backup of a data directory and checks it. The member may run. The backup has every entry
-   * that was durable on this member before the call.
+   * Makes a backup of a data directory and checks it. The member may run. The backup has every
+   * entry that was durable on this member before the call.
    *
    * @param folder must be missing or empty
    * @throws IllegalArgumentException if the folder is not empty, or the directory has no log
@@ -54,7 +54,9 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
   public static LogBackup create(Path directory, Path folder, Instant now) throws IOException {
     if (segments(directory).isEmpty()) {
       throw new IllegalArgumentException(
-          "there is no log in " + directory + "; name the data directory of a member with one group");
+          "there is no log in "
+              + directory
+              + "; name the data directory of a member with one group");
     }
     for (int attempt = 1; ; attempt++) {
       try (StagedFolder staged = new StagedFolder(folder)) {
@@ -93,7 +95,8 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
       }
       long id = Long.parseLong(manifest.getProperty("id", ""));
       long lastIndex = Long.parseLong(manifest.getProperty("lastIndex", ""));
-      LogBackup found = verified(folder, folder, id, Instant.parse(manifest.getProperty("time", "")));
+      LogBackup found =
+          verified(folder, folder, id, Instant.parse(manifest.getProperty("time", "")));
       // A log alone cannot tell a lost end from a torn write.
       if (found.lastIndex != lastIndex) {
         throw new DamagedBackupException(
@@ -112,7 +115,8 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
     return "format=%s%nid=%s%ntime=%s%nlastIndex=%s%n".formatted(FORMAT, id, time, lastIndex);
   }
 
-  private static LogBackup verified(Path files, Path folder, long id, Instant time) throws IOException {
+  private static LogBackup verified(Path files, Path folder, long id, Instant time)
+      throws IOException {
     LogScanner.Verdict verdict = LogScanner.of(files).verify();
     for (LogItem finding : verdict.findings()) {
       if (finding instanceof LogItem.Damage damage) {
@@ -120,7 +124,8 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
       }
     }
     long snapshotIndex = verdict.snapshot() == null ? 0 : verdict.snapshot().index();
-    return new LogBackup(folder, id, time, snapshotIndex, Math.max(snapshotIndex, verdict.lastIndex()));
+    return new LogBackup(
+        folder, id, time, snapshotIndex, Math.max(snapshotIndex, verdict.lastIndex()));
   }
 
   private static List<Long> segments(Path directory) throws IOException {

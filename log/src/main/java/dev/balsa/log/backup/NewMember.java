@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+
 /**
  * A first member of a new cluster that begins with data. Each member makes its own directory from
  * the same data. Members that began with other data, or with none, refuse each other, as do the
@@ -34,10 +35,14 @@ import java.util.List;
  * @param settings the settings of its log
  */
 public record NewMember(
-    Path directory, long clusterId, long member, List<Configuration.Address> voters, LogSettings settings) {
+    Path directory,
+    long clusterId,
+    long member,
+    List<Configuration.Address> voters,
+    LogSettings settings) {
   /**
-   * How much a restore raises the term. Programs use terms as fencing tokens, and the former cluster
-   * may have held elections after the backup.
+   * How much a restore raises the term. Programs use terms as fencing tokens, and the former
+   * cluster may have held elections after the backup.
    */
   public static final long TERM_BUMP = 1_000_000;
 
@@ -81,22 +86,27 @@ public record NewMember(
           "this backup can be restored up to an entry from %s to %s, not up to %s"
               .formatted(backup.snapshotIndex(), backup.lastIndex(), toIndex));
     }
-    create(List.of(backup.id(), toIndex), log -> {
-      LogScanner scanner = LogScanner.of(backup.folder());
-      LogScanner.Verdict found = scanner.verify();
-      SnapshotMeta snapshot = found.snapshot();
-      LogId start = snapshot == null ? LogId.ORIGIN : snapshot.logStart();
-      long term = Math.max(found.hardState().term(), start.term()) + TERM_BUMP;
-      log.append(new HardState(term, HardState.NONE), List.of());
-      if (snapshot != null) {
-        String name = SnapshotHeader.fileName(snapshot);
-        try (Disk.File file = FileDisk.at(backup.folder()).open(name)) {
-          begin(log, start, SnapshotReader.content(SnapshotScan.of(name, file, null))::transferTo);
-        }
-      }
-      copy(scanner, start, toIndex, log);
-      append(log, term, commands);
-    });
+    create(
+        List.of(backup.id(), toIndex),
+        log -> {
+          LogScanner scanner = LogScanner.of(backup.folder());
+          LogScanner.Verdict found = scanner.verify();
+          SnapshotMeta snapshot = found.snapshot();
+          LogId start = snapshot == null ? LogId.ORIGIN : snapshot.logStart();
+          long term = Math.max(found.hardState().term(), start.term()) + TERM_BUMP;
+          log.append(new HardState(term, HardState.NONE), List.of());
+          if (snapshot != null) {
+            String name = SnapshotHeader.fileName(snapshot);
+            try (Disk.File file = FileDisk.at(backup.folder()).open(name)) {
+              begin(
+                  log,
+                  start,
+                  SnapshotReader.content(SnapshotScan.of(name, file, null))::transferTo);
+            }
+          }
+          copy(scanner, start, toIndex, log);
+          append(log, term, commands);
+        });
   }
 
   /**
@@ -108,11 +118,13 @@ public record NewMember(
    * @throws IOException if the disk fails; no directory is left then
    */
   public void beginWith(Content snapshot, long stateHash, List<Bytes> commands) throws IOException {
-    create(List.of(stateHash, (long) commands.size()), log -> {
-      log.append(new HardState(1, HardState.NONE), List.of());
-      begin(log, new LogId(1, 1), snapshot);
-      append(log, 1, commands);
-    });
+    create(
+        List.of(stateHash, (long) commands.size()),
+        log -> {
+          log.append(new HardState(1, HardState.NONE), List.of());
+          begin(log, new LogId(1, 1), snapshot);
+          append(log, 1, commands);
+        });
   }
 
   private void create(List<Long> origin, Filling filling) throws IOException {
@@ -149,17 +161,26 @@ public record NewMember(
   }
 
   /** Copies entries under their own indexes, which sessions and state machines may have stored. */
-  private static void copy(LogScanner from, LogId start, long toIndex, SegmentedLog log) throws IOException {
+  private static void copy(LogScanner from, LogId start, long toIndex, SegmentedLog log)
+      throws IOException {
     int[] unsyncedBytes = {0};
-    FinalEntries.forEach(from, start, toIndex, entry -> {
-      boolean namesFormerMembers = entry.kind() == EntryKind.CONFIGURATION;
-      log.append(null, List.of(
-          namesFormerMembers ? new Entry(entry.index(), entry.term(), EntryKind.NO_OP, Bytes.EMPTY) : entry));
-      unsyncedBytes[0] += entry.sizeBytes();
-      if (unsyncedBytes[0] > UNSYNCED_BYTES_MAX) {
-        log.sync();
-        unsyncedBytes[0] = 0;
-      }
-    });
+    FinalEntries.forEach(
+        from,
+        start,
+        toIndex,
+        entry -> {
+          boolean namesFormerMembers = entry.kind() == EntryKind.CONFIGURATION;
+          log.append(
+              null,
+              List.of(
+                  namesFormerMembers
+                      ? new Entry(entry.index(), entry.term(), EntryKind.NO_OP, Bytes.EMPTY)
+                      : entry));
+          unsyncedBytes[0] += entry.sizeBytes();
+          if (unsyncedBytes[0] > UNSYNCED_BYTES_MAX) {
+            log.sync();
+            unsyncedBytes[0] = 0;
+          }
+        });
   }
 }

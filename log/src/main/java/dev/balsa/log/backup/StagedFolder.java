@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+
 /**
  * A folder whose files appear at their place only when all are complete and durable. So an
  * interrupted backup or restore leaves nothing that looks whole.

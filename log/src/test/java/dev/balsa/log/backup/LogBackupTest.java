@@ -1,5 +1,8 @@
 package dev.balsa.log.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
@@ -24,13 +27,13 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class LogBackupTest {
   private static final LogSettings SMALL = LogSettings.STANDARD.withSizes(1 << 16, 1 << 12);
   private static final Configuration FORMER = new Configuration(List.of(7L, 8L, 9L));
@@ -41,7 +44,8 @@ class LogBackupTest {
   private int folders;
 
   /** The content of a restored directory. */
-  private record Restored(String snapshot, List<String> commands, Recovered recovered, long bootstrapId) {}
+  private record Restored(
+      String snapshot, List<String> commands, Recovered recovered, long bootstrapId) {}
 
   @BeforeEach
   void open() throws IOException {
@@ -62,7 +66,8 @@ class LogBackupTest {
 
   private void append(long index, long term, String... commands) throws IOException {
     for (int i = 0; i < commands.length; i++) {
-      log.append(null, List.of(new Entry(index + i, term, EntryKind.COMMAND, Bytes.utf8(commands[i]))));
+      log.append(
+          null, List.of(new Entry(index + i, term, EntryKind.COMMAND, Bytes.utf8(commands[i]))));
     }
     log.sync();
   }
@@ -131,7 +136,10 @@ class LogBackupTest {
     assertThat(earlier.commands()).containsExactly("a", "end");
     assertThat(earlier.bootstrapId())
         .isEqualTo(restore(backup, 1).bootstrapId())
-        .isNotIn(restore(backup, 2).bootstrapId(), restore(backup(), 1).bootstrapId(), Bootstrap.of(1, List.of(1L)).id());
+        .isNotIn(
+            restore(backup, 2).bootstrapId(),
+            restore(backup(), 1).bootstrapId(),
+            Bootstrap.of(1, List.of(1L)).id());
     assertThatThrownBy(() -> restore(backup, 3)).hasMessageContaining("from 0 to 2, not up to 3");
   }
 
@@ -175,9 +183,11 @@ class LogBackupTest {
       Path file = backup.resolve(name);
       byte[] whole = Files.readAllBytes(file);
       Files.delete(file);
-      assertThatThrownBy(() -> LogBackup.open(backup), name).isInstanceOf(DamagedBackupException.class);
+      assertThatThrownBy(() -> LogBackup.open(backup), name)
+          .isInstanceOf(DamagedBackupException.class);
       Files.write(file, Arrays.copyOf(whole, whole.length / 2));
-      assertThatThrownBy(() -> LogBackup.open(backup), name).isInstanceOf(DamagedBackupException.class);
+      assertThatThrownBy(() -> LogBackup.open(backup), name)
+          .isInstanceOf(DamagedBackupException.class);
       Files.write(file, whole);
     }
   }
@@ -185,9 +195,10 @@ class LogBackupTest {
   @Test
   void aFailureLeavesNoDirectoryAndNoDataAreOverwritten() {
     Path path = newFolder();
-    NewMember.Content failing = out -> {
-      throw new IOException("full");
-    };
+    NewMember.Content failing =
+        out -> {
+          throw new IOException("full");
+        };
     assertThatThrownBy(() -> member(path).beginWith(failing, 0, List.of())).hasMessage("full");
     assertThat(path).doesNotExist();
     assertThatThrownBy(() -> member(directory.path()).beginWith(out -> {}, 0, List.of()))

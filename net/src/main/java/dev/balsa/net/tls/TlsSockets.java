@@ -25,6 +25,12 @@ public final class TlsSockets {
    */
   public static SSLSocketFactory of(Path trusted, @Nullable Path certificate, @Nullable Path key)
       throws CertificateFilesException {
+    return context(trusted, certificate, key).getSocketFactory();
+  }
+
+  /** As {@link #of}, for a client that makes its connections by itself. */
+  public static SSLContext context(Path trusted, @Nullable Path certificate, @Nullable Path key)
+      throws CertificateFilesException {
     try {
       KeyStore authorities = empty();
       for (X509Certificate each : Pem.certificates(trusted, CertificateContents.bytes(trusted))) {
@@ -34,7 +40,7 @@ public final class TlsSockets {
       trust.init(authorities);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys(certificate, key), trust.getTrustManagers(), null);
-      return context.getSocketFactory();
+      return context;
     } catch (CertificateFilesException e) {
       throw e;
     } catch (GeneralSecurityException | IOException e) {

@@ -2,6 +2,7 @@ package dev.balsa.server.bbolt;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+
 /** The numbers of bbolt's file format, version 2. */
 final class BboltFormat {
   /*

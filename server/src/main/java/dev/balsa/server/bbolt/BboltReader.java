@@ -1,5 +1,8 @@
 package dev.balsa.server.bbolt;
 
+import static dev.balsa.server.bbolt.BboltFormat.ELEMENT_BYTES;
+import static dev.balsa.server.bbolt.BboltFormat.HEAD_BYTES;
+
 import dev.balsa.core.Bytes;
 import dev.balsa.log.backup.DamagedBackupException;
 import java.io.IOException;
@@ -10,8 +13,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import static dev.balsa.server.bbolt.BboltFormat.ELEMENT_BYTES;
-import static dev.balsa.server.bbolt.BboltFormat.HEAD_BYTES;
 
 /**
  * Reads the buckets of a bbolt file, with one path of nodes in memory. It checks every length and
@@ -25,7 +26,9 @@ public final class BboltReader {
 
   /** Receives the pairs of a bucket. */
   public interface Visitor {
-    /** Takes one pair. Both arguments share the array of a whole node, so copy them to keep them. */
+    /**
+     * Takes one pair. Both arguments share the array of a whole node, so copy them to keep them.
+     */
     void accept(Bytes key, Bytes value) throws IOException;
   }
 
@@ -49,7 +52,8 @@ public final class BboltReader {
     pageBytes = meta.getInt(24);
     pageCount = meta.getLong(56);
     if (pageCount > file.size() / pageBytes) {
-      throw damaged("it is cut short: it has " + file.size() + " of " + pageCount * pageBytes + " bytes");
+      throw damaged(
+          "it is cut short: it has " + file.size() + " of " + pageCount * pageBytes + " bytes");
     }
     new Walk((name, bucket) -> buckets.put(name.utf8(), bucket)).page(meta.getLong(32), 0);
   }
@@ -152,7 +156,9 @@ public final class BboltReader {
       Bytes first = read(page * pageBytes, pageBytes);
       ByteBuffer head = numbers(first);
       long pages = 1 + Integer.toUnsignedLong(head.getInt(12));
-      if (head.getLong(0) != page || page + pages > pageCount || pages * pageBytes > NODE_BYTES_MAX) {
+      if (head.getLong(0) != page
+          || page + pages > pageCount
+          || pages * pageBytes > NODE_BYTES_MAX) {
         throw damaged(where + " has a wrong head");
       }
       node(pages == 1 ? first : read(page * pageBytes, (int) pages * pageBytes), where, depth);

@@ -1,16 +1,18 @@
 package dev.balsa.server.bbolt;
 
-import java.util.function.IntUnaryOperator;
+import static dev.balsa.server.bbolt.BboltFormat.ELEMENT_BYTES;
+import static dev.balsa.server.bbolt.BboltFormat.HEAD_BYTES;
+
 import dev.balsa.core.Bytes;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import static dev.balsa.server.bbolt.BboltFormat.ELEMENT_BYTES;
-import static dev.balsa.server.bbolt.BboltFormat.HEAD_BYTES;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Makes the bytes of a bbolt file as its caller asks for them. It keeps one node in memory, and
@@ -29,8 +31,6 @@ public final class BboltWriter {
 
   private sealed interface Node {
     long page();
-
-    int pages();
 
     Bytes firstKey();
   }
@@ -62,8 +62,8 @@ public final class BboltWriter {
   public BboltWriter(Map<String, Bucket> buckets) {
     Map<Bytes, Bytes> roots = new TreeMap<>();
     for (Map.Entry<String, Bucket> each : new TreeMap<>(buckets).entrySet()) {
-      ByteBuffer root = BboltFormat.allocate(BboltFormat.BUCKET_BYTES);
-      root.putLong(plan(each.getValue(), 0));
+      ByteBuffer root = ByteBuffer.allocate(BboltFormat.BUCKET_BYTES);
+      root.order(ByteOrder.LITTLE_ENDIAN).putLong(plan(each.getValue(), 0));
       roots.put(Bytes.utf8(each.getKey()), Bytes.wrap(root.array()));
     }
     current = firstPages(plan(Bucket.of(roots), BboltFormat.IS_BUCKET));

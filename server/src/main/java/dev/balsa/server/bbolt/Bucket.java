@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+
 /** The pairs of one bucket to write, in ascending order of their keys. They must not change. */
 public interface Bucket {
   /** The number of pairs. */

@@ -3,6 +3,7 @@ package dev.balsa.server.client;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.TlsSockets;
 import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -11,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * certificate that names the host which was asked.
  */
 public final class ClientTls {
-  private final SSLSocketFactory sockets;
+  private final SSLContext context;
 
-  private ClientTls(SSLSocketFactory sockets) {
-    this.sockets = sockets;
+  private ClientTls(SSLContext context) {
+    this.context = context;
   }
 
   /**
@@ -28,10 +29,14 @@ public final class ClientTls {
    */
   public static ClientTls of(Path trusted, @Nullable Path certificate, @Nullable Path key)
       throws CertificateFilesException {
-    return new ClientTls(TlsSockets.of(trusted, certificate, key));
+    return new ClientTls(TlsSockets.context(trusted, certificate, key));
   }
 
   SSLSocketFactory sockets() {
-    return sockets;
+    return context.getSocketFactory();
+  }
+
+  SSLContext context() {
+    return context;
   }
 }

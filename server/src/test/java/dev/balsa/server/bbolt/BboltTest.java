@@ -1,5 +1,8 @@
 package dev.balsa.server.bbolt;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.balsa.core.Bytes;
 import dev.balsa.log.backup.DamagedBackupException;
 import java.io.IOException;
@@ -15,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class BboltTest {
   @TempDir Path folder;
 
@@ -34,7 +36,8 @@ class BboltTest {
   }
 
   private static byte[] write(Map<Bytes, Bytes> pairs) {
-    BboltWriter writer = new BboltWriter(Map.of("key", Bucket.of(pairs), "empty", Bucket.of(Map.of())));
+    BboltWriter writer =
+        new BboltWriter(Map.of("key", Bucket.of(pairs), "empty", Bucket.of(Map.of())));
     byte[] file = new byte[(int) writer.sizeBytes()];
     for (int at = 0; at < file.length; at += 1000) {
       writer.fill(ByteBuffer.wrap(file, at, Math.min(1000, file.length - at)));
@@ -53,7 +56,8 @@ class BboltTest {
 
   @ParameterizedTest
   @CsvSource({"0,8,1", "1,8,1", "5000,17,300", "41,3000,20000"})
-  void theReaderFindsWhatTheWriterWrote(int count, int keyBytes, int valueBytesMax) throws IOException {
+  void theReaderFindsWhatTheWriterWrote(int count, int keyBytes, int valueBytesMax)
+      throws IOException {
     Map<Bytes, Bytes> pairs = pairs(count, keyBytes, valueBytesMax);
     assertThat(read(write(pairs))).isEqualTo(pairs);
   }
