@@ -65,6 +65,7 @@
     <version.assertj>3.27.7</version.assertj>
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
+    <version.grpc>1.83.0</version.grpc>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <version.jackson>3.2.4</version.jackson>
     <version.jspecify>1.0.1</version.jspecify>

@@ -25,22 +25,28 @@ import java.util.concurrent.TimeoutException;
  */
 public record ApiError(
     int code, HttpResponseStatus status, String message, Map<String, String> headers) {
-  static final String OUTCOME_HEADER = "X-Balsa-Outcome";
+  public static final String OUTCOME_HEADER = "X-Balsa-Outcome";
   static final String RETRY_HEADER = "Retry-After";
 
-  public static final int INVALID_ARGUMENT = 3;
+  public static final int CANCELLED = 1;
+public static final int UNKNOWN = 2;
+public static final int INVALID_ARGUMENT = 3;
   public static final int DEADLINE_EXCEEDED = 4;
-  static final int NOT_FOUND = 5;
+  public static final int NOT_FOUND = 5;
   public static final int PERMISSION_DENIED = 7;
   public static final int RESOURCE_EXHAUSTED = 8;
-  static final int FAILED_PRECONDITION = 9;
-  static final int OUT_OF_RANGE = 11;
+  public static final int FAILED_PRECONDITION = 9;
+  public static final int OUT_OF_RANGE = 11;
   public static final int UNIMPLEMENTED = 12;
-  static final int INTERNAL = 13;
-  static final int UNAVAILABLE = 14;
+  public static final int INTERNAL = 13;
+  public static final int UNAVAILABLE = 14;
+public static final int UNAUTHENTICATED = 16;
+
+public static final ApiError NO_LEADER = of(UNAVAILABLE, "etcdserver: no leader");
+public static final ApiError STOPPED = of(UNAVAILABLE, "etcdserver: server stopped");
 
   /** The answer to a write with an unknown outcome. */
-  private static final ApiError UNKNOWN =
+  private static final ApiError UNKNOWN_OUTCOME =
       of(
           DEADLINE_EXCEEDED,
           "etcdserver: request timed out, outcome unknown: it may have been applied");
@@ -49,7 +55,8 @@ public record ApiError(
   public static ApiError of(Throwable failure) {
     return switch (failure) {
       case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
-      case KvException refused -> of(refused.error());
+      case ApiException refused -> refused.error();
+case KvException refused -> of(refused.error());
       case RequestException.NotDone notDone -> of(notDone);
       case RequestException.Unknown unknown -> late();
       case TimeoutException late -> late();
@@ -59,7 +66,7 @@ public record ApiError(
 
   private static ApiError of(RequestException.NotDone notDone) {
     return switch (notDone.reason()) {
-      case NO_LEADER -> of(UNAVAILABLE, "etcdserver: no leader");
+      case NO_LEADER -> NO_LEADER;
       case LOST -> of(UNAVAILABLE, "etcdserver: leader changed");
       case OVERLOADED -> busy();
       case NO_SPACE -> of(RESOURCE_EXHAUSTED, "balsa: " + notDone.getMessage());
@@ -67,7 +74,7 @@ public record ApiError(
       case SESSION_EXPIRED -> of(UNAVAILABLE, "etcdserver: session expired");
       case NOT_LEADER -> of(UNAVAILABLE, "balsa: " + notDone.getMessage());
       case REFUSED, OLDER_MEMBER -> of(FAILED_PRECONDITION, "balsa: " + notDone.getMessage());
-      case STOPPED -> of(UNAVAILABLE, "etcdserver: server stopped");
+      case STOPPED -> STOPPED;
     };
   }
 
@@ -114,7 +121,7 @@ public record ApiError(
   public Reply reply(Outcome outcome) {
     return switch (outcome) {
       case NOT_DONE -> reply("not-done");
-      case UNKNOWN -> (code == INTERNAL ? this : UNKNOWN).reply("unknown");
+      case UNKNOWN -> (code == INTERNAL ? this : UNKNOWN_OUTCOME).reply("unknown");
       case DONE ->
           new Reply(
               HttpResponseStatus.NO_CONTENT,
@@ -124,7 +131,13 @@ public record ApiError(
     };
   }
 
-  private Reply reply(String outcome) {
+  /** The last line of a JSON stream that ends so. Clients of etcd 3.4 read {@code grpc_code} and {@code http_code}, newer ones {@code code}. */
+public Bytes streamLine() {
+  String error = new JsonWriter().number("code", code).number("grpc_code", code).number("http_code", status.code()).text("message", message).end();
+  return Bytes.utf8("{\"error\":" + error + "}\n");
+}
+
+private Reply reply(String outcome) {
     String json =
         new JsonWriter().text("error", message).number("code", code).text("message", message).end();
     return Reply.json(status, json).with(with(OUTCOME_HEADER, outcome).headers());
@@ -137,7 +150,8 @@ public record ApiError(
       case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
       case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
       case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-      case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+      case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
       case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
       default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
     };

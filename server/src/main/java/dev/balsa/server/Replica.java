@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.Counter;
@@ -38,6 +39,9 @@ public interface Replica {
 
   /** The status of the member. */
   NodeStatus status();
+
+/** The core's part of the status, cheap enough for every request. */
+default CoreStatus coreStatus() { return status().core(); }
 
   /** A node, asked as it is. */
   static Replica of(RaftNode node) {
@@ -82,6 +86,8 @@ public interface Replica {
       public NodeStatus status() {
         return node.status();
       }
+
+@Override public CoreStatus coreStatus() { return node.coreStatus(); }
     };
   }
 }

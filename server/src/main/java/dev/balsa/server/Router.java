@@ -1,12 +1,16 @@
 package dev.balsa.server;
 
+import dev.balsa.server.gateway.GatewayPaths;
+import dev.balsa.server.gateway.JsonCall;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.services.EventStream;
 import dev.balsa.server.services.HealthService;
-import dev.balsa.server.services.KvService;
+
 import dev.balsa.server.services.MemberService;
 import dev.balsa.server.services.MetricsService;
 import dev.balsa.server.services.StatusService;
@@ -53,15 +57,15 @@ public final class Router {
 
   /** Answers everything. */
   Router(
-      ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
+      ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits, MethodTable methods) {
     this(member, settings, clientLimits);
-    KvService kv = new KvService(member, settings, workers, clientLimits);
+    
     StatusService status = new StatusService(member, settings);
-    pages.put("/v3/kv/put", new Page("POST", kv::put));
-    pages.put("/v3/kv/range", new Page("POST", kv::range));
-    pages.put("/v3/kv/deleterange", new Page("POST", kv::deleteRange));
-    pages.put("/v3/kv/txn", new Page("POST", kv::txn));
-    pages.put("/v3/maintenance/status", new Page("POST", status::maintenance));
+    int depthMax = settings.requests().jsonDepthMax();
+for (RpcMethod method : methods.methods()) {
+  Page page = new Page("POST", exchange -> new JsonCall(method, exchange, workers, depthMax).start(methods));
+  GatewayPaths.of(method).forEach(path -> pages.put(path, page));
+}
     MemberService members = new MemberService(member);
     pages.put("/balsa/members", new Page("GET, HEAD", members::list));
     pages.put("/balsa/members/add", new Page("POST", members::add));
@@ -85,7 +89,7 @@ public final class Router {
    * and the readers of events are limited by number.
    */
   public boolean isLimited(String path) {
-    return path.startsWith("/v3/") || !pages.containsKey(path);
+    return path.startsWith("/v3") || !pages.containsKey(path);
   }
 
   /** Has a request answered. */

@@ -1,5 +1,17 @@
 package dev.balsa.server.http;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import java.util.function.IntConsumer;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.concurrent.ScheduledFuture;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.node.RequestLifecycle;
@@ -19,12 +31,8 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One request and its one answer. The answer may come from any thread, once; later answers are
- * dropped. The outcome that a client gets for its write depends on the progress of the write
- * ({@link RequestLifecycle}), not on the kind of error.
- */
-public final class HttpExchange {
+/** One request of HTTP/1.1 and its answer, whole or in chunks. */
+public final class HttpExchange extends Exchange {
   /**
    * The request.
    *
@@ -37,12 +45,16 @@ public final class HttpExchange {
 
   private final ChannelHandlerContext context;
   private final Asked asked;
-  private final ClientAccount client;
+  
   private final boolean keepAlive;
   private final HttpVersion version;
   private final Runnable afterwards;
-  private final RequestLifecycle lifecycle = new RequestLifecycle();
-  private final ChannelFutureListener gone = closed -> lifecycle.giveUp();
+  
+  private final ChannelFutureListener gone = closed -> abandon();
+private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
+private @Nullable ScheduledFuture<?> timeout;
+private IntConsumer endListener = code -> {};
+private volatile boolean chunked;
   private boolean takenOver;
 
   /**
@@ -59,9 +71,10 @@ public final class HttpExchange {
       HttpVersion version,
       boolean keepAlive,
       Runnable afterwards) {
-    this.context = context;
+    super(client, context.executor());
+this.context = context;
     this.asked = asked;
-    this.client = client;
+    
     this.version = version;
     this.keepAlive = keepAlive;
     this.afterwards = afterwards;
@@ -71,31 +84,13 @@ public final class HttpExchange {
     return asked;
   }
 
-  /** The account of the client. */
-  public ClientAccount client() {
-    return client;
-  }
-
-  /** As {@link RequestLifecycle#isOpen}. */
-  public boolean isOpen() {
-    return lifecycle.isOpen();
-  }
-
-  /** As {@link RequestLifecycle#propose}. */
-  public boolean propose() {
-    return lifecycle.propose();
-  }
-
-  /** As {@link RequestLifecycle#applied}. */
-  public void applied() {
-    lifecycle.applied();
-  }
+  
 
   /**
    * Ends the work for the request when its connection ends. This is noticed only by reading, so one
    * read is requested; its data waits for its turn.
    */
-  void endWithConnection() {
+  @Override public void endWithConnection() {
     ChannelFuture closed = context.channel().closeFuture();
     closed.removeListener(gone);
     closed.addListener(gone);
@@ -106,66 +101,73 @@ public final class HttpExchange {
     }
   }
 
-  /** Answers that no answer came in time. */
-  public void expire() {
-    answer(ApiError.late());
-  }
+  private void abandon() {
+  lifecycle.giveUp();
+  endListener.accept(ApiError.CANCELLED);
+}
 
-  /** The connection's thread. */
-  public Executor executor() {
-    return context.executor();
-  }
+void dispatched(HttpHeaders newHeaders, @Nullable ScheduledFuture<?> newTimeout) {
+  headers = newHeaders;
+  timeout = newTimeout;
+}
 
-  /** Ends the request because the port refuses it or cannot go on with it. */
-  public void answer(ApiError error) {
-    end(error, lifecycle.giveUp());
-  }
+/** A header of the request, or null. */
+public @Nullable String header(String name) { return headers.get(name); }
 
-  /** Ends the request because the node failed to do it. */
-  public void fail(Throwable failure) {
-    end(ApiError.of(failure), lifecycle.fail(failure));
-  }
+/** Lets the answer take as long as the client stays. */
+public void clearTimeout() {
+  if (timeout != null) { timeout.cancel(false); }
+  endWithConnection();
+}
 
-  /** Ends the request because the store has refused it when it was applied. */
-  public void answer(ErrorResponse refused) {
-    end(ApiError.of(refused.error()), lifecycle.answer() ? Outcome.NOT_DONE : null);
-  }
+/** Sets the listener that gets the code of gRPC, on the event loop, when the answer has left or the client is gone. */
+public void onEnd(IntConsumer listener) { endListener = listener; }
 
-  private void end(ApiError error, @Nullable Outcome outcome) {
-    if (outcome != null) {
-      send(error.reply(outcome), () -> {});
-    }
+@Override
+public void sendError(ApiError error, Outcome outcome) {
+  if (chunked) {
+    send(new DefaultLastHttpContent(buffer(error.streamLine())), error.code());
+  } else {
+    send(response(error.reply(outcome)), error.code());
   }
+}
 
-  /** Answers, and runs something when the answer has left or the connection is gone. */
-  public void answer(Reply reply, Runnable written) {
-    if (lifecycle.answer()) {
-      send(reply, written);
-    } else {
-      written.run();
-    }
+public void answer(Reply reply) {
+  if (lifecycle.answer()) { send(response(reply), 0); }
+}
+
+/** Sends a part of a JSON answer of unknown length; on the event loop. */
+public ChannelFuture sendChunk(Bytes json) {
+  if (!chunked) {
+    chunked = true;
+    HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+    head.headers().set(HttpHeaderNames.CONTENT_TYPE, Reply.JSON);
+    HttpUtil.setTransferEncodingChunked(head, true);
+    HttpUtil.setKeepAlive(head, keepAlive);
+    context.write(head);
   }
+  return context.writeAndFlush(new DefaultHttpContent(buffer(json)));
+}
 
-  private void send(Reply reply, Runnable written) {
-    context.channel().closeFuture().removeListener(gone);
-    client.spend(reply.body().length());
-    context
-        .writeAndFlush(response(reply))
-        .addListener(done -> {
-          written.run();
-          if (done.isSuccess()) {
-            afterwards.run();
-          } else {
-            context.close();
-          }
-        });
-  }
+/** Ends an answer of any number of chunks; on the event loop. */
+public void finishChunks() {
+  if (lifecycle.answer()) { send(chunked ? LastHttpContent.EMPTY_LAST_CONTENT : response(Reply.ok("")), 0); }
+}
 
-  public void answer(Reply reply) {
-    answer(reply, () -> {});
-  }
+private void send(LastHttpContent last, int code) {
+  context.channel().closeFuture().removeListener(gone);
+  context.writeAndFlush(last).addListener(done -> {
+    endListener.accept(code);
+    if (done.isSuccess()) { afterwards.run(); } else { context.close(); }
+  });
+}
 
-  /** Takes the connection for an answer without an end. */
+private ByteBuf buffer(Bytes body) {
+  client().spend(body.length());
+  return Unpooled.wrappedBuffer(body.sharedArray(), body.sharedOffset(), body.length());
+}
+
+/** Takes the connection for an answer without an end. */
   public ChannelHandlerContext takeOver() {
     if (!lifecycle.answer()) {
       throw new IllegalStateException("answered already");
@@ -189,8 +191,7 @@ public final class HttpExchange {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,
-            reply.status(),
-            Unpooled.wrappedBuffer(body.sharedArray(), body.sharedOffset(), body.length()));
+            reply.status(), buffer(body));
     response
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())

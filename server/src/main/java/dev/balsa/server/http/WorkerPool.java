@@ -32,7 +32,7 @@ public final class WorkerPool implements AutoCloseable {
   /** Tasks of one client that may always wait. */
   private static final int WAITING_EACH = 16;
 
-  private record Work(HttpExchange exchange, Runnable work, Runnable dropped) {}
+  private record Work(Exchange exchange, Runnable work, Runnable dropped) {}
 
   /** The work of one client. */
   private static final class Line {
@@ -68,7 +68,7 @@ public final class WorkerPool implements AutoCloseable {
    * @param dropped runs in its place if it is not to be run: too much is waiting, or the request is
    *     over when its turn comes; runs after it if it fails
    */
-  public void run(HttpExchange exchange, Runnable work, Runnable dropped) {
+  public void run(Exchange exchange, Runnable work, Runnable dropped) {
     ClientAccount client = exchange.client();
     ApiError refused =
         clientLimits.refusal(client, places.take(client.work, 1), "work waiting for a thread");
@@ -83,10 +83,10 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /**
-   * As {@link #run(HttpExchange, Runnable, Runnable)}, for work that needs no cleaning up when it
+   * As {@link #run(Exchange, Runnable, Runnable)}, for work that needs no cleaning up when it
    * is dropped.
    */
-  public void run(HttpExchange exchange, Runnable work) {
+  public void run(Exchange exchange, Runnable work) {
     run(exchange, work, () -> {});
   }
 

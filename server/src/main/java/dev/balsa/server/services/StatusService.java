@@ -1,5 +1,7 @@
 package dev.balsa.server.services;
 
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.core.HardState;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.rpc.StatusResponse;
@@ -60,12 +62,12 @@ public final class StatusService {
   }
 
   /** Etcd's Maintenance.Status. */
-  public void maintenance(HttpExchange exchange) {
+  public void maintenance(Call call, StoreAccess store) {
     NodeStatus status = member.replica().status();
     StoreView view = member.store().view();
     StatusResponse.Builder message =
         StatusResponse.newBuilder()
-            .setHeader(KvService.header(member, view.revision(), status))
+            .setHeader(store.header(view.revision()))
             .setVersion(ETCD_VERSION)
             .setDbSize(view.sizeBytes())
             .setDbSizeInUse(view.sizeBytes())
@@ -76,8 +78,7 @@ public final class StatusService {
     if (status.leader() == HardState.NONE) {
       message.addErrors("etcdserver: no leader");
     }
-    exchange.answer(
-        new Reply(HttpResponseStatus.OK, Reply.JSON, ProtoJson.write(message), java.util.Map.of()));
+    call.answer(message.build());
   }
 
   /** All there is to know, in our own shape. */

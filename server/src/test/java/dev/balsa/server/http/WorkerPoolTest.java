@@ -1,11 +1,16 @@
 package dev.balsa.server.http;
 
+import dev.balsa.server.gateway.JsonCall;
+import dev.balsa.server.kv.KvService;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.rpc.StoreAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.server.Served;
 import dev.balsa.server.ServerSettings;
-import dev.balsa.server.services.KvService;
+
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -83,10 +88,11 @@ class WorkerPoolTest {
     try (Served served = new Served()) {
       String value = Base64.getEncoder().encodeToString(new byte[100_000]);
       served.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
-      KvService service =
-          new KvService(served.member(), ServerSettings.STANDARD, workers, clientLimits);
+      MethodTable methods = new MethodTable();
+new KvService(served.member(), new StoreAccess(served.member()), ServerSettings.STANDARD, workers, clientLimits).addTo(methods);
       ClientAccount client = clientLimits.of("reader");
-      service.range(exchange(client, "{\"key\":\"YQ==\"}"));
+      RpcMethod range = methods.methods().getFirst();
+new JsonCall(range, exchange(client, "{\"key\":\"YQ==\"}"), workers, 10).start(methods);
       assertThat(answeredStatus()).isEqualTo(429);
       assertThat(client.replies.held()).isZero();
       assertThat(client.work.held()).isZero();

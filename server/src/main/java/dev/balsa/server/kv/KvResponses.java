@@ -1,5 +1,7 @@
-package dev.balsa.server.services;
+package dev.balsa.server.kv;
 
+import com.google.protobuf.Message;
+import dev.balsa.server.rpc.Protos;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.UnsafeByteOperations;
@@ -21,7 +23,7 @@ import java.util.List;
 final class KvResponses {
   private KvResponses() {}
 
-  static MessageOrBuilder message(ResponseOp response, ResponseHeader header) {
+  static Message.Builder message(ResponseOp response, ResponseHeader header) {
     return switch (response) {
       case PutResponse put -> put(put, header);
       case RangeResponse range -> range(range, header);
@@ -53,7 +55,7 @@ final class KvResponses {
         dev.balsa.etcd.rpc.PutResponse.newBuilder().setHeader(header);
     KeyValue previous = put.prevKv();
     if (previous != null) {
-      message.setPrevKv(pair(previous));
+      message.setPrevKv(Protos.pair(previous));
     }
     return message;
   }
@@ -65,7 +67,7 @@ final class KvResponses {
             .setHeader(header)
             .setMore(range.more())
             .setCount(range.count());
-    range.kvs().forEach(each -> message.addKvs(pair(each)));
+    range.kvs().forEach(each -> message.addKvs(Protos.pair(each)));
     return message;
   }
 
@@ -75,7 +77,7 @@ final class KvResponses {
         dev.balsa.etcd.rpc.DeleteRangeResponse.newBuilder()
             .setHeader(header)
             .setDeleted(delete.deleted());
-    delete.prevKvs().forEach(each -> message.addPrevKvs(pair(each)));
+    delete.prevKvs().forEach(each -> message.addPrevKvs(Protos.pair(each)));
     return message;
   }
 
@@ -100,19 +102,5 @@ final class KvResponses {
     };
   }
 
-  private static dev.balsa.etcd.kv.KeyValue.Builder pair(KeyValue pair) {
-    return dev.balsa.etcd.kv.KeyValue.newBuilder()
-        .setKey(bytes(pair.key()))
-        .setCreateRevision(pair.createRevision())
-        .setModRevision(pair.modRevision())
-        .setVersion(pair.version())
-        .setValue(bytes(pair.value()))
-        .setLease(pair.lease());
-  }
-
-  /** The store's bytes never change, so they need no copy. */
-  private static ByteString bytes(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(
-        bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
-  }
+  
 }

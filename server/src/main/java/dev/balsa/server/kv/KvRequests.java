@@ -1,5 +1,8 @@
-package dev.balsa.server.services;
+package dev.balsa.server.kv;
 
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.rpc.Protos;
 import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.Compare.CompareResult;
@@ -21,8 +24,8 @@ final class KvRequests {
 
   static PutRequest put(dev.balsa.etcd.rpc.PutRequest put) {
     return new PutRequest(
-        bytes(put.getKey()),
-        bytes(put.getValue()),
+        Protos.bytes(put.getKey()),
+        Protos.bytes(put.getValue()),
         put.getLease(),
         put.getPrevKv(),
         put.getIgnoreValue(),
@@ -31,15 +34,15 @@ final class KvRequests {
 
   static RangeRequest range(dev.balsa.etcd.rpc.RangeRequest range) {
     return new RangeRequest(
-        bytes(range.getKey()),
-        bytes(range.getRangeEnd()),
+        Protos.bytes(range.getKey()),
+        Protos.bytes(range.getRangeEnd()),
         range.getLimit(),
         Math.max(0, range.getRevision()),
         switch (range.getSortOrder()) {
           case NONE -> RangeRequest.SortOrder.NONE;
           case ASCEND -> RangeRequest.SortOrder.ASCEND;
           case DESCEND -> RangeRequest.SortOrder.DESCEND;
-          case UNRECOGNIZED -> throw new JsonException("etcdserver: invalid sort option");
+          case UNRECOGNIZED -> throw invalid("etcdserver: invalid sort option");
         },
         switch (range.getSortTarget()) {
           case KEY -> RangeRequest.SortTarget.KEY;
@@ -47,7 +50,7 @@ final class KvRequests {
           case CREATE -> RangeRequest.SortTarget.CREATE;
           case MOD -> RangeRequest.SortTarget.MOD;
           case VALUE -> RangeRequest.SortTarget.VALUE;
-          case UNRECOGNIZED -> throw new JsonException("etcdserver: invalid sort option");
+          case UNRECOGNIZED -> throw invalid("etcdserver: invalid sort option");
         },
         range.getSerializable(),
         range.getKeysOnly(),
@@ -60,7 +63,7 @@ final class KvRequests {
 
   static DeleteRangeRequest deleteRange(dev.balsa.etcd.rpc.DeleteRangeRequest delete) {
     return new DeleteRangeRequest(
-        bytes(delete.getKey()), bytes(delete.getRangeEnd()), delete.getPrevKv());
+        Protos.bytes(delete.getKey()), Protos.bytes(delete.getRangeEnd()), delete.getPrevKv());
   }
 
   static TxnRequest txn(dev.balsa.etcd.rpc.TxnRequest txn) {
@@ -87,8 +90,8 @@ final class KvRequests {
   /** An operand of another kind than the target counts as missing, that is, as 0 or empty. */
   private static Compare compare(dev.balsa.etcd.rpc.Compare compare) {
     return new Compare(
-        bytes(compare.getKey()),
-        bytes(compare.getRangeEnd()),
+        Protos.bytes(compare.getKey()),
+        Protos.bytes(compare.getRangeEnd()),
         relation(compare.getResult()),
         target(compare.getTarget()),
         switch (compare.getTarget()) {
@@ -98,7 +101,7 @@ final class KvRequests {
           case LEASE -> compare.getLease();
           case VALUE, UNRECOGNIZED -> 0;
         },
-        compare.getTarget() == CompareTarget.VALUE ? bytes(compare.getValue()) : Bytes.EMPTY);
+        compare.getTarget() == CompareTarget.VALUE ? Protos.bytes(compare.getValue()) : Bytes.EMPTY);
   }
 
   private static Compare.Relation relation(CompareResult result) {
@@ -107,7 +110,7 @@ final class KvRequests {
       case GREATER -> Compare.Relation.GREATER;
       case LESS -> Compare.Relation.LESS;
       case NOT_EQUAL -> Compare.Relation.NOT_EQUAL;
-      case UNRECOGNIZED -> throw new JsonException("a compare has an unknown result");
+      case UNRECOGNIZED -> throw invalid("a compare has an unknown result");
     };
   }
 
@@ -118,11 +121,9 @@ final class KvRequests {
       case MOD -> Compare.Target.MOD;
       case VALUE -> Compare.Target.VALUE;
       case LEASE -> Compare.Target.LEASE;
-      case UNRECOGNIZED -> throw new JsonException("a compare has an unknown target");
+      case UNRECOGNIZED -> throw invalid("a compare has an unknown target");
     };
   }
 
-  private static Bytes bytes(ByteString bytes) {
-    return Bytes.wrap(bytes.toByteArray());
-  }
+  private static ApiException invalid(String message) { return new ApiException(ApiError.of(ApiError.INVALID_ARGUMENT, message)); }
 }

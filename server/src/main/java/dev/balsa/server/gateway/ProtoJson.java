@@ -1,4 +1,4 @@
-package dev.balsa.server.services;
+package dev.balsa.server.gateway;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -77,7 +77,23 @@ final class ProtoJson {
     }
   }
 
-  static Bytes write(MessageOrBuilder message) {
+  /** The end of the first object at or after an offset, or the length if no object ends. {@link #read} finds all faults. */
+static int objectEnd(Bytes json, int offset) {
+  int depth = 0;
+  boolean quoted = false;
+  boolean escaped = false;
+  for (int i = offset; i < json.length(); i++) {
+    int next = json.at(i);
+    if (escaped) { escaped = false; }
+    else if (next == '"') { quoted = !quoted; }
+    else if (quoted) { escaped = next == '\\'; }
+    else if (next == '{') { depth++; }
+    else if (next == '}' && --depth == 0) { return i + 1; }
+  }
+  return json.length();
+}
+
+static Bytes write(MessageOrBuilder message) {
     try {
       return Bytes.utf8(PRINTER.print(message));
     } catch (InvalidProtocolBufferException e) {

@@ -1,0 +1,5 @@
+/** Etcd's KV service. */
+@NullMarked
+package dev.balsa.server.kv;
+
+import org.jspecify.annotations.NullMarked;

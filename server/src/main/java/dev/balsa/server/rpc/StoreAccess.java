@@ -1,0 +1,77 @@
+package dev.balsa.server.rpc;
+
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Commands;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import dev.balsa.kv.requests.ErrorResponse;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.server.Replica;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.Response;
+import dev.balsa.etcd.rpc.ResponseHeader;
+import dev.balsa.server.ServedMember;
+import dev.balsa.kv.StoreView;
+import java.util.function.Supplier;
+/** The one way in which services write to the store and read it. Safe for use by many threads. */
+public final class StoreAccess {
+  private final ServedMember member;
+
+  public StoreAccess(ServedMember member) { this.member = member; }
+
+  /**
+   * Proposes a request of a call and goes on with its response, as by {@link Call#when}. An {@link ErrorResponse} ends the call. A call may propose several requests, one after the other.
+   *
+   * @throws KvException if the request breaks a rule of the API or a limit
+   */
+  public <R extends Response> void propose(Call call, Request request, Class<R> type, Consumer<R> then) {
+    Bytes command = Commands.encode(request, member.limits());
+    boolean first = call.propose();
+    if (!first && !call.isOpen()) { return; }
+    CompletableFuture<Bytes> result = member.replica().propose(command);
+    call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), encoded -> {
+      Response response = Commands.decodeResponse(encoded);
+      if (response instanceof ErrorResponse refused) {
+        call.refuse(ApiError.of(refused.error()));
+      } else {
+        then.accept(type.cast(response));
+      }
+    });
+  }
+
+  /** The node's "not done" holds for the last request only, not for the call. */
+  private static Bytes failedMidway(Throwable failure) { throw new ApiException(ApiError.of(failure)); }
+
+  /**
+   * Proposes a request in the server's own name, such as the renewals of many calls.
+   *
+   * @return completes on a thread of the node, perhaps with an {@link ErrorResponse}
+   * @throws KvException if the request breaks a rule of the API or a limit
+   */
+  public CompletableFuture<Response> propose(Request request) {
+    return member.replica().propose(Commands.encode(request, member.limits())).thenApply(Commands::decodeResponse);
+  }
+
+  /**
+   * Goes on with a view of the store, as by {@link Call#when}.
+   *
+   * @param serializable whether this member's state will do; if not, the view holds every write that was answered before
+   */
+  public void view(Call call, boolean serializable, Consumer<StoreView> then) {
+    Replica replica = member.replica();
+    Supplier<StoreView> query = member.store()::view;
+    call.when(serializable ? replica.readLocal(query) : replica.read(query), then);
+  }
+
+  /** The header of an answer at this member's latest revision. */
+  public ResponseHeader header() { return header(member.store().view().revision()); }
+
+  /** The header of an answer; revision 0 is left out. */
+  public ResponseHeader header(long revision) {
+    Identity identity = member.identity();
+    return ResponseHeader.newBuilder().setClusterId(identity.bootstrapId()).setMemberId(identity.memberId())
+        .setRevision(revision).setRaftTerm(member.replica().coreStatus().term()).build();
+  }
+}
