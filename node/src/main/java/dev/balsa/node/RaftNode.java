@@ -382,8 +382,10 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         witness);
   }
 
-/** What the core said after its last turn. Unlike {@link #status} it allocates nothing. */
-public CoreStatus coreStatus() { return consensus.status(); }
+  /** What the core said after its last turn. Unlike {@link #status} it allocates nothing. */
+  public CoreStatus coreStatus() {
+    return consensus.status();
+  }
 
   /** How often something happened since the node was started. */
   public long count(Counter counter) {

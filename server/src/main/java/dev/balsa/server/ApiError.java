@@ -29,8 +29,8 @@ public record ApiError(
   static final String RETRY_HEADER = "Retry-After";
 
   public static final int CANCELLED = 1;
-public static final int UNKNOWN = 2;
-public static final int INVALID_ARGUMENT = 3;
+  public static final int UNKNOWN = 2;
+  public static final int INVALID_ARGUMENT = 3;
   public static final int DEADLINE_EXCEEDED = 4;
   public static final int NOT_FOUND = 5;
   public static final int PERMISSION_DENIED = 7;
@@ -40,10 +40,10 @@ public static final int INVALID_ARGUMENT = 3;
   public static final int UNIMPLEMENTED = 12;
   public static final int INTERNAL = 13;
   public static final int UNAVAILABLE = 14;
-public static final int UNAUTHENTICATED = 16;
+  public static final int UNAUTHENTICATED = 16;
 
-public static final ApiError NO_LEADER = of(UNAVAILABLE, "etcdserver: no leader");
-public static final ApiError STOPPED = of(UNAVAILABLE, "etcdserver: server stopped");
+  public static final ApiError NO_LEADER = of(UNAVAILABLE, "etcdserver: no leader");
+  public static final ApiError STOPPED = of(UNAVAILABLE, "etcdserver: server stopped");
 
   /** The answer to a write with an unknown outcome. */
   private static final ApiError UNKNOWN_OUTCOME =
@@ -56,7 +56,7 @@ public static final ApiError STOPPED = of(UNAVAILABLE, "etcdserver: server stopp
     return switch (failure) {
       case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
       case ApiException refused -> refused.error();
-case KvException refused -> of(refused.error());
+      case KvException refused -> of(refused.error());
       case RequestException.NotDone notDone -> of(notDone);
       case RequestException.Unknown unknown -> late();
       case TimeoutException late -> late();
@@ -131,13 +131,22 @@ case KvException refused -> of(refused.error());
     };
   }
 
-  /** The last line of a JSON stream that ends so. Clients of etcd 3.4 read {@code grpc_code} and {@code http_code}, newer ones {@code code}. */
-public Bytes streamLine() {
-  String error = new JsonWriter().number("code", code).number("grpc_code", code).number("http_code", status.code()).text("message", message).end();
-  return Bytes.utf8("{\"error\":" + error + "}\n");
-}
+  /**
+   * The last line of a JSON stream that ends so. Clients of etcd 3.4 read {@code grpc_code} and
+   * {@code http_code}, newer ones {@code code}.
+   */
+  public Bytes streamLine() {
+    String error =
+        new JsonWriter()
+            .number("code", code)
+            .number("grpc_code", code)
+            .number("http_code", status.code())
+            .text("message", message)
+            .end();
+    return Bytes.utf8("{\"error\":" + error + "}\n");
+  }
 
-private Reply reply(String outcome) {
+  private Reply reply(String outcome) {
     String json =
         new JsonWriter().text("error", message).number("code", code).text("message", message).end();
     return Reply.json(status, json).with(with(OUTCOME_HEADER, outcome).headers());
@@ -151,7 +160,7 @@ private Reply reply(String outcome) {
       case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
       case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
       case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
-case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+      case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
       case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
       default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
     };

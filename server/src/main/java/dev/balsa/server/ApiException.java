@@ -9,5 +9,7 @@ public final class ApiException extends RuntimeException {
     this.error = error;
   }
 
-  public ApiError error() { return error; }
+  public ApiError error() {
+    return error;
+  }
 }

@@ -121,7 +121,13 @@ public final class BalsaServer implements AutoCloseable {
         new Connections(
             connectionsMax, settings.connections().connectionsPerAddressMax(), System::nanoTime);
     AllowedHosts hosts = AllowedHosts.of(address, security, settings.hosts());
-    Router router = new Router(member, settings, workers, clientLimits, new EtcdServices(member, settings, workers, clientLimits).methods());
+    Router router =
+        new Router(
+            member,
+            settings,
+            workers,
+            clientLimits,
+            new EtcdServices(member, settings, workers, clientLimits).methods());
     try {
       HttpPort port =
           HttpPort.open(

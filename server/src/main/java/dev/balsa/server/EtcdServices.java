@@ -1,27 +1,36 @@
 package dev.balsa.server;
 
-import java.util.ArrayList;
 import dev.balsa.server.http.ClientLimits;
-import dev.balsa.server.kv.KvService;
-import java.util.List;
-import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.services.StatusService;
-import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.kv.KvService;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.services.StatusService;
+import java.util.ArrayList;
+import java.util.List;
+
 /** Puts the services of etcd's API together, for all addresses and protocols of a server. */
 final class EtcdServices implements AutoCloseable {
   private final MethodTable methods = new MethodTable();
   private final List<Runnable> closers = new ArrayList<>();
 
-  EtcdServices(ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
+  EtcdServices(
+      ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
     StoreAccess store = new StoreAccess(member);
     new KvService(member, store, settings, workers, clientLimits).addTo(methods);
-StatusService status = new StatusService(member, settings);
-methods.add("Maintenance/Status", dev.balsa.etcd.rpc.StatusRequest.getDefaultInstance(), (call, request) -> status.maintenance(call, store));
+    StatusService status = new StatusService(member, settings);
+    methods.add(
+        "Maintenance/Status",
+        dev.balsa.etcd.rpc.StatusRequest.getDefaultInstance(),
+        (call, request) -> status.maintenance(call, store));
   }
 
-  MethodTable methods() { return methods; }
+  MethodTable methods() {
+    return methods;
+  }
 
   @Override
-  public void close() { closers.forEach(Runnable::run); }
+  public void close() {
+    closers.forEach(Runnable::run);
+  }
 }

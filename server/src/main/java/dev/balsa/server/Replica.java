@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
-import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.Counter;
 import dev.balsa.node.MembershipView;
@@ -40,8 +40,10 @@ public interface Replica {
   /** The status of the member. */
   NodeStatus status();
 
-/** The core's part of the status, cheap enough for every request. */
-default CoreStatus coreStatus() { return status().core(); }
+  /** The core's part of the status, cheap enough for every request. */
+  default CoreStatus coreStatus() {
+    return status().core();
+  }
 
   /** A node, asked as it is. */
   static Replica of(RaftNode node) {
@@ -87,7 +89,10 @@ default CoreStatus coreStatus() { return status().core(); }
         return node.status();
       }
 
-@Override public CoreStatus coreStatus() { return node.coreStatus(); }
+      @Override
+      public CoreStatus coreStatus() {
+        return node.coreStatus();
+      }
     };
   }
 }

@@ -1,16 +1,15 @@
 package dev.balsa.server;
 
+import dev.balsa.server.events.EventHub;
 import dev.balsa.server.gateway.GatewayPaths;
 import dev.balsa.server.gateway.JsonCall;
-import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.rpc.RpcMethod;
-import dev.balsa.server.events.EventHub;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.services.EventStream;
 import dev.balsa.server.services.HealthService;
-
 import dev.balsa.server.services.MemberService;
 import dev.balsa.server.services.MetricsService;
 import dev.balsa.server.services.StatusService;
@@ -57,15 +56,21 @@ public final class Router {
 
   /** Answers everything. */
   Router(
-      ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits, MethodTable methods) {
+      ServedMember member,
+      ServerSettings settings,
+      WorkerPool workers,
+      ClientLimits clientLimits,
+      MethodTable methods) {
     this(member, settings, clientLimits);
-    
+
     StatusService status = new StatusService(member, settings);
     int depthMax = settings.requests().jsonDepthMax();
-for (RpcMethod method : methods.methods()) {
-  Page page = new Page("POST", exchange -> new JsonCall(method, exchange, workers, depthMax).start(methods));
-  GatewayPaths.of(method).forEach(path -> pages.put(path, page));
-}
+    for (RpcMethod method : methods.methods()) {
+      Page page =
+          new Page(
+              "POST", exchange -> new JsonCall(method, exchange, workers, depthMax).start(methods));
+      GatewayPaths.of(method).forEach(path -> pages.put(path, page));
+    }
     MemberService members = new MemberService(member);
     pages.put("/balsa/members", new Page("GET, HEAD", members::list));
     pages.put("/balsa/members/add", new Page("POST", members::add));

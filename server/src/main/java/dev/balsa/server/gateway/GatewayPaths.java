@@ -1,16 +1,19 @@
 package dev.balsa.server.gateway;
 
+import dev.balsa.server.rpc.RpcMethod;
 import java.util.List;
 import java.util.Locale;
-import dev.balsa.server.rpc.RpcMethod;
 import java.util.stream.Stream;
+
 /** The paths of etcd's gateway. */
 public final class GatewayPaths {
   private GatewayPaths() {}
 
   /** All paths of a method; none if it is for gRPC only. */
   public static List<String> of(RpcMethod method) {
-    return endings(method.name()).stream().flatMap(ending -> Stream.of("/v3/" + ending, "/v3beta/" + ending)).toList();
+    return endings(method.name()).stream()
+        .flatMap(ending -> Stream.of("/v3/" + ending, "/v3beta/" + ending))
+        .toList();
   }
 
   private static List<String> endings(String name) {
@@ -18,7 +21,8 @@ public final class GatewayPaths {
       case "KV/RangeStream", "Health/Check", "Health/Watch" -> List.of();
       case "KV/Compact" -> List.of("kv/compaction");
       case "Watch/Watch" -> List.of("watch");
-      case "Lease/LeaseRevoke", "Lease/LeaseTimeToLive", "Lease/LeaseLeases" -> List.of(regular(name), "kv/" + regular(name));
+      case "Lease/LeaseRevoke", "Lease/LeaseTimeToLive", "Lease/LeaseLeases" ->
+          List.of(regular(name), "kv/" + regular(name));
       case "Maintenance/MoveLeader" -> List.of("maintenance/transfer-leadership");
       case "Auth/UserChangePassword" -> List.of("auth/user/changepw");
       case "Auth/UserGrantRole" -> List.of("auth/user/grant");
@@ -31,6 +35,8 @@ public final class GatewayPaths {
 
   /** Lease/LeaseGrant is at lease/grant, Cluster/MemberAdd at cluster/member/add. */
   private static String regular(String name) {
-    return name.replaceFirst("/(Lease|Auth)(?=[A-Z])", "/").replaceFirst("/(Member|User|Role)", "/$1/").toLowerCase(Locale.ROOT);
+    return name.replaceFirst("/(Lease|Auth)(?=[A-Z])", "/")
+        .replaceFirst("/(Member|User|Role)", "/$1/")
+        .toLowerCase(Locale.ROOT);
   }
 }

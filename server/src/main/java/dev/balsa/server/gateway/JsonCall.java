@@ -1,25 +1,29 @@
 package dev.balsa.server.gateway;
 
-import dev.balsa.server.ApiError;
 import com.google.protobuf.ByteString;
-import dev.balsa.core.Bytes;
-import dev.balsa.server.rpc.Call;
-import java.util.function.Consumer;
 import com.google.protobuf.DynamicMessage;
-import dev.balsa.server.http.HttpExchange;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.balsa.server.json.JsonException;
-import java.util.Map;
 import com.google.protobuf.Message;
-import dev.balsa.server.rpc.MethodTable;
-import org.jspecify.annotations.Nullable;
+import dev.balsa.core.Bytes;
 import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
-import dev.balsa.server.rpc.RpcMethod;
-import java.util.function.Supplier;
 import dev.balsa.server.http.WorkerPool;
-/** A call through the JSON gateway. The body holds all its requests; a stream is answered in lines of {@code {"result":…}}. */
+import dev.balsa.server.json.JsonException;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RpcMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call through the JSON gateway. The body holds all its requests; a stream is answered in lines
+ * of {@code {"result":…}}.
+ */
 public final class JsonCall extends Call {
   /** More than this, in bytes, is parsed by the workers. */
   private static final int INLINE_BYTES_MAX = 64 << 10;
@@ -34,13 +38,17 @@ public final class JsonCall extends Call {
   /** A call whose JSON may be nested {@code depthMax} deep. */
   public JsonCall(RpcMethod method, HttpExchange exchange, WorkerPool workers, int depthMax) {
     super(method, exchange);
-    this.exchange = exchange; this.workers = workers; this.depthMax = depthMax;
+    this.exchange = exchange;
+    this.workers = workers;
+    this.depthMax = depthMax;
   }
 
   /** Reads the request and gives it to its service; a faulty body is refused. */
   public void start(MethodTable methods) {
     exchange.onEnd(this::ended);
-    if (method().type() != RpcMethod.Type.UNARY) { clearTimeout(); }
+    if (method().type() != RpcMethod.Type.UNARY) {
+      clearTimeout();
+    }
     if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       methods.start(this, method().prototype());
     } else {
@@ -49,16 +57,21 @@ public final class JsonCall extends Call {
   }
 
   private void parse(Bytes json, Consumer<Message> then) {
-    Runnable work = () -> {
-      try {
-        Message.Builder request = method().prototype().newBuilderForType();
-        ProtoJson.read(json, depthMax, request);
-        onLoop(() -> then.accept(request.build()));
-      } catch (JsonException e) {
-        answer(ApiError.of(ApiError.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
-      }
-    };
-    if (json.length() > INLINE_BYTES_MAX) { workers.run(this, work); } else { work.run(); }
+    Runnable work =
+        () -> {
+          try {
+            Message.Builder request = method().prototype().newBuilderForType();
+            ProtoJson.read(json, depthMax, request);
+            onLoop(() -> then.accept(request.build()));
+          } catch (JsonException e) {
+            answer(ApiError.of(ApiError.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
+          }
+        };
+    if (json.length() > INLINE_BYTES_MAX) {
+      workers.run(this, work);
+    } else {
+      work.run();
+    }
   }
 
   @Override
@@ -71,7 +84,11 @@ public final class JsonCall extends Call {
     int end = ProtoJson.objectEnd(body, bodyOffset);
     Bytes next = Bytes.wrap(body.sharedArray(), body.sharedOffset() + bodyOffset, end - bodyOffset);
     bodyOffset = end;
-    if (next.utf8().isBlank()) { halfClosed(); } else { parse(next, this::received); }
+    if (next.utf8().isBlank()) {
+      halfClosed();
+    } else {
+      parse(next, this::received);
+    }
   }
 
   @Override
@@ -80,24 +97,42 @@ public final class JsonCall extends Call {
     return value == null && name.equals("authorization") ? exchange.header(name) : value;
   }
 
-  @Override public @Nullable String commonName() { return null; }
+  @Override
+  public @Nullable String commonName() {
+    return null;
+  }
 
-  @Override public boolean isJson() { return true; }
+  @Override
+  public boolean isJson() {
+    return true;
+  }
 
-  @Override public void httpHeaders(Supplier<Map<String, String>> more) { headers = more.get(); }
+  @Override
+  public void httpHeaders(Supplier<Map<String, String>> more) {
+    headers = more.get();
+  }
 
   @Override
   public void answer(Message response) {
-    exchange.answer(new Reply(HttpResponseStatus.OK, Reply.JSON, ProtoJson.write(response), headers));
+    exchange.answer(
+        new Reply(HttpResponseStatus.OK, Reply.JSON, ProtoJson.write(response), headers));
   }
 
-  @Override public void clearTimeout() { exchange.clearTimeout(); }
+  @Override
+  public void clearTimeout() {
+    exchange.clearTimeout();
+  }
 
-  @Override public void endWithConnection() { exchange.endWithConnection(); }
+  @Override
+  public void endWithConnection() {
+    exchange.endWithConnection();
+  }
 
   @Override
   public void send(Message response) {
-    if (!isOpen()) { return; }
+    if (!isOpen()) {
+      return;
+    }
     Bytes line = Bytes.utf8("{\"result\":" + ProtoJson.write(response).utf8() + "}\n");
     int length = line.length();
     unsentBytes += length;
@@ -108,7 +143,9 @@ public final class JsonCall extends Call {
   private void sent(int bytes) {
     boolean wasReady = isReady();
     unsentBytes -= bytes;
-    if (!wasReady && isReady()) { becameReady(); }
+    if (!wasReady && isReady()) {
+      becameReady();
+    }
   }
 
   @Override
@@ -120,9 +157,18 @@ public final class JsonCall extends Call {
     }
   }
 
-  @Override public void finish() { onLoop(exchange::finishChunks); }
+  @Override
+  public void finish() {
+    onLoop(exchange::finishChunks);
+  }
 
-  @Override public boolean isReady() { return isOpen() && unsentBytes < UNSENT_BYTES_MAX; }
+  @Override
+  public boolean isReady() {
+    return isOpen() && unsentBytes < UNSENT_BYTES_MAX;
+  }
 
-  @Override protected void sendError(ApiError error, Outcome outcome) { onLoop(() -> exchange.sendError(error, outcome)); }
+  @Override
+  protected void sendError(ApiError error, Outcome outcome) {
+    onLoop(() -> exchange.sendError(error, outcome));
+  }
 }

@@ -77,23 +77,32 @@ final class ProtoJson {
     }
   }
 
-  /** The end of the first object at or after an offset, or the length if no object ends. {@link #read} finds all faults. */
-static int objectEnd(Bytes json, int offset) {
-  int depth = 0;
-  boolean quoted = false;
-  boolean escaped = false;
-  for (int i = offset; i < json.length(); i++) {
-    int next = json.at(i);
-    if (escaped) { escaped = false; }
-    else if (next == '"') { quoted = !quoted; }
-    else if (quoted) { escaped = next == '\\'; }
-    else if (next == '{') { depth++; }
-    else if (next == '}' && --depth == 0) { return i + 1; }
+  /**
+   * The end of the first object at or after an offset, or the length if no object ends. {@link
+   * #read} finds all faults.
+   */
+  static int objectEnd(Bytes json, int offset) {
+    int depth = 0;
+    boolean quoted = false;
+    boolean escaped = false;
+    for (int i = offset; i < json.length(); i++) {
+      int next = json.at(i);
+      if (escaped) {
+        escaped = false;
+      } else if (next == '"') {
+        quoted = !quoted;
+      } else if (quoted) {
+        escaped = next == '\\';
+      } else if (next == '{') {
+        depth++;
+      } else if (next == '}' && --depth == 0) {
+        return i + 1;
+      }
+    }
+    return json.length();
   }
-  return json.length();
-}
 
-static Bytes write(MessageOrBuilder message) {
+  static Bytes write(MessageOrBuilder message) {
     try {
       return Bytes.utf8(PRINTER.print(message));
     } catch (InvalidProtocolBufferException e) {

@@ -1,13 +1,15 @@
 package dev.balsa.server.http;
 
+import dev.balsa.node.RequestLifecycle;
+import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.ApiError;
 import io.netty.util.concurrent.EventExecutor;
 import org.jspecify.annotations.Nullable;
-import dev.balsa.node.RequestLifecycle.Outcome;
-import dev.balsa.node.RequestLifecycle;
+
 /**
- * One request of a client and its end, in any protocol. The end may come from any thread, once; later ones are dropped.
- * The outcome that a client gets for its write depends on the progress of the write ({@link RequestLifecycle}), not on the kind of error.
+ * One request of a client and its end, in any protocol. The end may come from any thread, once;
+ * later ones are dropped. The outcome that a client gets for its write depends on the progress of
+ * the write ({@link RequestLifecycle}), not on the kind of error.
  */
 public abstract class Exchange {
   protected final RequestLifecycle lifecycle;
@@ -15,45 +17,77 @@ public abstract class Exchange {
   private final EventExecutor executor;
 
   protected Exchange(ClientAccount client, EventExecutor executor) {
-    this.lifecycle = new RequestLifecycle(); this.client = client; this.executor = executor;
+    this.lifecycle = new RequestLifecycle();
+    this.client = client;
+    this.executor = executor;
   }
 
   /** Another face of the same request: the two end together. */
   protected Exchange(Exchange same) {
-    this.lifecycle = same.lifecycle; this.client = same.client; this.executor = same.executor;
+    this.lifecycle = same.lifecycle;
+    this.client = same.client;
+    this.executor = same.executor;
   }
 
   /** The account of the client. */
-  public final ClientAccount client() { return client; }
+  public final ClientAccount client() {
+    return client;
+  }
 
   /** The event loop of the connection. Nothing may block it. */
-  public final EventExecutor executor() { return executor; }
+  public final EventExecutor executor() {
+    return executor;
+  }
 
   /** As {@link RequestLifecycle#isOpen}. */
-  public final boolean isOpen() { return lifecycle.isOpen(); }
+  public final boolean isOpen() {
+    return lifecycle.isOpen();
+  }
 
   /** As {@link RequestLifecycle#propose}. */
-  public final boolean propose() { return lifecycle.propose(); }
+  public final boolean propose() {
+    return lifecycle.propose();
+  }
 
   /** As {@link RequestLifecycle#applied}. */
-  public final void applied() { lifecycle.applied(); }
+  public final void applied() {
+    lifecycle.applied();
+  }
 
   /** Answers that no answer came in time. */
-  public final void expire() { answer(ApiError.late()); }
+  public final void expire() {
+    answer(ApiError.late());
+  }
 
-  /** Ends the request because the port cannot go on with it. After {@link #propose} the client reads of an unknown outcome instead of this error. */
-  public final void answer(ApiError error) { end(error, lifecycle.giveUp()); }
+  /**
+   * Ends the request because the port cannot go on with it. After {@link #propose} the client reads
+   * of an unknown outcome instead of this error.
+   */
+  public final void answer(ApiError error) {
+    end(error, lifecycle.giveUp());
+  }
 
-  /** Ends the request with the verdict of the state machine or the node: it has no effect. The client reads this error also after {@link #propose}. */
-  public final void refuse(ApiError error) { end(error, lifecycle.answer() ? Outcome.NOT_DONE : null); }
+  /**
+   * Ends the request with the verdict of the state machine or the node: it has no effect. The
+   * client reads this error also after {@link #propose}.
+   */
+  public final void refuse(ApiError error) {
+    end(error, lifecycle.answer() ? Outcome.NOT_DONE : null);
+  }
 
   /** Ends the request because the node failed to do it. */
-  public final void fail(Throwable failure) { end(errorOf(failure), lifecycle.fail(failure)); }
+  public final void fail(Throwable failure) {
+    end(errorOf(failure), lifecycle.fail(failure));
+  }
 
-  protected ApiError errorOf(Throwable failure) { return ApiError.of(failure); }
+  protected ApiError errorOf(Throwable failure) {
+    return ApiError.of(failure);
+  }
 
   private void end(ApiError error, @Nullable Outcome outcome) {
-    if (outcome != null) { sendError(error, outcome); }
+    if (outcome != null) {
+      sendError(error, outcome);
+    }
   }
 
   /** Called once at most, from any thread. */

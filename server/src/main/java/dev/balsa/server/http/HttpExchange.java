@@ -1,34 +1,31 @@
 package dev.balsa.server.http;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.DefaultLastHttpContent;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import java.util.function.IntConsumer;
-import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.util.concurrent.ScheduledFuture;
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.ErrorResponse;
-import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.ApiError;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.net.SocketAddress;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One request of HTTP/1.1 and its answer, whole or in chunks. */
@@ -45,16 +42,16 @@ public final class HttpExchange extends Exchange {
 
   private final ChannelHandlerContext context;
   private final Asked asked;
-  
+
   private final boolean keepAlive;
   private final HttpVersion version;
   private final Runnable afterwards;
-  
+
   private final ChannelFutureListener gone = closed -> abandon();
-private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
-private @Nullable ScheduledFuture<?> timeout;
-private IntConsumer endListener = code -> {};
-private volatile boolean chunked;
+  private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
+  private @Nullable ScheduledFuture<?> timeout;
+  private IntConsumer endListener = code -> {};
+  private volatile boolean chunked;
   private boolean takenOver;
 
   /**
@@ -72,9 +69,9 @@ private volatile boolean chunked;
       boolean keepAlive,
       Runnable afterwards) {
     super(client, context.executor());
-this.context = context;
+    this.context = context;
     this.asked = asked;
-    
+
     this.version = version;
     this.keepAlive = keepAlive;
     this.afterwards = afterwards;
@@ -84,13 +81,12 @@ this.context = context;
     return asked;
   }
 
-  
-
   /**
    * Ends the work for the request when its connection ends. This is noticed only by reading, so one
    * read is requested; its data waits for its turn.
    */
-  @Override public void endWithConnection() {
+  @Override
+  public void endWithConnection() {
     ChannelFuture closed = context.channel().closeFuture();
     closed.removeListener(gone);
     closed.addListener(gone);
@@ -102,72 +98,91 @@ this.context = context;
   }
 
   private void abandon() {
-  lifecycle.giveUp();
-  endListener.accept(ApiError.CANCELLED);
-}
-
-void dispatched(HttpHeaders newHeaders, @Nullable ScheduledFuture<?> newTimeout) {
-  headers = newHeaders;
-  timeout = newTimeout;
-}
-
-/** A header of the request, or null. */
-public @Nullable String header(String name) { return headers.get(name); }
-
-/** Lets the answer take as long as the client stays. */
-public void clearTimeout() {
-  if (timeout != null) { timeout.cancel(false); }
-  endWithConnection();
-}
-
-/** Sets the listener that gets the code of gRPC, on the event loop, when the answer has left or the client is gone. */
-public void onEnd(IntConsumer listener) { endListener = listener; }
-
-@Override
-public void sendError(ApiError error, Outcome outcome) {
-  if (chunked) {
-    send(new DefaultLastHttpContent(buffer(error.streamLine())), error.code());
-  } else {
-    send(response(error.reply(outcome)), error.code());
+    lifecycle.giveUp();
+    endListener.accept(ApiError.CANCELLED);
   }
-}
 
-public void answer(Reply reply) {
-  if (lifecycle.answer()) { send(response(reply), 0); }
-}
-
-/** Sends a part of a JSON answer of unknown length; on the event loop. */
-public ChannelFuture sendChunk(Bytes json) {
-  if (!chunked) {
-    chunked = true;
-    HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-    head.headers().set(HttpHeaderNames.CONTENT_TYPE, Reply.JSON);
-    HttpUtil.setTransferEncodingChunked(head, true);
-    HttpUtil.setKeepAlive(head, keepAlive);
-    context.write(head);
+  void dispatched(HttpHeaders newHeaders, @Nullable ScheduledFuture<?> newTimeout) {
+    headers = newHeaders;
+    timeout = newTimeout;
   }
-  return context.writeAndFlush(new DefaultHttpContent(buffer(json)));
-}
 
-/** Ends an answer of any number of chunks; on the event loop. */
-public void finishChunks() {
-  if (lifecycle.answer()) { send(chunked ? LastHttpContent.EMPTY_LAST_CONTENT : response(Reply.ok("")), 0); }
-}
+  /** A header of the request, or null. */
+  public @Nullable String header(String name) {
+    return headers.get(name);
+  }
 
-private void send(LastHttpContent last, int code) {
-  context.channel().closeFuture().removeListener(gone);
-  context.writeAndFlush(last).addListener(done -> {
-    endListener.accept(code);
-    if (done.isSuccess()) { afterwards.run(); } else { context.close(); }
-  });
-}
+  /** Lets the answer take as long as the client stays. */
+  public void clearTimeout() {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+    endWithConnection();
+  }
 
-private ByteBuf buffer(Bytes body) {
-  client().spend(body.length());
-  return Unpooled.wrappedBuffer(body.sharedArray(), body.sharedOffset(), body.length());
-}
+  /**
+   * Sets the listener that gets the code of gRPC, on the event loop, when the answer has left or
+   * the client is gone.
+   */
+  public void onEnd(IntConsumer listener) {
+    endListener = listener;
+  }
 
-/** Takes the connection for an answer without an end. */
+  @Override
+  public void sendError(ApiError error, Outcome outcome) {
+    if (chunked) {
+      send(new DefaultLastHttpContent(buffer(error.streamLine())), error.code());
+    } else {
+      send(response(error.reply(outcome)), error.code());
+    }
+  }
+
+  public void answer(Reply reply) {
+    if (lifecycle.answer()) {
+      send(response(reply), 0);
+    }
+  }
+
+  /** Sends a part of a JSON answer of unknown length; on the event loop. */
+  public ChannelFuture sendChunk(Bytes json) {
+    if (!chunked) {
+      chunked = true;
+      HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+      head.headers().set(HttpHeaderNames.CONTENT_TYPE, Reply.JSON);
+      HttpUtil.setTransferEncodingChunked(head, true);
+      HttpUtil.setKeepAlive(head, keepAlive);
+      context.write(head);
+    }
+    return context.writeAndFlush(new DefaultHttpContent(buffer(json)));
+  }
+
+  /** Ends an answer of any number of chunks; on the event loop. */
+  public void finishChunks() {
+    if (lifecycle.answer()) {
+      send(chunked ? LastHttpContent.EMPTY_LAST_CONTENT : response(Reply.ok("")), 0);
+    }
+  }
+
+  private void send(LastHttpContent last, int code) {
+    context.channel().closeFuture().removeListener(gone);
+    context
+        .writeAndFlush(last)
+        .addListener(done -> {
+          endListener.accept(code);
+          if (done.isSuccess()) {
+            afterwards.run();
+          } else {
+            context.close();
+          }
+        });
+  }
+
+  private ByteBuf buffer(Bytes body) {
+    client().spend(body.length());
+    return Unpooled.wrappedBuffer(body.sharedArray(), body.sharedOffset(), body.length());
+  }
+
+  /** Takes the connection for an answer without an end. */
   public ChannelHandlerContext takeOver() {
     if (!lifecycle.answer()) {
       throw new IllegalStateException("answered already");
@@ -189,9 +204,7 @@ private ByteBuf buffer(Bytes body) {
   private FullHttpResponse response(Reply reply) {
     Bytes body = reply.body();
     FullHttpResponse response =
-        new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1,
-            reply.status(), buffer(body));
+        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, reply.status(), buffer(body));
     response
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())

@@ -257,7 +257,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     connection.serves();
     arm(ctx, settings.timeouts().answerTimeoutMillis(), exchange::expire);
     HttpHeaders headers = head().headers();
-exchange.dispatched(headers, deadline);
+    exchange.dispatched(headers, deadline);
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (origin != null && !AllowedHosts.isOwn(origin, headers.get(HttpHeaderNames.HOST))) {
       exchange.answer(

@@ -83,8 +83,8 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /**
-   * As {@link #run(Exchange, Runnable, Runnable)}, for work that needs no cleaning up when it
-   * is dropped.
+   * As {@link #run(Exchange, Runnable, Runnable)}, for work that needs no cleaning up when it is
+   * dropped.
    */
   public void run(Exchange exchange, Runnable work) {
     run(exchange, work, () -> {});

@@ -1,9 +1,5 @@
 package dev.balsa.server.kv;
 
-import dev.balsa.server.ApiError;
-import dev.balsa.server.ApiException;
-import dev.balsa.server.rpc.Protos;
-import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.Compare.CompareResult;
 import dev.balsa.etcd.rpc.Compare.CompareTarget;
@@ -15,7 +11,9 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.server.json.JsonException;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.rpc.Protos;
 import java.util.List;
 
 /** Requests of etcd's API as the store's own. */
@@ -101,7 +99,9 @@ final class KvRequests {
           case LEASE -> compare.getLease();
           case VALUE, UNRECOGNIZED -> 0;
         },
-        compare.getTarget() == CompareTarget.VALUE ? Protos.bytes(compare.getValue()) : Bytes.EMPTY);
+        compare.getTarget() == CompareTarget.VALUE
+            ? Protos.bytes(compare.getValue())
+            : Bytes.EMPTY);
   }
 
   private static Compare.Relation relation(CompareResult result) {
@@ -125,5 +125,7 @@ final class KvRequests {
     };
   }
 
-  private static ApiException invalid(String message) { return new ApiException(ApiError.of(ApiError.INVALID_ARGUMENT, message)); }
+  private static ApiException invalid(String message) {
+    return new ApiException(ApiError.of(ApiError.INVALID_ARGUMENT, message));
+  }
 }

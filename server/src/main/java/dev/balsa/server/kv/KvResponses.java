@@ -1,11 +1,6 @@
 package dev.balsa.server.kv;
 
 import com.google.protobuf.Message;
-import dev.balsa.server.rpc.Protos;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageOrBuilder;
-import com.google.protobuf.UnsafeByteOperations;
-import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.KeyValue;
@@ -13,6 +8,7 @@ import dev.balsa.kv.requests.PutResponse;
 import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.ResponseOp;
 import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.server.rpc.Protos;
 import java.util.List;
 
 /**
@@ -101,6 +97,4 @@ final class KvResponses {
       case TxnResponse txn -> op.setResponseTxn(txn(txn, ResponseHeader.getDefaultInstance()));
     };
   }
-
-  
 }

@@ -1,33 +1,36 @@
 package dev.balsa.server.rpc;
 
-import dev.balsa.server.ApiException;
-import java.util.ArrayList;
-import dev.balsa.log.AsyncLogger;
 import com.google.protobuf.ByteString;
-import dev.balsa.server.http.ClientAccount;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import io.netty.util.concurrent.EventExecutor;
-import dev.balsa.server.http.Exchange;
+import com.google.protobuf.Message;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.http.ClientAccount;
+import dev.balsa.server.http.Exchange;
+import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
- * One call of a method of etcd's API, as gRPC or as JSON. A unary call ends with {@link #answer(Message)}; a stream has any number of {@link #send} and ends with
- * {@link #finish}; both can end with an error.
+ * One call of a method of etcd's API, as gRPC or as JSON. A unary call ends with {@link
+ * #answer(Message)}; a stream has any number of {@link #send} and ends with {@link #finish}; both
+ * can end with an error.
  *
- * <p>Any thread may end a call and use {@link #run}, {@link #when} and {@link #onEnd}. All other methods and all callbacks belong to its {@linkplain #executor event loop}.
+ * <p>Any thread may end a call and use {@link #run}, {@link #when} and {@link #onEnd}. All other
+ * methods and all callbacks belong to its {@linkplain #executor event loop}.
  */
 public abstract class Call extends Exchange {
   /** A stream with this many bytes on their way is not ready. */
-protected static final int UNSENT_BYTES_MAX = 64 << 10;
+  protected static final int UNSENT_BYTES_MAX = 64 << 10;
 
-private static final System.Logger LOG = AsyncLogger.of(Call.class);
+  private static final System.Logger LOG = AsyncLogger.of(Call.class);
   private static final String BEARER = "Bearer ";
 
   private final RpcMethod method;
@@ -51,7 +54,9 @@ private static final System.Logger LOG = AsyncLogger.of(Call.class);
     method.started.increment();
   }
 
-  public final RpcMethod method() { return method; }
+  public final RpcMethod method() {
+    return method;
+  }
 
   /** The value of the client's metadata under a name in lower case, or null. */
   public abstract @Nullable String metadata(String name);
@@ -63,7 +68,9 @@ private static final System.Logger LOG = AsyncLogger.of(Call.class);
     return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
   }
 
-  /** The common name of the client's verified certificate; null without one, and always with JSON. */
+  /**
+   * The common name of the client's verified certificate; null without one, and always with JSON.
+   */
   public abstract @Nullable String commonName();
 
   /** Whether the call came through the JSON gateway. */
@@ -78,7 +85,10 @@ private static final System.Logger LOG = AsyncLogger.of(Call.class);
   /** Lets a unary call wait as long as its client does, as a lock must. Streams have no timeout. */
   public abstract void clearTimeout();
 
-  /** Sends a message of a stream, unless the call is over. It buffers without a limit: see {@link #isReady}. */
+  /**
+   * Sends a message of a stream, unless the call is over. It buffers without a limit: see {@link
+   * #isReady}.
+   */
   public abstract void send(Message response);
 
   /** As {@link #send}, for the protobuf bytes of a message, which many streams may share. */
@@ -91,24 +101,45 @@ private static final System.Logger LOG = AsyncLogger.of(Call.class);
   public abstract boolean isReady();
 
   /** Sets the action that runs when {@link #isReady} has become true again. */
-  public final void onReady(Runnable action) { readyAction = action; }
-
-  /** Adds an action that runs once when the call is over: its end has left, or the client has cancelled it or is gone. If that is so already, it runs now. */
-  public final void onEnd(Runnable action) {
-    onLoop(() -> { if (ended) { action.run(); } else { endActions.add(action); } });
+  public final void onReady(Runnable action) {
+    readyAction = action;
   }
 
-  /** Within {@link RequestListener#onRequest}: holds further requests back until {@link #resumeRequests}. */
-  public final void pauseRequests() { paused = true; }
+  /**
+   * Adds an action that runs once when the call is over: its end has left, or the client has
+   * cancelled it or is gone. If that is so already, it runs now.
+   */
+  public final void onEnd(Runnable action) {
+    onLoop(() -> {
+      if (ended) {
+        action.run();
+      } else {
+        endActions.add(action);
+      }
+    });
+  }
+
+  /**
+   * Within {@link RequestListener#onRequest}: holds further requests back until {@link
+   * #resumeRequests}.
+   */
+  public final void pauseRequests() {
+    paused = true;
+  }
 
   public final void resumeRequests() {
     paused = false;
     requestIfReady();
   }
 
-  /** Runs a step here and now, unless the call is over. An exception ends the call: a {@link KvException} or an {@link ApiException} with its error. */
+  /**
+   * Runs a step here and now, unless the call is over. An exception ends the call: a {@link
+   * KvException} or an {@link ApiException} with its error.
+   */
   public final void run(Runnable step) {
-    if (!isOpen()) { return; }
+    if (!isOpen()) {
+      return;
+    }
     try {
       step.run();
     } catch (KvException | ApiException refused) {
@@ -121,16 +152,29 @@ private static final System.Logger LOG = AsyncLogger.of(Call.class);
     }
   }
 
-  /** Goes on with the result of a future, on the event loop and as by {@link #run}. If the future fails, so does the call. */
+  /**
+   * Goes on with the result of a future, on the event loop and as by {@link #run}. If the future
+   * fails, so does the call.
+   */
   public final <T> void when(CompletableFuture<T> future, Consumer<T> then) {
-    future.whenCompleteAsync((result, failure) -> {
-      if (failure == null) { run(() -> then.accept(result)); } else { fail(failure); }
-    }, executor());
+    future.whenCompleteAsync(
+        (result, failure) -> {
+          if (failure == null) {
+            run(() -> then.accept(result));
+          } else {
+            fail(failure);
+          }
+        },
+        executor());
   }
 
   final void listen(RequestListener<Message> newListener) {
     listener = newListener;
-    if (halfClosed) { newListener.onHalfClose(); } else { requestIfReady(); }
+    if (halfClosed) {
+      newListener.onHalfClose();
+    } else {
+      requestIfReady();
+    }
   }
 
   private void requestIfReady() {
@@ -151,7 +195,9 @@ private static final System.Logger LOG = AsyncLogger.of(Call.class);
 
   protected final void halfClosed() {
     halfClosed = true;
-    if (listener != null) { run(listener::onHalfClose); }
+    if (listener != null) {
+      run(listener::onHalfClose);
+    }
   }
 
   protected final void becameReady() {
@@ -171,6 +217,10 @@ private static final System.Logger LOG = AsyncLogger.of(Call.class);
   }
 
   protected final void onLoop(Runnable action) {
-    if (executor().inEventLoop()) { action.run(); } else { executor().execute(action); }
+    if (executor().inEventLoop()) {
+      action.run();
+    } else {
+      executor().execute(action);
+    }
   }
 }

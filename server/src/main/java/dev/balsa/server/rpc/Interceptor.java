@@ -1,6 +1,7 @@
 package dev.balsa.server.rpc;
 
 import com.google.protobuf.Message;
+
 /** Sees every call before its service does, on the event loop of the call. */
 public interface Interceptor {
   /**

@@ -1,14 +1,21 @@
 package dev.balsa.server.rpc;
 
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.BiConsumer;
 import com.google.protobuf.Descriptors;
-import java.util.concurrent.atomic.LongAdder;
 import com.google.protobuf.Message;
-/** A method of etcd's API that this server serves, with its counters. Safe for use by many threads. */
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+
+/**
+ * A method of etcd's API that this server serves, with its counters. Safe for use by many threads.
+ */
 public final class RpcMethod {
   /** The kinds of methods; in lower case they are the values of the label {@code grpc_type}. */
-  public enum Type { UNARY, SERVER_STREAM, BIDI_STREAM }
+  public enum Type {
+    UNARY,
+    SERVER_STREAM,
+    BIDI_STREAM
+  }
 
   /** The codes of gRPC are 0 to one less than this. */
   public static final int CODES = 17;
@@ -20,10 +27,14 @@ public final class RpcMethod {
   final LongAdder started = new LongAdder();
   final AtomicLongArray handled = new AtomicLongArray(CODES);
 
-  RpcMethod(Descriptors.MethodDescriptor descriptor, Message prototype, BiConsumer<Call, Message> handler) {
+  RpcMethod(
+      Descriptors.MethodDescriptor descriptor,
+      Message prototype,
+      BiConsumer<Call, Message> handler) {
     this.descriptor = descriptor;
     this.name = descriptor.getService().getName() + "/" + descriptor.getName();
-    this.prototype = prototype; this.handler = handler;
+    this.prototype = prototype;
+    this.handler = handler;
   }
 
   /** The method of a name such as {@code KV/Put}, from the protobuf file of its request. */
@@ -33,25 +44,39 @@ public final class RpcMethod {
         .filter(method -> name.equals(method.getService().getName() + "/" + method.getName()))
         .filter(method -> method.getInputType().equals(request.getDescriptorForType()))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no method " + name + " takes a " + request.getDescriptorForType().getName()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no method " + name + " takes a " + request.getDescriptorForType().getName()));
   }
 
   /** Service and method without the package, such as {@code KV/Put}. */
-  public String name() { return name; }
+  public String name() {
+    return name;
+  }
 
-  public Descriptors.MethodDescriptor descriptor() { return descriptor; }
+  public Descriptors.MethodDescriptor descriptor() {
+    return descriptor;
+  }
 
   /** The empty request. */
-  public Message prototype() { return prototype; }
+  public Message prototype() {
+    return prototype;
+  }
 
   public Type type() {
-    if (descriptor.isClientStreaming()) { return Type.BIDI_STREAM; }
+    if (descriptor.isClientStreaming()) {
+      return Type.BIDI_STREAM;
+    }
     return descriptor.isServerStreaming() ? Type.SERVER_STREAM : Type.UNARY;
   }
 
   /** Calls that have begun, as gRPC or as JSON. */
-  public long started() { return started.sum(); }
+  public long started() {
+    return started.sum();
+  }
 
   /** Calls that have ended with a code of gRPC. */
-  public long handled(int code) { return handled.get(code); }
+  public long handled(int code) {
+    return handled.get(code);
+  }
 }

@@ -1,48 +1,59 @@
 package dev.balsa.server.rpc;
 
-import dev.balsa.server.ApiError;
-import dev.balsa.server.ApiException;
 import dev.balsa.core.Bytes;
+import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.Commands;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.ErrorResponse;
-import dev.balsa.log.directory.Identity;
-import dev.balsa.server.Replica;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
-import dev.balsa.etcd.rpc.ResponseHeader;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.Replica;
 import dev.balsa.server.ServedMember;
-import dev.balsa.kv.StoreView;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+
 /** The one way in which services write to the store and read it. Safe for use by many threads. */
 public final class StoreAccess {
   private final ServedMember member;
 
-  public StoreAccess(ServedMember member) { this.member = member; }
+  public StoreAccess(ServedMember member) {
+    this.member = member;
+  }
 
   /**
-   * Proposes a request of a call and goes on with its response, as by {@link Call#when}. An {@link ErrorResponse} ends the call. A call may propose several requests, one after the other.
+   * Proposes a request of a call and goes on with its response, as by {@link Call#when}. An {@link
+   * ErrorResponse} ends the call. A call may propose several requests, one after the other.
    *
    * @throws KvException if the request breaks a rule of the API or a limit
    */
-  public <R extends Response> void propose(Call call, Request request, Class<R> type, Consumer<R> then) {
+  public <R extends Response> void propose(
+      Call call, Request request, Class<R> type, Consumer<R> then) {
     Bytes command = Commands.encode(request, member.limits());
     boolean first = call.propose();
-    if (!first && !call.isOpen()) { return; }
+    if (!first && !call.isOpen()) {
+      return;
+    }
     CompletableFuture<Bytes> result = member.replica().propose(command);
-    call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), encoded -> {
-      Response response = Commands.decodeResponse(encoded);
-      if (response instanceof ErrorResponse refused) {
-        call.refuse(ApiError.of(refused.error()));
-      } else {
-        then.accept(type.cast(response));
-      }
-    });
+    call.when(
+        first ? result : result.exceptionally(StoreAccess::failedMidway),
+        encoded -> {
+          Response response = Commands.decodeResponse(encoded);
+          if (response instanceof ErrorResponse refused) {
+            call.refuse(ApiError.of(refused.error()));
+          } else {
+            then.accept(type.cast(response));
+          }
+        });
   }
 
   /** The node's "not done" holds for the last request only, not for the call. */
-  private static Bytes failedMidway(Throwable failure) { throw new ApiException(ApiError.of(failure)); }
+  private static Bytes failedMidway(Throwable failure) {
+    throw new ApiException(ApiError.of(failure));
+  }
 
   /**
    * Proposes a request in the server's own name, such as the renewals of many calls.
@@ -51,13 +62,17 @@ public final class StoreAccess {
    * @throws KvException if the request breaks a rule of the API or a limit
    */
   public CompletableFuture<Response> propose(Request request) {
-    return member.replica().propose(Commands.encode(request, member.limits())).thenApply(Commands::decodeResponse);
+    return member
+        .replica()
+        .propose(Commands.encode(request, member.limits()))
+        .thenApply(Commands::decodeResponse);
   }
 
   /**
    * Goes on with a view of the store, as by {@link Call#when}.
    *
-   * @param serializable whether this member's state will do; if not, the view holds every write that was answered before
+   * @param serializable whether this member's state will do; if not, the view holds every write
+   *     that was answered before
    */
   public void view(Call call, boolean serializable, Consumer<StoreView> then) {
     Replica replica = member.replica();
@@ -66,12 +81,18 @@ public final class StoreAccess {
   }
 
   /** The header of an answer at this member's latest revision. */
-  public ResponseHeader header() { return header(member.store().view().revision()); }
+  public ResponseHeader header() {
+    return header(member.store().view().revision());
+  }
 
   /** The header of an answer; revision 0 is left out. */
   public ResponseHeader header(long revision) {
     Identity identity = member.identity();
-    return ResponseHeader.newBuilder().setClusterId(identity.bootstrapId()).setMemberId(identity.memberId())
-        .setRevision(revision).setRaftTerm(member.replica().coreStatus().term()).build();
+    return ResponseHeader.newBuilder()
+        .setClusterId(identity.bootstrapId())
+        .setMemberId(identity.memberId())
+        .setRevision(revision)
+        .setRaftTerm(member.replica().coreStatus().term())
+        .build();
   }
 }

@@ -1,7 +1,5 @@
 package dev.balsa.server.services;
 
-import dev.balsa.server.rpc.Call;
-import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.core.HardState;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.rpc.StatusResponse;
@@ -14,6 +12,8 @@ import dev.balsa.server.Version;
 import dev.balsa.server.client.StatusJson;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.StoreAccess;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Answers for health, version and status. */

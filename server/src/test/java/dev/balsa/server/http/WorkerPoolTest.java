@@ -1,16 +1,15 @@
 package dev.balsa.server.http;
 
-import dev.balsa.server.gateway.JsonCall;
-import dev.balsa.server.kv.KvService;
-import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.rpc.RpcMethod;
-import dev.balsa.server.rpc.StoreAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.server.Served;
 import dev.balsa.server.ServerSettings;
-
+import dev.balsa.server.gateway.JsonCall;
+import dev.balsa.server.kv.KvService;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.rpc.StoreAccess;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -89,10 +88,16 @@ class WorkerPoolTest {
       String value = Base64.getEncoder().encodeToString(new byte[100_000]);
       served.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
       MethodTable methods = new MethodTable();
-new KvService(served.member(), new StoreAccess(served.member()), ServerSettings.STANDARD, workers, clientLimits).addTo(methods);
+      new KvService(
+              served.member(),
+              new StoreAccess(served.member()),
+              ServerSettings.STANDARD,
+              workers,
+              clientLimits)
+          .addTo(methods);
       ClientAccount client = clientLimits.of("reader");
       RpcMethod range = methods.methods().getFirst();
-new JsonCall(range, exchange(client, "{\"key\":\"YQ==\"}"), workers, 10).start(methods);
+      new JsonCall(range, exchange(client, "{\"key\":\"YQ==\"}"), workers, 10).start(methods);
       assertThat(answeredStatus()).isEqualTo(429);
       assertThat(client.replies.held()).isZero();
       assertThat(client.work.held()).isZero();
