@@ -6,6 +6,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.machine.MachineTypes;
+import dev.balsa.member.DutyProposer;
 import dev.balsa.member.MemberAssembly;
 import dev.balsa.member.MemberNumbers;
 import dev.balsa.member.ProgramThreads;
@@ -113,6 +114,7 @@ public final class Balsa implements AutoCloseable {
   private Balsa begin() {
     watch();
     leadership.start();
+    DutyProposer.start(member, cluster.memberSettings());
     known.announce(cluster.part().machines());
     return this;
   }

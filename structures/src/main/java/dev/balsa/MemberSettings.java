@@ -2,6 +2,7 @@ package dev.balsa;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.Settings;
+import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.LogSettings;
 import dev.balsa.net.NetLimits;
@@ -20,6 +21,7 @@ import dev.balsa.node.sessions.SessionLimits;
  * @param net frames, queues and reconnects between members
  * @param snapshots when snapshots are taken, how much log is kept beside them, how they travel
  * @param store bounds of one request, and the quota
+ * @param compaction which old revisions this member keeps while it leads
  * @param scrub how fast and how often the disk is read again
  * @param sessions how long a program that uses structures may be silent, and how many results are
  *     kept so that its writes are applied once
@@ -31,6 +33,7 @@ public record MemberSettings(
     NetLimits net,
     SnapshotLimits snapshots,
     StoreLimits store,
+    AutoCompaction compaction,
     ScrubLimits scrub,
     SessionLimits sessions) {
   /*
@@ -121,8 +124,10 @@ public record MemberSettings(
             (int) Math.min(log.snapshotFingerprintsMax(), waitingBytes / FINGERPRINT_BYTES)),
         NetLimits.STANDARD,
         SnapshotLimits.STANDARD,
-        StoreLimits.STANDARD.withStoreBytes(
-            Math.min(StoreLimits.STANDARD.storeBytesMax(), heapBytes / STORE_PART)),
+        StoreLimits.STANDARD
+            .withStoreBytes(Math.min(StoreLimits.STANDARD.storeBytesMax(), heapBytes / STORE_PART))
+            .withHistoryBytes(Math.min(StoreLimits.STANDARD.historyBytesMax(), 2 * waitingBytes)),
+        AutoCompaction.STANDARD,
         ScrubLimits.STANDARD,
         new SessionLimits(
             sessions.sessionsMax(),
@@ -157,42 +162,56 @@ public record MemberSettings(
 
   /** The same settings with other times and bounds of the consensus core. */
   public MemberSettings with(Settings newConsensus) {
-    return new MemberSettings(newConsensus, node, log, net, snapshots, store, scrub, sessions);
+    return new MemberSettings(
+        newConsensus, node, log, net, snapshots, store, compaction, scrub, sessions);
   }
 
   /** The same settings with others of the node. */
   public MemberSettings with(NodeLimits newNode) {
-    return new MemberSettings(consensus, newNode, log, net, snapshots, store, scrub, sessions);
+    return new MemberSettings(
+        consensus, newNode, log, net, snapshots, store, compaction, scrub, sessions);
   }
 
   /** The same settings with others of the log. */
   public MemberSettings with(LogSettings newLog) {
-    return new MemberSettings(consensus, node, newLog, net, snapshots, store, scrub, sessions);
+    return new MemberSettings(
+        consensus, node, newLog, net, snapshots, store, compaction, scrub, sessions);
   }
 
   /** The same settings with others of the transport. */
   public MemberSettings with(NetLimits newNet) {
-    return new MemberSettings(consensus, node, log, newNet, snapshots, store, scrub, sessions);
+    return new MemberSettings(
+        consensus, node, log, newNet, snapshots, store, compaction, scrub, sessions);
   }
 
   /** The same settings with others of snapshots. */
   public MemberSettings with(SnapshotLimits newSnapshots) {
-    return new MemberSettings(consensus, node, log, net, newSnapshots, store, scrub, sessions);
+    return new MemberSettings(
+        consensus, node, log, net, newSnapshots, store, compaction, scrub, sessions);
   }
 
   /** The same settings with others of the store. */
   public MemberSettings with(StoreLimits newStore) {
-    return new MemberSettings(consensus, node, log, net, snapshots, newStore, scrub, sessions);
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, newStore, compaction, scrub, sessions);
+  }
+
+  /** The same settings with others of compaction. */
+  public MemberSettings with(AutoCompaction newCompaction) {
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, newCompaction, scrub, sessions);
   }
 
   /** The same settings with others of reading again. */
   public MemberSettings with(ScrubLimits newScrub) {
-    return new MemberSettings(consensus, node, log, net, snapshots, store, newScrub, sessions);
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, compaction, newScrub, sessions);
   }
 
   /** The same settings with others of sessions. */
   public MemberSettings with(SessionLimits newSessions) {
-    return new MemberSettings(consensus, node, log, net, snapshots, store, scrub, newSessions);
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, compaction, scrub, newSessions);
   }
 
   /**
@@ -247,6 +266,7 @@ public record MemberSettings(
             net.handshakes()),
         snapshots,
         store.withCommandBytes(bytes),
+        compaction,
         scrub,
         sessions);
   }

@@ -67,6 +67,11 @@ public final class Leases {
     return next != null && next.expiryMillis() <= logTimeMillis ? next : null;
   }
 
+  long nextExpiryMillis() {
+    Lease next = byExpiry.first();
+    return next == null ? Long.MAX_VALUE : next.expiryMillis();
+  }
+
   long sizeBytes() {
     return sizeBytes;
   }

@@ -43,8 +43,8 @@ public interface ProgramThreads extends NanoClock {
   /** A future for the program, which may wait for it in any way. */
   <T extends @Nullable Object> CompletableFuture<T> future();
 
-  /** Calls the session of a member again and again. */
-  SessionTicker sessionTicker(long member, int pauseMillis);
+  /** Runs a short task again and again, on a thread with this name. */
+  SessionTicker ticker(String name, int pauseMillis);
 
   /**
    * The meaning of an answer, computed and handed on by a thread of {@link #callbacks}.

@@ -55,7 +55,7 @@ public final class RealThreads implements ProgramThreads {
   }
 
   @Override
-  public SessionTicker sessionTicker(long member, int pauseMillis) {
-    return SessionTicker.thread("balsa-" + member + "-session", pauseMillis);
+  public SessionTicker ticker(String name, int pauseMillis) {
+    return SessionTicker.thread(name, pauseMillis);
   }
 }

@@ -60,7 +60,9 @@ public final class Requests implements StoreRequests {
             memberSettings.sessions(),
             settings.limits(),
             threads,
-            threads.sessionTicker(settings.member(), settings.limits().timeouts().retryMillis()));
+            threads.ticker(
+                "balsa-" + settings.member() + "-session",
+                settings.limits().timeouts().retryMillis()));
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     this.blockingCall = new BlockingCall(threads, 2L * timeoutMillis + 1000);
     this.turns = new Turns(threads);

@@ -50,7 +50,7 @@ final class SimulatedThreads implements ProgramThreads {
   }
 
   @Override
-  public SessionTicker sessionTicker(long id, int pauseMillis) {
+  public SessionTicker ticker(String name, int pauseMillis) {
     return new SessionTicker() {
       private boolean isStarted;
       private boolean isStopped;

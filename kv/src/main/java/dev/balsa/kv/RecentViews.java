@@ -1,0 +1,100 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.tree.Tree;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers ranges, and keeps the revisions that clients page through. So the next page of a list
+ * costs no more than the first, however much was written meanwhile. Safe for use by many threads.
+ */
+public final class RecentViews {
+  /*
+   * The pairs of a kept tree are those of the store and its history, so a tree costs only the nodes
+   * that later writes have replaced. It must go when its revision is compacted.
+   */
+
+  static final int VIEWS_MAX = 32;
+  static final long KEPT_NANOS = 60_000_000_000L;
+
+  /** All kept trees together may be this many changes behind, or as many as the store has keys. */
+  private static final long BEHIND_LEAST = 10_000;
+
+  /** The keys of the range are in the tree as they were at the revision. */
+  private record Kept(long revision, KeyRange keys, Tree tree, long usedNanos) {
+    boolean covers(long wantedRevision, KeyRange wanted) {
+      Bytes to = keys.to();
+      return revision == wantedRevision
+          && keys.from().compareTo(wanted.from()) <= 0
+          && (to == null || (wanted.to() != null && wanted.to().compareTo(to) <= 0));
+    }
+  }
+
+  /** The most recently used first. */
+  private final List<Kept> kept = new ArrayList<>();
+
+  /** Keeps nothing yet. */
+  public RecentViews() {}
+
+  /**
+   * Answers as {@link StoreView#range(RangeRequest, RequestBudget)} does.
+   *
+   * @param view of the same store in all calls
+   */
+  public RangeResponse range(
+      StoreView view, RangeRequest request, RequestBudget budget, long nowNanos) {
+    if (request.key().isEmpty() || request.rangeEnd().isEmpty()) {
+      return view.range(request, budget);
+    }
+    long revision = request.revision() > 0 ? request.revision() : view.revision();
+    OldRevisions.check(view, revision);
+    Kept found =
+        revision == view.revision()
+            ? new Kept(revision, KeyRange.ALL, view.tree(), nowNanos)
+            : find(revision, request.keys());
+    if (found == null) {
+      found =
+          new Kept(revision, request.keys(), OldRevisions.treeFor(view, request, budget), nowNanos);
+    }
+    RangeResponse response = Ranges.answer(found.tree, view.revision(), request, budget);
+    if (response.more()) {
+      keep(new Kept(revision, found.keys, found.tree, nowNanos), view);
+    }
+    return response;
+  }
+
+  /**
+   * Drops the revisions that are compacted, unused for a minute, or too costly. To be called about
+   * once a second.
+   */
+  public synchronized void expire(StoreView view, long nowNanos) {
+    kept.removeIf(
+        each -> each.revision < view.compactRevision() || nowNanos - each.usedNanos >= KEPT_NANOS);
+    long behind = 0;
+    for (int i = 1; i < kept.size(); i++) {
+      behind += view.history().from(kept.get(i).revision + 1).size();
+      if (i == VIEWS_MAX || behind > Math.max(BEHIND_LEAST, view.keyCount())) {
+        kept.subList(i, kept.size()).clear();
+      }
+    }
+  }
+
+  synchronized int size() {
+    return kept.size();
+  }
+
+  private synchronized @Nullable Kept find(long revision, KeyRange keys) {
+    return kept.stream().filter(each -> each.covers(revision, keys)).findFirst().orElse(null);
+  }
+
+  private synchronized void keep(Kept used, StoreView view) {
+    kept.removeIf(each -> used.covers(each.revision, each.keys));
+    kept.addFirst(used);
+    expire(view, used.usedNanos);
+  }
+}

@@ -1,0 +1,34 @@
+package dev.balsa.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+@BalsaTest
+class LeaseExpiryTest {
+  @Test
+  void aNewLeaderNeitherEndsALeaseEarlyNorStartsItAgain(TestCluster cluster) {
+    int first = cluster.leader();
+    Store other = cluster.member(first % 3 + 1).store();
+    var granted =
+        cluster
+            .member(first)
+            .raftNode()
+            .propose(Commands.encode(new LeaseGrantRequest(7, 60), StoreLimits.STANDARD));
+    cluster.advance(Duration.ofSeconds(30));
+    assertThat(granted).isCompleted();
+    cluster.kill(first);
+    cluster.advance(Duration.ofSeconds(30));
+    assertThat(other.view().leases().get(7)).isNotNull();
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(other.view().leases().get(7)).isNull();
+    long applied = other.appliedIndex();
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(other.appliedIndex()).as("ticks end with the last lease").isEqualTo(applied);
+  }
+}
