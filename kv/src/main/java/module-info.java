@@ -5,5 +5,6 @@ module dev.balsa.kv {
 
   exports dev.balsa.kv.requests;
   exports dev.balsa.kv.watch;
+  exports dev.balsa.kv.auth;
   exports dev.balsa.kv;
 }

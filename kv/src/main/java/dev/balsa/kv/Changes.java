@@ -1,9 +1,11 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.auth.Access;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -49,7 +51,7 @@ final class Changes {
 
   /** Does the command of an entry, unless the store becomes larger by it than it allows. */
   StoreView.Trial apply(Command command, long index) {
-    Response response = run(command.request());
+    Response response = run(command.request(), command.caller());
     if (response instanceof ErrorResponse) {
       return new StoreView.Trial(response, before.unchangedAt(index));
     }
@@ -61,11 +63,16 @@ final class Changes {
 
   /** Does a request. */
   Response run(Request request) {
+    return run(request, Caller.TRUSTED);
+  }
+
+  private Response run(Request request, Caller caller) {
     KvError wrong = RequestRules.check(request);
     if (wrong != null) {
       return new ErrorResponse(wrong);
     }
     try {
+      new Access(before, caller).check(request);
       return switch (request) {
         case PutSequentialRequest put -> putSequential(put);
         case AddRequest add -> add(add);

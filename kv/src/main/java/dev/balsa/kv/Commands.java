@@ -4,9 +4,11 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MalformedBytesException;
+import dev.balsa.kv.codec.AuthCodec;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.codec.RequestCodec;
 import dev.balsa.kv.codec.ResponseCodec;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Request;
@@ -27,17 +29,25 @@ public final class Commands {
   private Commands() {}
 
   /**
-   * Encodes a request as a proposal.
+   * Encodes a request of the member itself or of its program, which needs no permission.
    *
    * @param limits the limits to check it against first
    * @throws KvException if it breaks a rule of the API or a limit; nothing need be proposed then
    */
   public static Bytes encode(Request request, StoreLimits limits) {
+    return encode(request, limits, Caller.TRUSTED);
+  }
+
+  /**
+   * As {@link #encode(Request, StoreLimits)}, for a caller whose permissions the store checks when
+   * it applies the command.
+   */
+  public static Bytes encode(Request request, StoreLimits limits, Caller caller) {
     KvError wrong = limits.check(request);
     if (wrong != null) {
       throw new KvException(wrong);
     }
-    Bytes encoded = encode(Command.of(request, limits));
+    Bytes encoded = encode(Command.of(request, limits, caller));
     if (encoded.length() > limits.commandBytesMax()) {
       throw new KvException(KvError.TOO_LARGE);
     }
@@ -51,6 +61,7 @@ public final class Commands {
     out.varint(command.answerBytesMax());
     out.varint(command.visitedKeysMax());
     out.varint(command.historyBytesMax());
+    AuthCodec.writeCaller(command.caller(), out);
     RequestCodec.write(command.request(), out);
     return out.written();
   }
@@ -68,6 +79,7 @@ public final class Commands {
             in.varint("answerBytesMax"),
             in.varint("visitedKeysMax"),
             in.varint("historyBytesMax"),
+            AuthCodec.readCaller(in),
             RequestCodec.read(in));
     in.end();
     return command;

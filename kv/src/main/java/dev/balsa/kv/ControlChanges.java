@@ -1,9 +1,11 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.auth.AuthChanges;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AlarmResponse;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.ControlResponse;
@@ -48,6 +50,13 @@ final class ControlChanges {
       case LeaseRevokeRequest revoke -> revoke(revoke.id());
       case LeaseRenewRequest renew -> renew(renew.ids());
       case TickRequest tick -> tick(tick);
+      case AuthRequest change -> {
+        draft.control(
+            draft
+                .control()
+                .withAuth(AuthChanges.apply(before.auth(), change, before.logTimeMillis())));
+        yield done();
+      }
       case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
       case MemberAttributesRequest member -> {
         draft.control(draft.control().withMember(member.attributes()));
@@ -118,7 +127,7 @@ final class ControlChanges {
 
   private RevisionResponse tick(TickRequest tick) {
     long now = Math.max(before.logTimeMillis(), tick.fromMillis() + tick.elapsedMillis());
-    draft.control(draft.control().withLogTime(now));
+    draft.control(draft.control().withLogTime(now).withAuth(before.auth().at(now)));
     int keys = 0;
     for (Lease due = leases().due(now);
         due != null && keys < EXPIRED_KEYS_PER_TICK;

@@ -3,6 +3,8 @@ package dev.balsa.kv;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.auth.AuthSnapshot;
+import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.ControlCodec;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
@@ -18,16 +20,17 @@ record ControlState(
     long logTimeMillis,
     Leases leases,
     List<Alarm> alarms,
-    ImmutableTreeMap<Long, MemberAttributes> members) {
+    ImmutableTreeMap<Long, MemberAttributes> members,
+    AuthState auth) {
   static final ControlState EMPTY =
-      new ControlState(0, Leases.EMPTY, List.of(), ImmutableTreeMap.empty());
+      new ControlState(0, Leases.EMPTY, List.of(), ImmutableTreeMap.empty(), AuthState.EMPTY);
 
   ControlState withLogTime(long millis) {
-    return new ControlState(millis, leases, alarms, members);
+    return new ControlState(millis, leases, alarms, members, auth);
   }
 
   ControlState withLeases(Leases newLeases) {
-    return new ControlState(logTimeMillis, newLeases, alarms, members);
+    return new ControlState(logTimeMillis, newLeases, alarms, members, auth);
   }
 
   ControlState withAlarm(Alarm alarm, boolean raised) {
@@ -38,7 +41,7 @@ record ControlState(
     if (!changed.remove(alarm)) {
       changed.add(alarm);
     }
-    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members);
+    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members, auth);
   }
 
   ControlState withMember(MemberAttributes member) {
@@ -46,12 +49,17 @@ record ControlState(
         logTimeMillis,
         leases,
         alarms,
-        member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member));
+        member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member),
+        auth);
+  }
+
+  ControlState withAuth(AuthState newAuth) {
+    return new ControlState(logTimeMillis, leases, alarms, members, newAuth);
   }
 
   /** Whether anything here ends by log time, so that the leader has to propose ticks. */
   boolean needsTicks() {
-    return !leases.isEmpty();
+    return !leases.isEmpty() || auth.tokenCount() > 0;
   }
 
   /** The memory that counts against the quota. Alarms and members are few. */
@@ -61,7 +69,8 @@ record ControlState(
 
   long hash() {
     return ContentHash.mixed(
-        ContentHash.add(ContentHash.add(leases.hash(), logTimeMillis), alarmsAndMembers()));
+        ContentHash.add(
+            ContentHash.add(leases.hash() + auth.hash(), logTimeMillis), alarmsAndMembers()));
   }
 
   private Bytes alarmsAndMembers() {
@@ -78,7 +87,7 @@ record ControlState(
       out.buffer().varint(lease.id()).varint(lease.ttlSeconds()).varint(lease.expiryMillis());
       out.flow();
     }
-    out.buffer().bytes(alarmsAndMembers());
+    out.buffer().bytes(alarmsAndMembers()).bytes(AuthSnapshot.encodeState(auth));
   }
 
   static ControlState read(SnapshotInput in) throws IOException {
@@ -95,7 +104,9 @@ record ControlState(
     ByteReader rest =
         new ByteReader("the list of alarms and members", in.bytes("alarms and members"));
     List<Alarm> alarms = ControlCodec.readList(rest, () -> ControlCodec.readAlarm(rest));
-    ControlState state = new ControlState(logTimeMillis, leases, alarms, ImmutableTreeMap.empty());
+    AuthState auth = AuthSnapshot.decodeState(in.bytes("users and roles"));
+    ControlState state =
+        new ControlState(logTimeMillis, leases, alarms, ImmutableTreeMap.empty(), auth);
     for (MemberAttributes member :
         ControlCodec.readList(rest, () -> ControlCodec.readMember(rest))) {
       state = state.withMember(member);

@@ -2,6 +2,7 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -32,14 +33,14 @@ public final class StoreBuilder {
   }
 
   /**
-   * Begins with the state of a store, without the alarms and members of its cluster. Leases get
-   * their full time again.
+   * Begins with the state of a store, without the alarms, tokens and members of its cluster. Leases
+   * get their full time again.
    */
   public StoreBuilder(StoreView view) {
     tree = view.tree();
     history = view.history();
     revision = view.revision();
-    control = view.control();
+    control = view.control().withAuth(view.auth().at(Long.MAX_VALUE));
     for (Alarm alarm : view.alarms()) {
       control = control.withAlarm(alarm, false);
     }
@@ -100,6 +101,11 @@ public final class StoreBuilder {
       throw new IllegalArgumentException("no lease has the id 0");
     }
     ttlSecondsById.put(id, ttlSeconds);
+  }
+
+  /** Replaces the users and roles. */
+  public void auth(AuthState auth) {
+    control = control.withAuth(auth);
   }
 
   /**

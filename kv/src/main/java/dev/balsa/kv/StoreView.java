@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyRange;
@@ -109,6 +110,14 @@ public final class StoreView implements FrozenState {
   /** The leases that have not ended. */
   public Leases leases() {
     return control.leases();
+  }
+
+  /**
+   * Users, roles and tokens. Reads of a view check no permission; {@link dev.balsa.kv.auth.Access}
+   * does.
+   */
+  public AuthState auth() {
+    return control.auth();
   }
 
   /** The raised alarms, the oldest first. */

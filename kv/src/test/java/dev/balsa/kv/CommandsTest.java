@@ -38,6 +38,7 @@ class CommandsTest {
                 + "80808002"
                 + "c0843d"
                 + "80808020"
+                + "00"
                 + "01"
                 + "016b"
                 + "027676"
@@ -113,7 +114,7 @@ class CommandsTest {
   void deepNestingIsRefusedBeforeTheStackIsUsedUp() {
     byte[] deep = new byte[300_000];
     deep[0] = Commands.FORMAT;
-    for (int i = 5; i < deep.length; i += 3) {
+    for (int i = 6; i < deep.length; i += 3) {
       deep[i] = 4;
       if (i + 2 < deep.length) {
         deep[i + 2] = 1;
@@ -126,7 +127,8 @@ class CommandsTest {
 
   @Test
   void anAnnouncedLengthIsCheckedBeforeAnythingIsMadeOfIt() {
-    Bytes huge = Bytes.wrap(HexFormat.of().parseHex("03" + "00000000" + "01" + "ffffffff07"));
+    Bytes huge =
+        Bytes.wrap(HexFormat.of().parseHex("03" + "00000000" + "00" + "01" + "ffffffff07"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(huge))
         .withMessageContaining("announces 2147483647");

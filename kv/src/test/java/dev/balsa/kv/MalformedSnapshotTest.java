@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.auth.AuthSnapshot;
+import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.MemberAttributes;
@@ -73,7 +76,7 @@ class MalformedSnapshotTest {
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, which is not 0 to 67108880",
-        "at byte 22");
+        "at byte 27");
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX)),
         "ends in the middle of a key, 67108875 bytes short");
@@ -143,6 +146,8 @@ class MalformedSnapshotTest {
     log.apply(new PutRequest(KEY, KEY, 7, false, false, false));
     log.apply(Some.delete("a", ""));
     log.apply(new CompactionRequest(3));
+    log.apply(new AuthRequest.UserAdd("u", KEY, false));
+    log.apply(new AuthRequest.RoleAdd("r"));
     log.apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT));
     log.apply(
         new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
@@ -174,8 +179,9 @@ class MalformedSnapshotTest {
     }
     out.varint(appliedIndex);
     out.varint(revision);
-    // No log time, leases, alarms, members, compaction or changes.
-    out.varint(0).varint(0).bytes(Bytes.wrap(new byte[2])).varint(0).varint(0);
+    // No log time, leases, alarms, members, users, compaction or changes.
+    out.varint(0).varint(0).bytes(Bytes.wrap(new byte[2]));
+    out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).varint(0).varint(0);
     out.varint(pairs);
     return out;
   }

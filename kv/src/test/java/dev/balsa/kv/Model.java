@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.ControlRequest;
@@ -147,6 +148,7 @@ final class Model {
         refuseIf(!leases.containsKey(id), KvError.LEASE_NOT_FOUND);
         end(id);
       }
+      case AuthRequest auth -> throw new IllegalArgumentException("the model has no users");
       case TickRequest(long from, long elapsed) -> {
         logTimeMillis = Math.max(logTimeMillis, from + elapsed);
         List.copyOf(leases.values()).stream()

@@ -96,7 +96,7 @@ class SnapshotTest {
     log.apply(Some.put("a", "1"));
     log.apply(Some.put("b", ""));
     log.apply(Some.put("a", "23"));
-    String control = "0000" + "020000";
+    String control = "0000" + "020000" + "0400010000";
     String history = "0003" + "020002" + "010002" + "010003" + "016101310202010000";
     String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
     String hashAndChecksum = "(([89a-f].)*[0-7].){2}";

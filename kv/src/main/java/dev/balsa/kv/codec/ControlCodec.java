@@ -6,6 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AlarmResponse;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.ControlResponse;
@@ -33,6 +34,7 @@ public final class ControlCodec {
   private static final int TICK = 5;
   private static final int ALARM = 6;
   private static final int MEMBER = 7;
+  private static final int AUTH = 40;
 
   private ControlCodec() {}
 
@@ -43,6 +45,7 @@ public final class ControlCodec {
           out.octet(GRANT).anyLong(grant.id()).varint(grant.ttlSeconds());
       case LeaseRevokeRequest revoke -> out.octet(REVOKE).anyLong(revoke.id());
       case LeaseRenewRequest renew -> writeList(renew.ids(), out.octet(RENEW), out::anyLong);
+      case AuthRequest auth -> AuthCodec.writeRequest(auth, out.octet(AUTH));
       case TickRequest tick ->
           out.octet(TICK).varint(tick.fromMillis()).varint(tick.elapsedMillis());
       case AlarmRequest alarm -> {
@@ -72,6 +75,7 @@ public final class ControlCodec {
       case GRANT -> new LeaseGrantRequest(in.anyLong("id"), in.varint("ttlSeconds"));
       case REVOKE -> new LeaseRevokeRequest(in.anyLong("id"));
       case RENEW -> new LeaseRenewRequest(readList(in, () -> in.anyLong("id")));
+      case AUTH -> AuthCodec.readRequest(in);
       case TICK -> new TickRequest(in.varint("fromMillis"), in.varint("elapsedMillis"));
       case ALARM ->
           new AlarmRequest(

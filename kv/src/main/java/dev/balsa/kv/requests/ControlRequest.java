@@ -1,6 +1,6 @@
 package dev.balsa.kv.requests;
 
-/** A request that names no key: it concerns history, leases, alarms or members. */
+/** A request that names no key: it concerns history, leases, alarms, users or members. */
 public sealed interface ControlRequest extends Request
     permits CompactionRequest,
         LeaseGrantRequest,
@@ -8,4 +8,5 @@ public sealed interface ControlRequest extends Request
         LeaseRenewRequest,
         TickRequest,
         AlarmRequest,
+        AuthRequest,
         MemberAttributesRequest {}

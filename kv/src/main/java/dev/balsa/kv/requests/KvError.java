@@ -55,7 +55,46 @@ public enum KvError {
   /** The time to live is above {@link LeaseGrantRequest#TTL_SECONDS_MAX}. */
   LEASE_TTL_TOO_LARGE(18, Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
   /** Clients have raised as many alarms as the store keeps. */
-  TOO_MANY_ALARMS(19, Code.RESOURCE_EXHAUSTED, "balsa: too many alarms are raised; disarm some");
+  TOO_MANY_ALARMS(19, Code.RESOURCE_EXHAUSTED, "balsa: too many alarms are raised; disarm some"),
+  /** The request has no credentials, or a new user has no name. */
+  USER_EMPTY(40, Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
+  /** A new role has no name. */
+  ROLE_EMPTY(41, Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
+  /** The user is unknown or the password is wrong; the client does not learn which. */
+  AUTH_FAILED(
+      42, Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
+  /** A grant names no permission. */
+  PERMISSION_NOT_GIVEN(43, Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
+  /** The change would lock root out, or a permission covers no key. */
+  INVALID_AUTH_MANAGEMENT(44, Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
+  /** Users or roles have changed since the token was signed; the client logs in again. */
+  AUTH_OLD_REVISION(45, Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
+  /** No role of the user allows the request. */
+  PERMISSION_DENIED(46, Code.PERMISSION_DENIED, "etcdserver: permission denied"),
+  /** Authentication cannot be enabled without the user root. */
+  ROOT_USER_MISSING(47, Code.FAILED_PRECONDITION, "etcdserver: root user does not exist"),
+  /** Authentication cannot be enabled while the user root lacks the role root. */
+  ROOT_ROLE_MISSING(48, Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
+  /** A user has this name already. */
+  USER_EXISTS(49, Code.FAILED_PRECONDITION, "etcdserver: user name already exists"),
+  /** No user has this name. */
+  USER_NOT_FOUND(50, Code.FAILED_PRECONDITION, "etcdserver: user name not found"),
+  /** A role has this name already. */
+  ROLE_EXISTS(51, Code.FAILED_PRECONDITION, "etcdserver: role name already exists"),
+  /** No role has this name. */
+  ROLE_NOT_FOUND(52, Code.FAILED_PRECONDITION, "etcdserver: role name not found"),
+  /** The user does not have the role that is revoked. */
+  ROLE_NOT_GRANTED(53, Code.FAILED_PRECONDITION, "etcdserver: role is not granted to the user"),
+  /** The role has no permission with exactly this key and range end. */
+  PERMISSION_NOT_GRANTED(
+      54, Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
+  /** A login came while authentication is off; clients go on without a token. */
+  AUTH_NOT_ENABLED(55, Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
+  /** The token is unknown, expired or forged; the client logs in again. */
+  INVALID_AUTH_TOKEN(56, Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
+  /** Users and roles would take more memory than they may. */
+  AUTH_FULL(
+      57, Code.RESOURCE_EXHAUSTED, "balsa: too many users, roles and permissions; delete some");
 
   /** The kinds of errors that clients of etcd tell apart, with the numbers gRPC gives them. */
   public enum Code {
@@ -63,12 +102,16 @@ public enum KvError {
     INVALID_ARGUMENT(3),
     /** A thing that it names does not exist. */
     NOT_FOUND(5),
+    /** The user may not do it. */
+    PERMISSION_DENIED(7),
     /** Something is used up. */
     RESOURCE_EXHAUSTED(8),
     /** The state does not allow it. */
     FAILED_PRECONDITION(9),
     /** It asks for a revision that is past or does not exist yet. */
-    OUT_OF_RANGE(11);
+    OUT_OF_RANGE(11),
+    /** The credentials are not valid. */
+    UNAUTHENTICATED(16);
 
     private final int number;
 

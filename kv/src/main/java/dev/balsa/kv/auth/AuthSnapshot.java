@@ -1,0 +1,89 @@
+package dev.balsa.kv.auth;
+
+import static dev.balsa.kv.codec.AuthCodec.name;
+import static dev.balsa.kv.codec.AuthCodec.readPermission;
+import static dev.balsa.kv.codec.AuthCodec.writePermission;
+import static dev.balsa.kv.codec.ControlCodec.readList;
+import static dev.balsa.kv.codec.ControlCodec.writeList;
+
+import dev.balsa.core.ByteReader;
+import dev.balsa.core.ByteWriter;
+import dev.balsa.core.Bytes;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/** Users, roles and tokens as bytes. */
+public final class AuthSnapshot {
+  private AuthSnapshot() {}
+
+  /** The whole state, for a snapshot. The limits of {@link AuthState} bound its length. */
+  public static Bytes encodeState(AuthState state) {
+    ByteWriter out = new ByteWriter(64).octet(state.enabled() ? 1 : 0).varint(state.revision());
+    List<User> users = state.users();
+    writeList(users, out, user -> out.raw(encodeUser(user)));
+    writeList(state.roles(), out, role -> out.raw(encodeRole(role)));
+    for (User user : users) {
+      writeList(state.tokens().of(user.name()), out, token -> out.raw(encodeToken(token)));
+    }
+    return out.written();
+  }
+
+  /** Reads the output of {@link #encodeState}. */
+  public static AuthState decodeState(Bytes encoded) {
+    ByteReader in = new ByteReader("the section of users and roles", encoded);
+    boolean enabled = in.bool("enabled");
+    long revision = in.varint("authRevision");
+    List<User> users = readList(in, () -> readUser(in));
+    List<Role> roles =
+        readList(in, () -> new Role(name(in), readList(in, () -> readPermission(in))));
+    Tokens tokens = Tokens.NONE;
+    for (User user : users) {
+      for (Token token : readList(in, () -> readToken(user, in))) {
+        tokens = tokens.with(token);
+      }
+    }
+    in.end();
+    return AuthState.of(enabled, revision, users, roles).with(tokens);
+  }
+
+  static Bytes encodeUser(User user) {
+    ByteWriter out = new ByteWriter(128).bytes(Bytes.utf8(user.name())).bytes(user.passwordHash());
+    out.octet(user.noPassword() ? 1 : 0).anyLong(user.passwordRevision());
+    writeList(user.roles(), out, role -> out.bytes(Bytes.utf8(role)));
+    return out.written();
+  }
+
+  private static User readUser(ByteReader in) {
+    return new User(
+        name(in),
+        in.bytes("passwordHash"),
+        in.bool("noPassword"),
+        in.anyLong("passwordRevision"),
+        readList(in, () -> name(in)));
+  }
+
+  static Bytes encodeRole(Role role) {
+    ByteWriter out = new ByteWriter(128).bytes(Bytes.utf8(role.name()));
+    writeList(role.permissions(), out, permission -> writePermission(permission, out));
+    return out.written();
+  }
+
+  static Bytes encodeToken(Token token) {
+    return new ByteWriter(64)
+        .bytes(token.hash())
+        .varint(token.ttlMillis())
+        .varint(token.renewedMillis())
+        .written();
+  }
+
+  private static Token readToken(User user, ByteReader in) {
+    Bytes hash = Bytes.wrap(in.bytes("tokenHash").toArray());
+    return new Token(hash, user.name(), in.varint("ttlMillis"), in.varint("renewedMillis"));
+  }
+
+  static long checksum(Bytes encoded) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(encoded.sharedArray(), encoded.sharedOffset(), encoded.length());
+    return checksum.getValue();
+  }
+}

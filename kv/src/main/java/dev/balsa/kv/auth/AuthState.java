@@ -1,0 +1,201 @@
+package dev.balsa.kv.auth;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.ImmutableTreeMap;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The users, roles and tokens of a store, and whether it checks permissions. Immutable. */
+public final class AuthState {
+  /** The name of the role that may do everything, and of the user who must have it. */
+  public static final String ROOT = "root";
+
+  /** The longest name of a user or a role. */
+  public static final int NAME_CHARS_MAX = 1024;
+
+  /**
+   * The most memory for users and roles. It is outside of the quota, so a full store admits root.
+   */
+  public static final long BYTES_MAX = 32 << 20;
+
+  /**
+   * The most tokens; each takes about 250 bytes. A further login ends the oldest token of the user
+   * who has the most.
+   */
+  public static final int TOKENS_MAX = 50_000;
+
+  /** The state of a new store. */
+  public static final AuthState EMPTY = of(false, 1, List.of(), List.of());
+
+  /** The memory of a user, a role, a grant or a permission beside its bytes. */
+  private static final int OVERHEAD_BYTES = 256;
+
+  /** Sums over users and roles, which a change can update. */
+  private record Sums(long bytes, long hash) {
+    Sums add(int sign, @Nullable User user) {
+      return user == null ? this : add(sign, AuthSnapshot.encodeUser(user), user.roles().size());
+    }
+
+    Sums add(int sign, @Nullable Role role) {
+      return role == null
+          ? this
+          : add(sign, AuthSnapshot.encodeRole(role), role.permissions().size());
+    }
+
+    private Sums add(int sign, Bytes encoded, int parts) {
+      return new Sums(
+          bytes + sign * (encoded.length() + (1L + parts) * OVERHEAD_BYTES),
+          hash + sign * AuthSnapshot.checksum(encoded));
+    }
+  }
+
+  private final boolean enabled;
+  private final long revision;
+  private final ImmutableTreeMap<String, User> users;
+  private final ImmutableTreeMap<String, Role> roles;
+  private final Tokens tokens;
+  private final Sums sums;
+
+  private AuthState(
+      boolean enabled,
+      long revision,
+      ImmutableTreeMap<String, User> users,
+      ImmutableTreeMap<String, Role> roles,
+      Tokens tokens,
+      Sums sums) {
+    this.enabled = enabled;
+    this.revision = revision;
+    this.users = users;
+    this.roles = roles;
+    this.tokens = tokens;
+    this.sums = sums;
+  }
+
+  /** A state without tokens, from its parts; for an import. */
+  public static AuthState of(boolean enabled, long revision, List<User> users, List<Role> roles) {
+    AuthState state =
+        new AuthState(
+            enabled,
+            Math.max(1, revision),
+            ImmutableTreeMap.empty(),
+            ImmutableTreeMap.empty(),
+            Tokens.NONE,
+            new Sums(0, 0));
+    for (User user : users) {
+      state = state.with(user);
+    }
+    for (Role role : roles) {
+      state = state.with(role);
+    }
+    return state;
+  }
+
+  /** Whether permissions are checked. */
+  public boolean enabled() {
+    return enabled;
+  }
+
+  /** Begins at 1 and rises with each change of a user or a role, and when checks are disabled. */
+  public long revision() {
+    return revision;
+  }
+
+  /** In the order of their names. */
+  public List<User> users() {
+    return users.values();
+  }
+
+  /** In the order of their names. */
+  public List<Role> roles() {
+    return roles.values();
+  }
+
+  /** The user of this name, or null. */
+  public @Nullable User user(String name) {
+    return users.get(name);
+  }
+
+  /** The role of this name, or null. */
+  public @Nullable Role role(String name) {
+    return roles.get(name);
+  }
+
+  /** The user of this name; throws a {@link KvException} if there is none. */
+  public User requireUser(String name) {
+    return found(user(name), KvError.USER_NOT_FOUND);
+  }
+
+  /** The role of this name; throws a {@link KvException} if there is none. */
+  public Role requireRole(String name) {
+    return found(role(name), KvError.ROLE_NOT_FOUND);
+  }
+
+  /** The valid token with this SHA-256, or null. */
+  public @Nullable Token token(Bytes hash) {
+    return tokens.byHash().get(hash);
+  }
+
+  /** The number of valid tokens. Log time must run while there are some. */
+  public int tokenCount() {
+    return tokens.byHash().size();
+  }
+
+  /** This state without the tokens that have expired at a log time. */
+  public AuthState at(long logTimeMillis) {
+    return with(tokens.at(logTimeMillis));
+  }
+
+  /** Equal for equal states on all members; takes constant time. */
+  public long hash() {
+    return ((sums.hash() * 31 + tokens.hash()) * 31 + revision) * 2 + (enabled ? 1 : 0);
+  }
+
+  long sizeBytes() {
+    return sums.bytes();
+  }
+
+  Tokens tokens() {
+    return tokens;
+  }
+
+  AuthState revised() {
+    return new AuthState(enabled, revision + 1, users, roles, tokens, sums);
+  }
+
+  AuthState withEnabled(boolean on) {
+    return new AuthState(on, revision, users, roles, tokens, sums);
+  }
+
+  AuthState with(Tokens changed) {
+    return new AuthState(enabled, revision, users, roles, changed, sums);
+  }
+
+  AuthState with(User user) {
+    Sums changed = sums.add(-1, user(user.name())).add(1, user);
+    return new AuthState(enabled, revision, users.with(user.name(), user), roles, tokens, changed);
+  }
+
+  AuthState with(Role role) {
+    Sums changed = sums.add(-1, role(role.name())).add(1, role);
+    return new AuthState(enabled, revision, users, roles.with(role.name(), role), tokens, changed);
+  }
+
+  AuthState without(User user) {
+    return new AuthState(
+        enabled, revision, users.without(user.name()), roles, tokens, sums.add(-1, user));
+  }
+
+  AuthState without(Role role) {
+    return new AuthState(
+        enabled, revision, users, roles.without(role.name()), tokens, sums.add(-1, role));
+  }
+
+  static <T> T found(@Nullable T value, KvError ifMissing) {
+    if (value == null) {
+      throw new KvException(ifMissing);
+    }
+    return value;
+  }
+}

@@ -1,0 +1,99 @@
+package dev.balsa.kv.auth;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.ImmutableTreeMap;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The tokens that are valid.
+ *
+ * @param byUser the tokens of each user who has some, in the order of their expiry
+ * @param hash the sum of the tokens' checksums
+ */
+record Tokens(
+    ImmutableTreeMap<Bytes, Token> byHash,
+    ImmutableTreeMap<String, ImmutableTreeMap<Expiry, Token>> byUser,
+    long hash) {
+  static final Tokens NONE = new Tokens(ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 0);
+
+  record Expiry(long millis, Bytes tokenHash) implements Comparable<Expiry> {
+    Expiry(Token token) {
+      this(token.expiryMillis(), token.hash());
+    }
+
+    @Override
+    public int compareTo(Expiry other) {
+      return millis != other.millis
+          ? Long.compare(millis, other.millis)
+          : tokenHash.compareTo(other.tokenHash);
+    }
+  }
+
+  List<Token> of(String user) {
+    return own(user).values();
+  }
+
+  /** At the limit the user with the most tokens loses one, so a flood of logins hurts no other. */
+  Tokens with(Token token) {
+    Token replaced = byHash.get(token.hash());
+    if (replaced == null && byHash.size() >= AuthState.TOKENS_MAX) {
+      replaced =
+          Collections.max(byUser.values(), Comparator.comparingInt(ImmutableTreeMap::size)).first();
+    }
+    if (replaced != null) {
+      return without(replaced).with(token);
+    }
+    return new Tokens(
+        byHash.with(token.hash(), token),
+        byUser.with(token.user(), own(token.user()).with(new Expiry(token), token)),
+        hash + checksum(token));
+  }
+
+  Tokens renewed(Bytes tokenHash, long logTimeMillis) {
+    Token old = byHash.get(tokenHash);
+    return old == null
+        ? this
+        : with(new Token(old.hash(), old.user(), old.ttlMillis(), logTimeMillis));
+  }
+
+  Tokens withoutUser(String user) {
+    return expired(user, Long.MAX_VALUE);
+  }
+
+  Tokens at(long logTimeMillis) {
+    Tokens rest = this;
+    for (String user : byUser.keys()) {
+      rest = rest.expired(user, logTimeMillis);
+    }
+    return rest;
+  }
+
+  private Tokens expired(String user, long logTimeMillis) {
+    Tokens rest = this;
+    for (Token first = own(user).first();
+        first != null && first.expiryMillis() <= logTimeMillis;
+        first = rest.own(user).first()) {
+      rest = rest.without(first);
+    }
+    return rest;
+  }
+
+  private Tokens without(Token token) {
+    ImmutableTreeMap<Expiry, Token> rest = own(token.user()).without(new Expiry(token));
+    return new Tokens(
+        byHash.without(token.hash()),
+        rest.isEmpty() ? byUser.without(token.user()) : byUser.with(token.user(), rest),
+        hash - checksum(token));
+  }
+
+  private ImmutableTreeMap<Expiry, Token> own(String user) {
+    ImmutableTreeMap<Expiry, Token> own = byUser.get(user);
+    return own == null ? ImmutableTreeMap.empty() : own;
+  }
+
+  private static long checksum(Token token) {
+    return AuthSnapshot.checksum(AuthSnapshot.encodeToken(token)) + token.user().hashCode();
+  }
+}

@@ -1,0 +1,253 @@
+package dev.balsa.kv.auth;
+
+import static dev.balsa.core.Bytes.utf8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.ErrorResponse;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Every request goes through the bytes of a command and {@link Store#apply}. */
+final class AuthTest {
+  private static final Caller ANN = new Caller.Named("ann");
+  private final Store store = new Store();
+
+  @BeforeEach
+  void enable() {
+    assertEquals(KvError.ROOT_USER_MISSING, ask(Caller.ANONYMOUS, new AuthRequest.Enable()));
+    done(new AuthRequest.UserAdd("root", utf8("hash"), false));
+    assertEquals(KvError.ROOT_ROLE_MISSING, ask(Caller.ANONYMOUS, new AuthRequest.Enable()));
+    done(new AuthRequest.UserGrantRole("root", "root"));
+    done(new AuthRequest.UserAdd("ann", utf8("hash"), false));
+    freshRoles();
+    done(new AuthRequest.Enable());
+  }
+
+  @Test
+  void aRangeIsPermittedExactlyIfEachOfItsKeysIs() {
+    Random random = new Random(1);
+    List<String> bounds = List.of("a", "a\0", "b", "b\0", "c", "d", "", "\0");
+    List<Bytes> keys =
+        bounds.subList(0, 6).stream()
+            .flatMap(key -> Stream.of(utf8(key), utf8(key + "\0")))
+            .toList();
+    int permitted = 0;
+    for (int round = 0; round < 500; round++) {
+      freshRoles();
+      for (int i = 0; i < 4; i++) {
+        Permission permission =
+            new Permission(
+                List.of(Permission.Type.values()).get(random.nextInt(3)),
+                utf8(bounds.get(random.nextInt(6))),
+                utf8(bounds.get(random.nextInt(8))));
+        assertEquals(
+            permission.range().isEmpty() ? KvError.INVALID_AUTH_MANAGEMENT : null,
+            ask(Caller.TRUSTED, new AuthRequest.RoleGrantPermission("r" + i % 2, permission)));
+      }
+      List<KeyRange> writable =
+          auth().roles().stream()
+              .flatMap(role -> role.permissions().stream())
+              .filter(p -> p.type() != Permission.Type.READ)
+              .map(Permission::range)
+              .toList();
+      Bytes from = utf8(bounds.get(random.nextInt(6)));
+      Bytes end = utf8(bounds.get(random.nextInt(8)));
+      boolean covered =
+          keys.stream()
+              .filter(key -> key.equals(from) || KeyRange.of(from, end).contains(key))
+              .allMatch(key -> writable.stream().anyMatch(range -> range.contains(key)));
+      assertEquals(
+          covered ? null : KvError.PERMISSION_DENIED,
+          ask(ANN, new DeleteRangeRequest(from, end, false)),
+          "round " + round);
+      permitted += covered ? 1 : 0;
+    }
+    assertTrue(permitted > 100 && permitted < 400, "permitted: " + permitted);
+  }
+
+  @Test
+  void aWriterReadsNothingThroughPrevKvOrANestedBranchThatIsNotTaken() {
+    grantWrite("k");
+    assertNull(ask(ANN, put("k", 0)));
+    TxnRequest inner = new TxnRequest(List.of(), List.of(), List.of(put("k", 0).withPrevKv()));
+    assertEquals(
+        KvError.PERMISSION_DENIED, ask(ANN, new TxnRequest(List.of(), List.of(inner), List.of())));
+    assertEquals(
+        KvError.PERMISSION_DENIED, ask(ANN, new DeleteRangeRequest(utf8("k"), Bytes.EMPTY, true)));
+    assertEquals(KvError.USER_EMPTY, ask(Caller.ANONYMOUS, put("k", 0)));
+    done(new AuthRequest.RoleRevokePermission("r0", utf8("k"), Bytes.EMPTY));
+    assertEquals(KvError.PERMISSION_DENIED, ask(ANN, put("k", 0)));
+    assertEquals(2, store.revision());
+  }
+
+  @Test
+  void aLeaseNeedsThePermissionForAllItsKeys() {
+    grantWrite("k");
+    assertNull(ask(ANN, new LeaseGrantRequest(7, 60)));
+    assertNull(ask(ANN, put("k", 7)));
+    done(put("secret", 7));
+    for (Request request :
+        List.of(put("k", 7), new LeaseRevokeRequest(7), new LeaseRenewRequest(List.of(7L)))) {
+      assertEquals(KvError.PERMISSION_DENIED, ask(ANN, request));
+    }
+  }
+
+  @Test
+  void rootCannotBeLockedOutAndOnlyRootAdministers() {
+    for (Request request :
+        List.of(
+            new AuthRequest.UserDelete("root"),
+            new AuthRequest.RoleDelete("root"),
+            new AuthRequest.UserRevokeRole("root", "root"))) {
+      assertEquals(KvError.INVALID_AUTH_MANAGEMENT, ask(new Caller.Named("root"), request));
+      assertEquals(KvError.PERMISSION_DENIED, ask(ANN, request));
+    }
+    assertEquals(KvError.PERMISSION_DENIED, ask(ANN, new CompactionRequest(1)));
+    assertEquals(KvError.PERMISSION_DENIED, ask(ANN, authenticate("root", "t")));
+  }
+
+  @Test
+  void aNewPasswordEndsTokensOfBothKindsAndLoginsUnderWay() {
+    Caller bearer = login("root", "t");
+    Caller signed = new Caller.Signed("root", auth().revision());
+    Request underWay = authenticate("root", "u");
+    assertNull(ask(signed, new AuthRequest.RoleAdd("x")));
+    assertEquals(KvError.AUTH_OLD_REVISION, ask(signed, put("k", 0)));
+    assertNull(ask(bearer, put("k", 0)));
+    assertNull(ask(signed, new AuthRequest.UserChangePassword("root", utf8("new"))));
+    assertEquals(KvError.INVALID_AUTH_TOKEN, ask(bearer, new AuthRequest.Disable()));
+    assertEquals(KvError.AUTH_OLD_REVISION, ask(signed, new AuthRequest.Disable()));
+    assertEquals(KvError.AUTH_FAILED, ask(Caller.TRUSTED, underWay));
+  }
+
+  @Test
+  void anIdleTokenExpiresByLogTimeAndARenewedOneLives() {
+    Caller idle = login("root", "idle");
+    Caller used = login("root", "used");
+    for (int tick = 1; tick <= 9; tick++) {
+      assertNull(ask(idle, put("k", 0)));
+      done(new TickRequest(store.view().logTimeMillis(), 100));
+      done(new AuthRequest.TokenRenew(utf8("used")));
+    }
+    done(new AuthRequest.TokenRenew(utf8("idle")));
+    assertEquals(KvError.INVALID_AUTH_TOKEN, ask(idle, put("k", 0)));
+    assertNull(ask(used, put("k", 0)));
+  }
+
+  @Test
+  void aFloodOfLoginsEndsOnlyTokensOfItsOwnUser() {
+    Caller root = login("root", "0");
+    for (int i = 0; i < AuthState.TOKENS_MAX + 10; i++) {
+      done(authenticate("ann", "t" + i));
+    }
+    assertEquals(AuthState.TOKENS_MAX, auth().tokenCount());
+    assertNull(ask(root, put("k", 0)));
+  }
+
+  @Test
+  void usersAndRolesHaveLimits() {
+    assertEquals(
+        KvError.TOO_LARGE,
+        ask(Caller.TRUSTED, new AuthRequest.RoleAdd("x".repeat(AuthState.NAME_CHARS_MAX + 1))));
+    Bytes large = Bytes.wrap(new byte[1 << 20]);
+    for (int i = 1; i < AuthState.BYTES_MAX >> 20; i++) {
+      done(new AuthRequest.UserAdd("u" + i, large, false));
+    }
+    assertEquals(
+        KvError.AUTH_FULL, ask(Caller.TRUSTED, new AuthRequest.UserAdd("u", large, false)));
+    done(new AuthRequest.UserDelete("u1"));
+    done(new AuthRequest.UserAdd("u", large, false));
+  }
+
+  @Test
+  void aSnapshotAndTheHashHoldUsersRolesAndTokens() throws IOException {
+    long first = store.stateHash();
+    grantWrite("k");
+    long granted = store.stateHash();
+    Caller ann = login("ann", "t");
+    long saved = store.stateHash();
+    assertEquals(3, Stream.of(first, granted, saved).distinct().count());
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    store.view().writeTo(snapshot);
+    done(new AuthRequest.Disable());
+    assertEquals(0, auth().tokenCount());
+    store.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+    assertEquals(saved, store.stateHash());
+    assertNull(ask(ann, put("k", 0)));
+    assertEquals(KvError.PERMISSION_DENIED, ask(ann, put("l", 0)));
+  }
+
+  private void freshRoles() {
+    for (String role : List.of("r0", "r1")) {
+      ask(Caller.TRUSTED, new AuthRequest.RoleDelete(role));
+      assertEquals(false, auth().requireUser("ann").has(role));
+      done(new AuthRequest.RoleAdd(role));
+      done(new AuthRequest.UserGrantRole("ann", role));
+    }
+  }
+
+  private void grantWrite(String key) {
+    done(
+        new AuthRequest.RoleGrantPermission(
+            "r0", new Permission(Permission.Type.WRITE, utf8(key), Bytes.EMPTY)));
+  }
+
+  private Caller login(String user, String token) {
+    done(authenticate(user, token));
+    return new Caller.Bearer(utf8(token));
+  }
+
+  private Request authenticate(String user, String token) {
+    return new AuthRequest.Authenticate(
+        user, auth().requireUser(user).passwordRevision(), utf8(token), 800);
+  }
+
+  private static PutRequest put(String key, long lease) {
+    return new PutRequest(utf8(key), Bytes.EMPTY, lease, false, false, false);
+  }
+
+  private AuthState auth() {
+    return store.view().auth();
+  }
+
+  private void done(Request request) {
+    assertNull(ask(Caller.TRUSTED, request));
+  }
+
+  private @Nullable KvError ask(Caller caller, Request request) {
+    Bytes command = Commands.encode(request, StoreLimits.STANDARD, caller);
+    Bytes answer = store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
+    return Commands.decodeResponse(answer) instanceof ErrorResponse refused
+        ? refused.error()
+        : null;
+  }
+}
