@@ -1,0 +1,129 @@
+# The API server of Kubernetes stores its objects in three members, and kubectl uses it.
+
+version=1.34.3
+programs=$cache/kubernetes-$version/bin
+configmaps=/api/v1/namespaces/suite/configmaps
+
+prepare() {
+  packages openssl || return
+  [ -x "$programs/kube-apiserver" ] ||
+    micromamba create -q -y -p "${programs%/bin}" -c conda-forge kubernetes-{server,client}=$version ||
+    { echo "micromamba is missing, or cannot install kubernetes-server $version"; return 1; }
+}
+
+start_apiserver() {
+  "$programs/kube-apiserver" --etcd-servers "$endpoints" --cert-dir certificates --bind-address 127.0.0.1 \
+    --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.0.0.0/24 \
+    --token-auth-file tokens.csv --authorization-mode RBAC --disable-admission-plugins ServiceAccount --event-ttl 5s \
+    --service-account-issuer suite --service-account-key-file key.pem --service-account-signing-key-file key.pem \
+    "$@" >>apiserver.log 2>&1 &
+  apiserver=$!
+  disown
+  within 180 prints '^ok$' api /readyz
+}
+
+kubectl() {
+  "$programs/kubectl" --kubeconfig /dev/null --cache-dir kubectl --server https://127.0.0.1:6443 --insecure-skip-tls-verify \
+    --token secret --namespace suite "$@"
+}
+
+# api PATH CURL-OPTION ...
+api() {
+  curl -sSkN -m 60 --fail-with-body -H 'Authorization: Bearer secret' -H 'Content-Type: application/json' \
+    "https://127.0.0.1:6443$1" "${@:2}"
+}
+
+create() { api $configmaps -d '{"metadata": {"name": "'"$1"'"}, "data": {"n": "0"}}'; }
+value() { api "$configmaps/$1" | jq -r .data.n; }
+events() { api "$configmaps?watch=1&timeoutSeconds=3&$1" | jq -r .type; }
+
+objects() {
+  check 'create' kubectl create configmap first --from-literal n=1
+  check 'create refuses a second object of the name' refuses 'already exists' create first
+  api $configmaps/first >first.json
+  check 'patch' kubectl patch configmap first -p '{"data": {"n": "2"}}'
+  check 'get' prints '^2$' value first
+  check 'an update of an old version conflicts' refuses Conflict kubectl replace -f first.json
+  check 'delete' kubectl delete configmap first
+  check 'watch' prints '^MODIFIED DELETED$' events "resourceVersion=$(jq -r .metadata.resourceVersion first.json)"
+}
+
+# Deletes and creates an object after each page. The pages must show the state at the first one.
+pages_are_one_state() {
+  local n token='' names=''
+  for n in {10..29}; do create "p$n" >/dev/null || return; done
+  for n in {29..26}; do
+    api "$configmaps?limit=5&continue=$token" >page.json && api "$configmaps/p$n" -X DELETE && create "q$n" || return
+    names+=$(jq -j '.items[].metadata.name' page.json)
+    token=$(jq -r .metadata.continue page.json)
+  done
+  prints "^$(printf p%s {10..29}) null$" echo "$names $token" && api $configmaps -X DELETE
+}
+
+increment() { api $configmaps/counter | jq '.data.n |= (tonumber + 1 | tostring)' | api $configmaps/counter -X PUT -d @-; }
+
+four_writers_lose_nothing() (
+  create counter || exit
+  for _ in 1 2 3 4; do (for _ in {1..10}; do within 60 increment || exit; done) & done
+  wait
+  prints '^40$' value counter
+)
+
+custom_resources() {
+  kubectl apply -f - <<YAML || return
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: widgets.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {plural: widgets, kind: Widget}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+YAML
+  within 30 api /apis/example.com/v1/namespaces/suite/widgets \
+    -d '{"apiVersion": "example.com/v1", "kind": "Widget", "metadata": {"name": "one"}}' &&
+    prints '/one$' kubectl get widgets -o name
+}
+
+event_expires() {
+  api /api/v1/namespaces/suite/events -d '{"metadata": {"name": "e"}, "involvedObject": {"namespace": "suite"}}' &&
+    api /api/v1/namespaces/suite/events/e && within 30 refuses NotFound api /api/v1/namespaces/suite/events/e
+}
+
+# The write to another resource leaves the cache of config maps behind. Only a progress notification brings it up to date.
+lists_from_the_cache() {
+  kubectl create secret generic other && api $configmaps &&
+    api /metrics | grep 'apiserver_watch_cache_consistent_read_total{fallback="false".*"configmaps".*success="true"'
+}
+
+streams_a_list() {
+  prints '^ADDED BOOKMARK' events 'sendInitialEvents=true&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan'
+}
+
+old_page_is_gone() {
+  local token
+  token=$(api '/api/v1/namespaces?limit=1' | jq -r .metadata.continue) &&
+    within 60 refuses '"code": ?410' api "/api/v1/namespaces?limit=1&continue=$token"
+}
+
+run() {
+  echo 'secret,admin,1,system:masters' >tokens.csv
+  openssl genrsa -out key.pem 2048 && start_cluster member || return
+  check 'bootstrap' start_apiserver
+  kubectl create namespace suite >/dev/null || return
+  objects
+  check 'paging under writes' pages_are_one_state
+  check 'four writers with optimistic increments' four_writers_lose_nothing
+  check 'custom resources' custom_resources
+  check 'an event expires with its lease' event_expires
+  check 'a consistent list comes from the watch cache' lists_from_the_cache
+  check 'a watch streams a list' streams_a_list
+  kill -KILL $apiserver
+  check 'restart, without the watch cache' start_apiserver --watch-cache=false --etcd-compaction-interval 15s
+  check 'the objects are still there' prints '^40$' value counter
+  api $configmaps/counter -X DELETE >/dev/null
+  check 'paging under writes, without the watch cache' pages_are_one_state
+  check 'an old page is gone after a compaction' old_page_is_gone
+  kill -KILL "${pids[$(leader)]}"
+  check 'a write succeeds after the death of the Raft leader' within 60 api $configmaps -d '{"metadata": {"generateName": "n"}}'
+}

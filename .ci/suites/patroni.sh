@@ -1,0 +1,66 @@
+# Patroni keeps two PostgreSQL servers available. It speaks JSON to three members.
+
+data=/var/lib/postgresql
+
+prepare() { packages patroni python3-etcd postgresql; }
+
+# Sets patronis[N]: start_patroni N
+start_patroni() {
+  cat >"$data/pg$1.yaml" <<YAML
+scope: suite
+name: pg$1
+restapi: {listen: "127.0.0.1:800$1", connect_address: "127.0.0.1:800$1"}
+etcd3: {hosts: "${endpoints//http:\/\//}"}
+bootstrap:
+  dcs: {ttl: 20, loop_wait: 2, retry_timeout: 9, postgresql: {use_pg_rewind: true}}
+  initdb: [data-checksums, no-sync, {auth: trust}, {locale: C}]
+postgresql:
+  listen: 127.0.0.1:543$1
+  connect_address: 127.0.0.1:543$1
+  data_dir: $data/pg$1
+  pgpass: $data/pgpass$1
+  bin_dir: $(printf '%s\n' /usr/lib/postgresql/*/bin | tail -n 1)
+  authentication: {superuser: {username: postgres}, replication: {username: replicator, password: secret}}
+  parameters: {unix_socket_directories: $data, shared_buffers: 16MB, dynamic_shared_memory_type: mmap}
+watchdog: {mode: "off"}
+YAML
+  env -C $data setpriv --reuid postgres --regid postgres --init-groups --reset-env patroni "$data/pg$1.yaml" >>"pg$1.log" 2>&1 &
+  patronis[$1]=$!
+  disown
+}
+
+control() { patronictl -c $data/pg1.yaml "$@"; }
+sql() { psql -h 127.0.0.1 -p "543$1" -U postgres -Atc "$2"; }
+has_role() { curl -fsS -m 5 "http://127.0.0.1:800$1/$2"; }
+
+# replicates FROM TO ROW
+replicates() { sql "$1" "insert into numbers values ($3)" && within 60 prints "^$3$" sql "$2" 'select count(*) from numbers'; }
+
+run() {
+  # The user postgres may have no access to the checkout. Only this suite sees the mount.
+  mount -t tmpfs tmpfs $data && start_cluster member || return
+  start_patroni 1
+  check 'the first server becomes the primary' within 90 has_role 1 primary
+  start_patroni 2
+  check 'the second server becomes a replica' within 90 has_role 2 replica
+  sql 1 'create table numbers (n int)' >/dev/null || return
+  check 'a row reaches the replica' replicates 1 2 1
+  check 'list' within 30 prints 'pg1.*Leader.*running.*pg2.*Replica.*running' control list
+  check 'edit-config' control edit-config --force --pg work_mem=7MB
+  check 'the replica takes the new setting' within 30 prints '^7MB$' sql 2 'show work_mem'
+  check 'pause' prints Success control pause --wait
+  check 'resume' prints Success control resume --wait
+  check 'switchover' prints 'Successfully switched over' control switchover --master pg1 --candidate pg2 --force
+  check 'the former primary becomes a replica' within 90 has_role 1 replica
+  check 'a row reaches it' replicates 2 1 2
+  kill -KILL "${patronis[2]}"
+  kill -QUIT "$(head -n 1 $data/pg2/postmaster.pid)"
+  check 'no failover while the lease of the killed primary lasts' not within 10 has_role 1 primary
+  check 'failover when the lease expires' within 60 has_role 1 primary
+  start_patroni 2
+  check 'the killed primary returns as a replica' within 90 has_role 2 replica
+  check 'a row reaches it' replicates 1 2 3
+  kill -KILL "${pids[$(leader)]}"
+  check 'the primary outlasts the death of the Raft leader by more than a lease' not within 25 not has_role 1 primary
+  check 'history has two changes of the primary' prints '^2$' jq length < <(control history -f json 2>history.log)
+}

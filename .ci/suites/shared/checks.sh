@@ -1,0 +1,37 @@
+# Judges commands, and writes one line for each test into $work/results.
+
+# record passed|failed|skipped NAME
+record() { echo "$1 $2" | tee -a "$work/results"; }
+
+# Passes if the command succeeds: check NAME COMMAND ...
+check() {
+  if "${@:2}" >"$work/check.log" 2>&1; then
+    record passed "$1"
+  else
+    record failed "$1"
+    tail -n 20 "$work/check.log" | awk '{ print "    " $0 }'
+  fi
+}
+
+# Succeeds if the command does and its output, with spaces between the lines, matches: prints REGEX COMMAND ...
+prints() {
+  local output code
+  output=$("${@:2}" 2>&1)
+  code=$?
+  [[ $code = 0 && ${output//$'\n'/ } =~ $1 ]] || { echo "${*:2}: expected /$1/, got code $code and: $output"; return 1; }
+}
+
+not() { ! "$@"; }
+
+# Succeeds if the command fails and its output matches: refuses REGEX COMMAND ...
+refuses() { prints "$1" not "${@:2}"; }
+
+# Repeats a command until it succeeds: within SECONDS COMMAND ...
+within() {
+  local deadline=$((SECONDS + $1))
+  while [ $SECONDS -lt $deadline ]; do
+    "${@:2}" >/dev/null 2>&1 && return
+    sleep 0.5
+  done
+  "${@:2}"
+}

@@ -1,0 +1,24 @@
+# Installs the programs of a suite. After a failure the last line of the output names the missing one.
+
+# packages DEBIAN-PACKAGE ...
+packages() {
+  [ "$(dpkg-query -Wf '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" = installed ] && return
+  apt-get -q update
+  DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "$@" ||
+    { echo "Debian's packages cannot be installed: $*"; return 1; }
+}
+
+# Unpacks the upstream archive of a Debian source package into $cache/NAME, and leaves apt's own lists alone: sources NAME
+sources() (
+  [ -d "$cache/$1" ] && exit
+  mkdir -p apt/lists/partial apt/unpacked && cd apt || exit
+  apt-get indextargets --format 'deb-src $(REPO_URI) $(RELEASE) main' 'Label: Debian' | sort -u >sources.list
+  options=(-q -o "Dir::Etc::SourceList=$PWD/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD")
+  apt-get "${options[@]}" update
+  apt-get "${options[@]}" source --download-only "$1" # may fail on Debian's patches, which the suites do not use
+  tar -xf "$1"_*.orig.tar.?z -C unpacked --strip-components=1 && mv unpacked "$cache/$1" ||
+    { echo "Debian's source package $1 cannot be had"; exit 1; }
+)
+
+# Runs Go with the libraries of Debian's packages, and those in $cache/go.
+debian_go() { GO111MODULE=off CGO_ENABLED=0 GOPATH=$cache/go:/usr/share/gocode /usr/bin/go "$@"; }
