@@ -6,9 +6,11 @@ import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.server.grpc.GrpcServer;
 import dev.balsa.server.http.AllowedHosts;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.Connections;
+import dev.balsa.server.http.FairQuota;
 import dev.balsa.server.http.OpenFiles;
 import dev.balsa.server.http.WorkerPool;
 import java.io.UncheckedIOException;
@@ -20,10 +22,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client port of a member: HTTP/1.1 with JSON in the shapes of etcd's gateway.
+ * The client port of a member: etcd's v3 API as gRPC, and on the same port HTTP/1.1.
  *
  * <ul>
- *   <li>POST /v3/kv/put, /v3/kv/range, /v3/kv/deleterange, /v3/kv/txn, /v3/maintenance/status
+ *   <li>POST /v3/…: the same methods as JSON, in the shapes of etcd's gateway
  *   <li>GET /health, /version, /balsa/status
  *   <li>GET /events, for this machine only: the events of the node, one JSON object to a line;
  *       {@code ?after=} a sequence number, {@code ?heartbeats=true}
@@ -46,21 +48,28 @@ public final class BalsaServer implements AutoCloseable {
   private final ClientLimits clientLimits;
   private final HttpPort port;
   private final List<HttpPort> metricsPorts = new CopyOnWriteArrayList<>();
-  private final @Nullable Certificates certificates;
+  private final List<Certificates> certificates = new CopyOnWriteArrayList<>();
+  private final EtcdServices services;
+  private final Router router;
+  private final FairQuota bodies;
+  private final GrpcServer grpc;
 
-  private BalsaServer(
-      ServedMember member,
-      ServerSettings settings,
-      WorkerPool workers,
-      ClientLimits clientLimits,
-      HttpPort port,
-      @Nullable Certificates certificates) {
+  private BalsaServer(ServedMember member, ServerSettings settings, LongSupplier nanoClock) {
+    long id = member.identity().memberId();
     this.member = member;
     this.settings = settings;
-    this.workers = workers;
-    this.clientLimits = clientLimits;
-    this.port = port;
-    this.certificates = certificates;
+    this.clientLimits =
+        new ClientLimits(
+            settings.rates(),
+            nanoClock,
+            line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
+    this.workers = new WorkerPool(id, clientLimits);
+    this.services = new EtcdServices(member, settings, workers, clientLimits);
+    this.router = new Router(member, settings, workers, clientLimits, services.methods());
+    this.bodies = bodies(settings);
+    this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
+    this.port =
+        new HttpPort(settings.threads(), "balsa-" + id + "-client", connections(id, settings));
   }
 
   /**
@@ -98,15 +107,40 @@ public final class BalsaServer implements AutoCloseable {
       ServerSettings settings,
       Security security,
       LongSupplier nanoClock) {
+    BalsaServer server = new BalsaServer(member, settings, nanoClock);
+    try {
+      server.listen(address, security);
+      return server;
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Listens on a further address, with the same services, limits and threads. Arguments and errors
+   * are those of {@link #start(InetSocketAddress, ServedMember, ServerSettings, Security)}.
+   *
+   * @return where it listens
+   */
+  public InetSocketAddress listen(InetSocketAddress address, Security security) {
     security.check(address, "clients");
-    Certificates certificates = certificates(security, member);
-    long id = member.identity().memberId();
-    ClientLimits clientLimits =
-        new ClientLimits(
-            settings.rates(),
-            nanoClock,
-            line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
-    WorkerPool workers = new WorkerPool(id, clientLimits);
+    Certificates loaded = certificates(security, member);
+    if (loaded != null) {
+      certificates.add(loaded);
+    }
+    AllowedHosts hosts = AllowedHosts.of(address, security, settings.hosts());
+    return port.listen(
+        address,
+        new HttpPipeline(
+            settings, port.connections(), router, clientLimits, hosts, loaded, bodies, grpc));
+  }
+
+  private static FairQuota bodies(ServerSettings settings) {
+    return new FairQuota(settings.requests().bodiesBytesMax(), settings.requests().bodyBytesMax());
+  }
+
+  private static Connections connections(long id, ServerSettings settings) {
     int connectionsMax =
         OpenFiles.atMost(
             settings.connections().connectionsMax(), OpenFiles.free(), OpenFiles.CLIENTS_PART);
@@ -117,33 +151,8 @@ public final class BalsaServer implements AutoCloseable {
                   + " process may not open more files (ulimit -n)")
               .formatted(id, connectionsMax, settings.connections().connectionsMax()));
     }
-    Connections connections =
-        new Connections(
-            connectionsMax, settings.connections().connectionsPerAddressMax(), System::nanoTime);
-    AllowedHosts hosts = AllowedHosts.of(address, security, settings.hosts());
-    Router router =
-        new Router(
-            member,
-            settings,
-            workers,
-            clientLimits,
-            new EtcdServices(member, settings, workers, clientLimits).methods());
-    try {
-      HttpPort port =
-          HttpPort.open(
-              address,
-              settings.threads(),
-              "balsa-" + id + "-client",
-              connections,
-              new HttpPipeline(settings, connections, router, clientLimits, hosts, certificates));
-      return new BalsaServer(member, settings, workers, clientLimits, port, certificates);
-    } catch (UncheckedIOException e) {
-      if (certificates != null) {
-        certificates.close();
-      }
-      workers.close();
-      throw e;
-    }
+    return new Connections(
+        connectionsMax, settings.connections().connectionsPerAddressMax(), System::nanoTime);
   }
 
   private static @Nullable Certificates certificates(Security security, ServedMember member) {
@@ -193,25 +202,18 @@ public final class BalsaServer implements AutoCloseable {
                 settings.requests().jsonDepthMax()));
     AllowedHosts hosts = AllowedHosts.of(address, new Security.UnsafePlaintext(), settings.hosts());
     HttpPort opened =
-        HttpPort.open(
-            address,
-            1,
-            "balsa-" + member.identity().memberId() + "-metrics",
-            connections,
-            new HttpPipeline(
-                small,
-                connections,
-                new Router(member, small, clientLimits),
-                clientLimits,
-                hosts,
-                null));
+        new HttpPort(1, "balsa-" + member.identity().memberId() + "-metrics", connections);
     metricsPorts.add(opened);
-    return opened.address();
+    Router pages = new Router(member, small, clientLimits);
+    return opened.listen(
+        address,
+        new HttpPipeline(
+            small, connections, pages, clientLimits, hosts, null, bodies(small), null));
   }
 
   /** Where clients are listened for. */
   public InetSocketAddress boundAddress() {
-    return port.address();
+    return port.firstAddress();
   }
 
   /** How many connections there are. */
@@ -219,14 +221,18 @@ public final class BalsaServer implements AutoCloseable {
     return port.connections().count();
   }
 
-  /** Stops listening and closes every connection; waits for that, a few seconds at most. */
+  /**
+   * Stops listening, ends streams with "server stopped", lets other gRPC calls finish and closes
+   * every connection; waits for that, a few seconds at most.
+   */
   @Override
   public void close() {
+    port.stopListening();
+    services.close();
+    grpc.close();
     port.close();
     metricsPorts.forEach(HttpPort::close);
-    if (certificates != null) {
-      certificates.close();
-    }
+    certificates.forEach(Certificates::close);
     workers.close();
   }
 }

@@ -3,8 +3,10 @@ package dev.balsa.server;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.kv.KvService;
+import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.services.GrpcHealthService;
 import dev.balsa.server.services.StatusService;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,10 @@ final class EtcdServices implements AutoCloseable {
 
   EtcdServices(
       ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
+    CallGate gate = new CallGate(member);
+    methods.intercept(gate);
+    closers.add(gate::close);
+    GrpcHealthService.addTo(methods, member.replica());
     StoreAccess store = new StoreAccess(member);
     new KvService(member, store, settings, workers, clientLimits).addTo(methods);
     StatusService status = new StatusService(member, settings);

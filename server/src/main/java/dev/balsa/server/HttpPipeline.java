@@ -2,6 +2,8 @@ package dev.balsa.server;
 
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
+import dev.balsa.server.grpc.GrpcServer;
+import dev.balsa.server.grpc.ProtocolSwitch;
 import dev.balsa.server.http.AllowedHosts;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.Connections;
@@ -12,14 +14,12 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sets up a connection that speaks HTTP/1.1. It does not read the first bytes, so another handler
- * before it can use them to choose the protocol.
- */
+/** Sets up a connection: its admission, TLS, and then HTTP/1.1 or gRPC. */
 final class HttpPipeline extends ChannelInitializer<Channel> {
   private static final int CHUNK_BYTES_MAX = 64 << 10;
 
@@ -33,23 +33,26 @@ final class HttpPipeline extends ChannelInitializer<Channel> {
   private final AllowedHosts hosts;
   private final @Nullable Certificates certificates;
   private final FairQuota bodies;
+  private final @Nullable GrpcServer grpc;
 
-  /** Speaks TLS if there are certificates. */
+  /** Speaks TLS if there are certificates, and gRPC if there is a server for it. */
   HttpPipeline(
       ServerSettings settings,
       Connections connections,
       Router router,
       ClientLimits clientLimits,
       AllowedHosts hosts,
-      @Nullable Certificates certificates) {
+      @Nullable Certificates certificates,
+      FairQuota bodies,
+      @Nullable GrpcServer grpc) {
     this.settings = settings;
     this.connections = connections;
     this.router = router;
     this.clientLimits = clientLimits;
     this.hosts = hosts;
     this.certificates = certificates;
-    this.bodies =
-        new FairQuota(settings.requests().bodiesBytesMax(), settings.requests().bodyBytesMax());
+    this.bodies = bodies;
+    this.grpc = grpc;
   }
 
   @Override
@@ -68,13 +71,30 @@ final class HttpPipeline extends ChannelInitializer<Channel> {
 
   private void secure(Channel channel, Connections.Admitted admitted, CurrentCertificates current) {
     if (channel.isActive()) {
-      channel.pipeline().addLast(current.server().newHandler(channel.alloc()));
+      SslHandler tls = current.server().newHandler(channel.alloc());
+      tls.engine()
+          .setHandshakeApplicationProtocolSelector(
+              (engine, offered) -> ProtocolSwitch.applicationProtocol(offered));
+      channel.pipeline().addLast(tls);
       install(channel.pipeline(), admitted);
       channel.pipeline().fireChannelActive();
     }
   }
 
   private void install(ChannelPipeline pipeline, Connections.Admitted admitted) {
+    if (grpc == null) {
+      installHttp(pipeline, admitted);
+    } else {
+      pipeline.addLast(
+          new ProtocolSwitch(
+              grpc,
+              admitted,
+              settings.timeouts().idleTimeoutMillis(),
+              () -> installHttp(pipeline, admitted)));
+    }
+  }
+
+  private void installHttp(ChannelPipeline pipeline, Connections.Admitted admitted) {
     HttpDecoderConfig http =
         new HttpDecoderConfig()
             .setMaxInitialLineLength(settings.requests().headerBytesMax())

@@ -16,32 +16,37 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** An address that is listened on, with its threads and its connections. */
-record HttpPort(
-    EventLoopGroup acceptors, EventLoopGroup loops, Connections connections, Channel listening)
-    implements AutoCloseable {
+/** Addresses that are listened on, with the threads and the connections that they share. */
+final class HttpPort implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(HttpPort.class);
   private static final int CLOSE_TIMEOUT_MILLIS = 2000;
   private static final int BACKLOG = 1024;
 
+  private final String name;
+  private final EventLoopGroup acceptors;
+  private final EventLoopGroup loops;
+  private final Connections connections;
+  private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+
+  /** A port with so many event loops, whose names begin with {@code name}. */
+  HttpPort(int threads, String name, Connections connections) {
+    this.name = name;
+    this.acceptors = group(1, name + "-accept");
+    this.loops = group(threads, name);
+    this.connections = connections;
+  }
+
   /**
-   * Listens.
+   * Listens on one more address, and returns it with its port.
    *
-   * @param threads event loops
-   * @param name prefix of their names
-   * @param pipeline sets up each connection, after {@code connections} has let it in
+   * @param pipeline sets up each connection
    * @throws UncheckedIOException if the address cannot be listened on
    */
-  static HttpPort open(
-      InetSocketAddress address,
-      int threads,
-      String name,
-      Connections connections,
-      ChannelHandler pipeline) {
-    EventLoopGroup acceptors = group(1, name + "-accept");
-    EventLoopGroup loops = group(threads, name);
+  InetSocketAddress listen(InetSocketAddress address, ChannelHandler pipeline) {
     try {
       Channel listening =
           new ServerBootstrap()
@@ -61,10 +66,9 @@ record HttpPort(
           .addLast(
               new AcceptErrors(cause ->
                   LOG.log(Level.WARNING, name + ": no connection can be accepted now: " + cause)));
-      return new HttpPort(acceptors, loops, connections, listening);
+      listeners.add(listening);
+      return (InetSocketAddress) listening.localAddress();
     } catch (Exception e) {
-      stop(acceptors);
-      stop(loops);
       throw new UncheckedIOException(
           new IOException("cannot listen for clients on " + address + ": " + e.getMessage(), e));
     }
@@ -75,14 +79,24 @@ record HttpPort(
         threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
   }
 
-  InetSocketAddress address() {
-    return (InetSocketAddress) listening.localAddress();
+  InetSocketAddress firstAddress() {
+    return (InetSocketAddress) listeners.getFirst().localAddress();
+  }
+
+  Connections connections() {
+    return connections;
+  }
+
+  void stopListening() {
+    listeners.stream()
+        .filter(Channel::isOpen)
+        .forEach(each -> each.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS));
   }
 
   /** Stops listening and closes every connection; waits for that, a few seconds at most. */
   @Override
   public void close() {
-    listening.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+    stopListening();
     connections.closeAll();
     stop(acceptors);
     stop(loops);

@@ -40,6 +40,9 @@ public interface Replica {
   /** The status of the member. */
   NodeStatus status();
 
+  /** The shortest time without a leader after which the member seeks election. */
+  int electionTimeoutMillis();
+
   /** The core's part of the status, cheap enough for every request. */
   default CoreStatus coreStatus() {
     return status().core();
@@ -87,6 +90,11 @@ public interface Replica {
       @Override
       public NodeStatus status() {
         return node.status();
+      }
+
+      @Override
+      public int electionTimeoutMillis() {
+        return node.settings().consensus().electionTimeoutMillis();
       }
 
       @Override

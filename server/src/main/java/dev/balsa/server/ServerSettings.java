@@ -1,6 +1,7 @@
 package dev.balsa.server;
 
 import dev.balsa.core.Check;
+import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.RateLimits;
 import java.util.Set;
 
@@ -14,6 +15,7 @@ import java.util.Set;
  * @param connections how many clients may be connected
  * @param timeouts how long the server waits for clients, and for the member
  * @param rates how much one client may ask
+ * @param grpc the settings of gRPC connections
  * @param hosts names under which clients may ask this port, besides {@code localhost} and
  *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
  *     speaks TLS, and none where it is not; see docs/security.md
@@ -25,6 +27,7 @@ public record ServerSettings(
     ConnectionLimits connections,
     Timeouts timeouts,
     RateLimits rates,
+    GrpcSettings grpc,
     Set<String> hosts) {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -142,21 +145,31 @@ public record ServerSettings(
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.STANDARD,
+        GrpcSettings.STANDARD,
         Set.of());
   }
 
   /** The same settings with other limits on requests. */
   ServerSettings with(RequestLimits newRequests) {
-    return new ServerSettings(threads, newRequests, replies, connections, timeouts, rates, hosts);
+    return new ServerSettings(
+        threads, newRequests, replies, connections, timeouts, rates, grpc, hosts);
   }
 
   /** The same settings with other rates for one client. */
   public ServerSettings with(RateLimits newRates) {
-    return new ServerSettings(threads, requests, replies, connections, timeouts, newRates, hosts);
+    return new ServerSettings(
+        threads, requests, replies, connections, timeouts, newRates, grpc, hosts);
+  }
+
+  /** The same settings with others for gRPC. */
+  public ServerSettings with(GrpcSettings newGrpc) {
+    return new ServerSettings(
+        threads, requests, replies, connections, timeouts, rates, newGrpc, hosts);
   }
 
   /** The same settings with names under which clients may ask. */
   public ServerSettings withHosts(Set<String> newHosts) {
-    return new ServerSettings(threads, requests, replies, connections, timeouts, rates, newHosts);
+    return new ServerSettings(
+        threads, requests, replies, connections, timeouts, rates, grpc, newHosts);
   }
 }

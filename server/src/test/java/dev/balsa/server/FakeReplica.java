@@ -158,4 +158,9 @@ public final class FakeReplica implements Replica {
             List.of());
     return new NodeStatus(1, NodeStatus.Phase.RUNNING, core, applied, 250, Map.of(), 0, witness);
   }
+
+  @Override
+  public int electionTimeoutMillis() {
+    return 20;
+  }
 }

@@ -213,7 +213,7 @@ class HttpTest {
   void anotherVersionOfHttpIsRefusedByName() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
-      http.send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+      http.send("GET / HTTP/2.0\r\n\r\n");
       RawHttp.Reply reply = http.receive();
       assertThat(reply.status()).isEqualTo(505);
       assertThat(reply.body()).contains("HTTP/2.0 is not spoken here");

@@ -152,6 +152,7 @@ public final class Served implements AutoCloseable {
         connections,
         timeouts,
         STANDARD.rates(),
+        STANDARD.grpc(),
         STANDARD.hosts());
   }
 

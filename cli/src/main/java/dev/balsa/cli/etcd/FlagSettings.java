@@ -3,6 +3,7 @@ package dev.balsa.cli.etcd;
 import dev.balsa.MemberSettings;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.OpenFiles;
 import dev.balsa.server.http.RateLimits;
 import java.util.Set;
@@ -73,6 +74,17 @@ final class FlagSettings {
     RateLimits unlimited = RateLimits.STANDARD.withRequests(0, 1).withBytes(0, 1);
     return ServerSettings.STANDARD
         .with(unlimited)
+        .with(grpc(flags))
         .withHosts(Set.copyOf(flags.list(Flag.HOST_WHITELIST)));
+  }
+
+  private static GrpcSettings grpc(Flags flags) {
+    return new GrpcSettings(
+        (int)
+            Math.min(flags.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xffffffffL), Integer.MAX_VALUE),
+        flags.duration(Flag.GRPC_KEEPALIVE_MIN_TIME).toMillis(),
+        flags.duration(Flag.GRPC_KEEPALIVE_INTERVAL).toMillis(),
+        flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis(),
+        GrpcSettings.STANDARD.callsMax());
   }
 }

@@ -24,34 +24,7 @@ public final class AnswerRoom {
   /** A range over more keys than this is taken for endless without a look at them. */
   private static final int KEYS_LOOKED_AT_MAX = 64;
 
-  private final FairQuota all;
-  private final FairQuota.Share share;
-  private long taken;
-
-  /** Has taken nothing yet. */
-  public AnswerRoom(FairQuota all, FairQuota.Share share) {
-    this.all = all;
-    this.share = share;
-  }
-
-  /** Takes more room, or gives some back, until it has this many bytes. */
-  public FairQuota.Answer resize(long bytes) {
-    if (bytes > taken) {
-      FairQuota.Answer answer = all.take(share, bytes - taken);
-      if (answer != FairQuota.Answer.TAKEN) {
-        return answer;
-      }
-    } else if (bytes < taken) {
-      all.giveBack(share, taken - bytes);
-    }
-    taken = bytes;
-    return FairQuota.Answer.TAKEN;
-  }
-
-  /** Gives back all of it. */
-  public void giveBack() {
-    resize(0);
-  }
+  private AnswerRoom() {}
 
   /**
    * The room for the answer of a write: nothing if its answer would be short now, else twice its

@@ -23,10 +23,13 @@ public final class ClientAccount {
   private final TokenBucket bytes;
 
   /** Bodies that arrive or wait for their answer. */
-  final FairQuota.Share bodies = new FairQuota.Share();
+  public final FairQuota.Share bodies = new FairQuota.Share();
 
   /** Long answers that wait for their reader. */
   public final FairQuota.Share replies = new FairQuota.Share();
+
+  /** Open calls of gRPC. */
+  public final FairQuota.Share calls = new FairQuota.Share();
 
   /** Work that waits for a thread. */
   final FairQuota.Share work = new FairQuota.Share();
@@ -57,7 +60,7 @@ public final class ClientAccount {
   }
 
   /** Counts requests or bytes of the client. */
-  synchronized void spend(long count) {
+  public synchronized void spend(long count) {
     bytes.take(count);
   }
 
@@ -65,6 +68,7 @@ public final class ClientAccount {
   synchronized boolean isAtRest(long nowNanos) {
     return bodies.held() == 0
         && replies.held() == 0
+        && calls.held() == 0
         && work.held() == 0
         && requests.isFull(nowNanos)
         && bytes.isFull(nowNanos);

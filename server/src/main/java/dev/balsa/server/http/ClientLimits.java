@@ -57,7 +57,7 @@ public final class ClientLimits {
   }
 
   /** The account of a client. */
-  ClientAccount of(String name) {
+  public ClientAccount of(String name) {
     synchronized (known) {
       ClientAccount found = known.get(name);
       if (found != null) {
@@ -88,7 +88,7 @@ public final class ClientLimits {
   }
 
   /** Counts a request; answers why it is refused, or null. */
-  @Nullable ApiError ask(ClientAccount client) {
+  public @Nullable ApiError ask(ClientAccount client) {
     if (client == exempt) {
       return null;
     }

@@ -4,9 +4,12 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.math.BigInteger;
 import java.net.InetSocketAddress;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /** The identity under which a client's limits are counted. */
 public final class ClientName {
@@ -20,18 +23,10 @@ public final class ClientName {
    * are one: any client could forge the headers in which a proxy names them.
    */
   public static String of(Channel channel) {
-    SslHandler tls = channel.pipeline().get(SslHandler.class);
-    if (tls != null) {
-      try {
-        Certificate[] shown = tls.engine().getSession().getPeerCertificates();
-        if (shown[0] instanceof X509Certificate certificate) {
-          return of(certificate.getSubjectX500Principal().getName(), certificate.getSerialNumber());
-        }
-      } catch (SSLPeerUnverifiedException nameless) {
-        return address(channel);
-      }
-    }
-    return address(channel);
+    X509Certificate shown = certificate(channel);
+    return shown == null
+        ? address(channel)
+        : of(shown.getSubjectX500Principal().getName(), shown.getSerialNumber());
   }
 
   /** The name that a certificate gives, if it is one that can be kept, else its number. */
@@ -43,5 +38,36 @@ public final class ClientName {
 
   private static String address(Channel channel) {
     return ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
+  }
+
+  /** The common name in the certificate that the client has shown, or null. */
+  public static @Nullable String commonName(Channel channel) {
+    X509Certificate shown = certificate(channel);
+    if (shown == null) {
+      return null;
+    }
+    try {
+      for (Rdn part :
+          new LdapName(shown.getSubjectX500Principal().getName()).getRdns().reversed()) {
+        if (part.getType().equals("CN") && part.getValue() instanceof String name) {
+          return name;
+        }
+      }
+      return null;
+    } catch (InvalidNameException nameless) {
+      return null;
+    }
+  }
+
+  private static @Nullable X509Certificate certificate(Channel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    try {
+      return tls != null
+              && tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate shown
+          ? shown
+          : null;
+    } catch (SSLPeerUnverifiedException nameless) {
+      return null;
+    }
   }
 }

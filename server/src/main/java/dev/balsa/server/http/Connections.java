@@ -35,13 +35,13 @@ public final class Connections {
     }
 
     /** From now on the server waits for the client: for a request, or for the rest of one. */
-    void waits() {
+    public void waits() {
       sinceNanos = nanoClock.getAsLong();
       served = false;
     }
 
     /** A request is being answered: this connection makes room for no other. */
-    void serves() {
+    public void serves() {
       served = true;
     }
   }

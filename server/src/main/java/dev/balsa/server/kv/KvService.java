@@ -1,13 +1,16 @@
 package dev.balsa.server.kv;
 
 import com.google.protobuf.Message;
+import dev.balsa.etcd.rpc.CompactionResponse;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.ResponseOp;
+import dev.balsa.kv.requests.RevisionResponse;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.ApiError;
@@ -17,6 +20,7 @@ import dev.balsa.server.ServerSettings;
 import dev.balsa.server.http.AnswerRoom;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.FairQuota;
+import dev.balsa.server.http.Reservation;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
@@ -70,6 +74,21 @@ public final class KvService {
         "KV/Txn",
         dev.balsa.etcd.rpc.TxnRequest.getDefaultInstance(),
         (call, txn) -> run(call, isLong(txn), () -> txn(call, KvRequests.txn(txn))));
+    methods.add(
+        "KV/Compact",
+        dev.balsa.etcd.rpc.CompactionRequest.getDefaultInstance(),
+        (call, compaction) -> compact(call, compaction.getRevision()));
+  }
+
+  /** The history is gone when the entry is applied, so {@code physical} has nothing to wait for. */
+  private void compact(Call call, long revision) {
+    store.propose(
+        call,
+        new CompactionRequest(revision),
+        RevisionResponse.class,
+        done ->
+            call.answer(
+                CompactionResponse.newBuilder().setHeader(store.header(done.revision())).build()));
   }
 
   private static boolean isLong(Message request) {
@@ -86,7 +105,7 @@ public final class KvService {
 
   private void write(Call call, Request request) {
     refuseWrong(request);
-    AnswerRoom room = new AnswerRoom(replies, call.client().replies);
+    Reservation room = new Reservation(replies, call.client().replies);
     long answerBytesMax = Math.min(member.limits().answerBytesMax(), replyBytesMax);
     resize(call, room, AnswerRoom.needed(request, member.store().view(), answerBytesMax));
     store.propose(
@@ -181,10 +200,10 @@ public final class KvService {
                   + replyBytesMax
                   + " bytes; ask for a smaller range or give a limit"));
     }
-    answer(call, response, new AnswerRoom(replies, call.client().replies));
+    answer(call, response, new Reservation(replies, call.client().replies));
   }
 
-  private void answer(Call call, ResponseOp response, AnswerRoom room) {
+  private void answer(Call call, ResponseOp response, Reservation room) {
     long bytes = KvResponses.sizeBytes(response);
     boolean isLong = bytes > AnswerRoom.LONG_BYTES;
     resize(call, room, isLong ? bytes : 0);
@@ -196,7 +215,7 @@ public final class KvService {
   }
 
   /** Holds room for a long answer until the call ends. */
-  private void resize(Call call, AnswerRoom room, long bytes) {
+  private void resize(Call call, Reservation room, long bytes) {
     ApiError refused = clientLimits.refusal(call.client(), room.resize(bytes), "in long answers");
     if (refused != null) {
       throw new ApiException(refused);

@@ -1,0 +1,47 @@
+package dev.balsa.server;
+
+import dev.balsa.Balsa;
+import dev.balsa.core.Bytes;
+import dev.balsa.server.events.EventHub;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+
+/** A real cluster of one member in this process, with its client port on a free port. */
+public final class RunningMember implements AutoCloseable {
+  public final Balsa member;
+  public final BalsaServer server;
+
+  public RunningMember(Path directory) throws IOException {
+    this(directory, ServerSettings.STANDARD);
+  }
+
+  public RunningMember(Path directory, ServerSettings settings) throws IOException {
+    EventHub events = new EventHub(1, Bytes::utf8);
+    member =
+        Balsa.cluster("127.0.0.1:" + freePort()).directory(directory).observer(events).start(1);
+    server =
+        BalsaServer.start(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            ServedMember.of(member, events),
+            settings);
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  public InetSocketAddress address() {
+    return server.boundAddress();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    member.close();
+  }
+}
