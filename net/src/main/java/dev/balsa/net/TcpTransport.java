@@ -371,6 +371,16 @@ public final class TcpTransport implements Transport {
     started().acceptor().listen(address);
   }
 
+  /**
+   * Answers the calls of other processes from now on, and returns the means to call them.
+   *
+   * @throws IllegalStateException if the transport was not started
+   */
+  public PeerCalls calls(PeerCalls.Handler handler) {
+    started().acceptor().calls(handler);
+    return new PeerCalls(settings.security(), MemberId.number(settings.identity().memberId()));
+  }
+
   private Running started() {
     Running now = running;
     if (now == null) {

@@ -125,10 +125,7 @@ public final class BalsaServer implements AutoCloseable {
    */
   public InetSocketAddress listen(InetSocketAddress address, Security security) {
     security.check(address, "clients");
-    Certificates loaded = certificates(security, member);
-    if (loaded != null) {
-      certificates.add(loaded);
-    }
+    Certificates loaded = certificates(security);
     AllowedHosts hosts = AllowedHosts.of(address, security, settings.hosts());
     return port.listen(
         address,
@@ -155,26 +152,29 @@ public final class BalsaServer implements AutoCloseable {
         connectionsMax, settings.connections().connectionsPerAddressMax(), System::nanoTime);
   }
 
-  private static @Nullable Certificates certificates(Security security, ServedMember member) {
+  private @Nullable Certificates certificates(Security security) {
     if (!(security instanceof Security.Tls tls)) {
       return null;
     }
     String whose = "client port of member " + MemberId.text(member.identity().memberId()) + ": ";
     try {
-      return Certificates.load(
-          tls.files(),
-          null,
-          new Certificates.Watcher() {
-            @Override
-            public void loaded(String text) {
-              LOG.log(Level.INFO, whose + text);
-            }
+      Certificates loaded =
+          Certificates.load(
+              tls.files(),
+              null,
+              new Certificates.Watcher() {
+                @Override
+                public void loaded(String text) {
+                  LOG.log(Level.INFO, whose + text);
+                }
 
-            @Override
-            public void kept(String text) {
-              LOG.log(Level.ERROR, whose + text);
-            }
-          });
+                @Override
+                public void kept(String text) {
+                  LOG.log(Level.ERROR, whose + text);
+                }
+              });
+      certificates.add(loaded);
+      return loaded;
     } catch (CertificateFilesException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
@@ -191,6 +191,12 @@ public final class BalsaServer implements AutoCloseable {
    * @throws UncheckedIOException if the address cannot be listened on
    */
   public InetSocketAddress listenForMetrics(InetSocketAddress address) {
+    return listenForMetrics(address, new Security.UnsafePlaintext());
+  }
+
+  /** As {@link #listenForMetrics(InetSocketAddress)}, with TLS if the security says so. */
+  public InetSocketAddress listenForMetrics(InetSocketAddress address, Security security) {
+    security.check(address, "health checks");
     int most = OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_PART);
     Connections connections = new Connections(most, most, System::nanoTime);
     ServerSettings small =
@@ -200,7 +206,7 @@ public final class BalsaServer implements AutoCloseable {
                 METRICS_CONNECTIONS_MAX * METRICS_BODY_BYTES_MAX,
                 settings.requests().headerBytesMax(),
                 settings.requests().jsonDepthMax()));
-    AllowedHosts hosts = AllowedHosts.of(address, new Security.UnsafePlaintext(), settings.hosts());
+    AllowedHosts hosts = AllowedHosts.of(address, security, settings.hosts());
     HttpPort opened =
         new HttpPort(1, "balsa-" + member.identity().memberId() + "-metrics", connections);
     metricsPorts.add(opened);
@@ -208,7 +214,14 @@ public final class BalsaServer implements AutoCloseable {
     return opened.listen(
         address,
         new HttpPipeline(
-            small, connections, pages, clientLimits, hosts, null, bodies(small), null));
+            small,
+            connections,
+            pages,
+            clientLimits,
+            hosts,
+            certificates(security),
+            bodies(small),
+            null));
   }
 
   /** Where clients are listened for. */

@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.server.cluster.ClusterService;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.kv.KvService;
@@ -7,7 +8,7 @@ import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.services.GrpcHealthService;
-import dev.balsa.server.services.StatusService;
+import dev.balsa.server.services.MaintenanceService;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,11 +25,8 @@ final class EtcdServices implements AutoCloseable {
     GrpcHealthService.addTo(methods, member.replica());
     StoreAccess store = new StoreAccess(member);
     new KvService(member, store, settings, workers, clientLimits).addTo(methods);
-    StatusService status = new StatusService(member, settings);
-    methods.add(
-        "Maintenance/Status",
-        dev.balsa.etcd.rpc.StatusRequest.getDefaultInstance(),
-        (call, request) -> status.maintenance(call, store));
+    new MaintenanceService(member, store).addTo(methods);
+    new ClusterService(member, store, 1).addTo(methods);
   }
 
   MethodTable methods() {

@@ -47,10 +47,9 @@ public final class Router {
   Router(ServedMember member, ServerSettings settings, ClientLimits clientLimits) {
     this.events = member.events();
     this.eventStreamsMax = settings.connections().eventStreamsMax();
-    HealthService health = new HealthService(member, settings);
-    pages.put("/health", new Page("GET, HEAD", new StatusService(member, settings)::health));
-    pages.put("/livez", new Page("GET, HEAD", health::live));
-    pages.put("/readyz", new Page("GET, HEAD", health::ready));
+    new HealthService(member, settings)
+        .pages()
+        .forEach((path, page) -> pages.put(path, new Page("GET, HEAD", page::accept)));
     pages.put("/metrics", new Page("GET, HEAD", new MetricsService(member, clientLimits)::metrics));
   }
 
@@ -63,7 +62,7 @@ public final class Router {
       MethodTable methods) {
     this(member, settings, clientLimits);
 
-    StatusService status = new StatusService(member, settings);
+    StatusService status = new StatusService(member);
     int depthMax = settings.requests().jsonDepthMax();
     for (RpcMethod method : methods.methods()) {
       Page page =
@@ -80,8 +79,7 @@ public final class Router {
     pages.put("/balsa/members/move", new Page("POST", members::move));
     pages.put("/balsa/snapshot", new Page("POST", members::snapshot));
     pages.put("/balsa/transfer", new Page("POST", members::transfer));
-    pages.put(
-        "/balsa/explain", new Page("GET, HEAD", new HealthService(member, settings)::explain));
+    pages.put("/balsa/explain", new Page("GET, HEAD", status::explain));
     pages.put("/version", new Page("GET, HEAD", status::version));
     pages.put("/balsa/status", new Page("GET, HEAD", status::balsa));
     pages.put("/events", new Page("GET", this::stream));

@@ -4,9 +4,11 @@ import dev.balsa.Balsa;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.net.PeerCalls;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.server.events.EventHub;
 import java.util.Collection;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +22,7 @@ import java.util.function.Supplier;
  * @param limits what its clients may ask for
  * @param links the state of its connections to the others; called from any thread
  * @param events its events; must be among its node's observers
+ * @param calls as {@link dev.balsa.net.TcpTransport#calls}
  */
 public record ServedMember(
     Supplier<Identity> who,
@@ -27,7 +30,8 @@ public record ServedMember(
     Store store,
     StoreLimits limits,
     Supplier<? extends Collection<PeerConnectionStatus>> links,
-    EventHub events) {
+    EventHub events,
+    Function<PeerCalls.Handler, PeerCalls> calls) {
   public Identity identity() {
     return who.get();
   }
@@ -44,6 +48,7 @@ public record ServedMember(
         member.store(),
         member.memberSettings().store(),
         () -> member.transport().status().values(),
-        events);
+        events,
+        member.transport()::calls);
   }
 }

@@ -12,6 +12,9 @@ public final class Version {
   /** The release of etcd whose API is served. Clients choose their features by it. */
   public static final String ETCD = "3.7.1";
 
+  /** The same as etcd names the version of a cluster and of its storage. */
+  public static final String ETCD_CLUSTER = "3.7.0";
+
   private Version() {}
 
   private static String read() {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.net.PeerCalls;
+import dev.balsa.net.Security;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -359,7 +361,8 @@ class HttpTest {
               served.replica.store,
               StoreLimits.STANDARD,
               List::of,
-              served.events);
+              served.events,
+              handler -> new PeerCalls(new Security.LoopbackOnly(), 1));
       assertThatThrownBy(() -> BalsaServer.start(served.address(), member, ServerSettings.STANDARD))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("cannot listen for clients on")

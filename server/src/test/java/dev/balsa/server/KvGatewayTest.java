@@ -192,7 +192,8 @@ class KvGatewayTest {
       RawHttp.Reply reply = served.get("/health");
       assertThat(reply.status()).isEqualTo(503);
       assertThat(reply.body())
-          .isEqualTo("{\"health\":\"false\",\"reason\":\"etcdserver: request timed out\"}");
+          .isEqualTo(
+              "{\"health\":\"false\",\"reason\":\"RANGE ERROR:etcdserver: request timed out\"}");
     }
   }
 
@@ -245,18 +246,21 @@ class KvGatewayTest {
       assertThat(served.post("/v3/maintenance/status", "{}").body())
           .isEqualTo(
               "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
-                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.4.23\","
-                  + "\"dbSize\":\"146\",\"leader\":\"1\",\"raftIndex\":\"8\",\"raftTerm\":\"3\","
-                  + "\"raftAppliedIndex\":\"1\",\"dbSizeInUse\":\"146\"}");
+                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.1\","
+                  + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\"6\",\"raftTerm\":\"3\","
+                  + "\"raftAppliedIndex\":\"1\",\"dbSizeInUse\":\"202\","
+                  + "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"2147483648\","
+                  + "\"downgradeInfo\":{}}");
       assertThat(served.get("/version").body())
-          .startsWith("{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\",\"balsa\":\"0.")
+          .startsWith(
+              "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
           .doesNotContain("$");
       assertThat(served.get("/balsa/status").json().get("store").get("keys").number()).isEqualTo(1);
-      assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\"}");
+      assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
       served.replica.loseLeader();
       RawHttp.Reply ill = served.get("/health");
       assertThat(ill.status()).isEqualTo(503);
-      assertThat(ill.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"no leader\"}");
+      assertThat(ill.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");
       assertThat(served.post("/v3/maintenance/status", "").body())
           .contains("\"errors\":[\"etcdserver: no leader\"]");
     }

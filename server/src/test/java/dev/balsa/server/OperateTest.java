@@ -92,7 +92,9 @@ class OperateTest {
       assertThat(get(http, "/livez").status()).isEqualTo(200);
       RawHttp.Reply ready = get(http, "/readyz");
       assertThat(ready.status()).isEqualTo(503);
-      assertThat(ready.body()).isEqualTo("this member is a witness and answers no clients\n");
+      assertThat(ready.body())
+          .contains(
+              "[-]linearizable_read failed: this member is a witness and answers no clients\n");
       assertThat(get(http, "/balsa/explain").body()).contains("This member is a witness");
       assertThat(get(http, "/balsa/status").json().get("witness").isTrue()).isTrue();
     }

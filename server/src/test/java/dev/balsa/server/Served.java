@@ -7,6 +7,7 @@ import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.net.PeerCalls;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
 import dev.balsa.node.NodeEvent;
@@ -94,7 +95,8 @@ public final class Served implements AutoCloseable {
             replica.store,
             limits,
             () -> List.of(link),
-            events);
+            events,
+            handler -> new PeerCalls(new Security.LoopbackOnly(), 1));
     this.server =
         BalsaServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

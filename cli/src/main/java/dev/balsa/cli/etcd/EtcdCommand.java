@@ -85,7 +85,7 @@ public final class EtcdCommand implements Callable<Integer> {
     flags.warnings().forEach(EtcdLog::warn);
     MemberProcess process = EtcdMember.start(flags);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process, log), "shutdownHook"));
-    if (EtcdMember.awaitReady(process)) {
+    if (EtcdMember.awaitReady(process, flags)) {
       log.announce(READY);
       Systemd.ready(spec.commandLine().getErr());
     }

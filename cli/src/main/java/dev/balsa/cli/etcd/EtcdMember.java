@@ -2,27 +2,27 @@ package dev.balsa.cli.etcd;
 
 import dev.balsa.Balsa;
 import dev.balsa.Cluster;
-import dev.balsa.cli.Failure;
-import dev.balsa.cli.Faq;
+import dev.balsa.MemberSettings;
 import dev.balsa.cli.member.MemberRun;
+import dev.balsa.core.Configuration;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.lab.mirror.CommandText;
 import dev.balsa.net.Security;
-import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
 import dev.balsa.server.ServerSettings;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.events.EventHub;
-import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 
 /** Starts a member and its ports as etcd's flags say. */
 final class EtcdMember {
@@ -31,62 +31,27 @@ final class EtcdMember {
   private EtcdMember() {}
 
   /** Starts all of it, or nothing. Wrong flags are refused before the member is created. */
-  static MemberProcess start(Flags flags) throws IOException {
+  static MemberProcess start(Flags flags) throws IOException, InterruptedException {
     MemberIdentity.refuseDirectoryOfEtcd(flags.dataDirectory());
     ServerSettings settings = FlagSettings.server(flags);
-    List<MemberUrl> clientUrls =
-        Stream.of(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS)
-            .flatMap(flag -> flags.urls(flag).stream())
-            .distinct()
-            .toList();
-    Map<MemberUrl, Security> clients = TlsFlags.CLIENT.security(flags, clientUrls, EtcdLog::warn);
-    List<MemberUrl> metricsUrls = flags.urls(Flag.LISTEN_METRICS_URLS);
-    if (clientUrls.size() > 1 || metricsUrls.stream().anyMatch(MemberUrl::isTls)) {
-      EtcdLog.warn("only the first client URL, and no https URL for metrics, is listened on");
-    }
+    MemberSettings limits = FlagSettings.member(flags);
+    ClientUrls clients = ClientUrls.of(flags);
     List<MemberUrl> peerUrls = flags.urls(Flag.LISTEN_PEER_URLS);
     Security peers = peerSecurity(flags, peerUrls);
-    MemberIdentity identity = MemberIdentity.of(flags);
-    Cluster cluster = identity.cluster(flags);
-    cluster =
-        peers instanceof Security.Tls tls ? cluster.tls(tls.files()) : cluster.unsafeWithoutTls();
+    MemberIdentity identity = MemberIdentity.of(flags, peers);
+    Cluster cluster = identity.cluster(flags, peers).settings(limits);
     EventHub events = new EventHub(identity.number(), CommandText::json);
-    MemberUrl url = clientUrls.getFirst();
-    MemberProcess process = null;
+    MemberProcess process =
+        clients.listenFirst((address, security) ->
+            MemberProcess.start(cluster, identity.number(), events, address, settings, security));
     try {
-      process =
-          MemberProcess.start(
-              cluster,
-              identity.number(),
-              events,
-              url.resolve(),
-              settings,
-              Objects.requireNonNull(clients.get(url)));
-      for (MemberUrl each : metricsUrls) {
-        url = each;
-        if (!each.isTls()) {
-          process.server().listenForMetrics(each.resolve());
-        }
-      }
-      for (MemberUrl each : peerUrls.subList(1, peerUrls.size())) {
-        process.member().transport().listen(each.resolve());
+      clients.listenFurther(process.server());
+      for (InetSocketAddress each :
+          peerUrls.stream().map(MemberUrl::resolve).distinct().skip(1).toList()) {
+        process.member().transport().listen(each);
       }
     } catch (IOException | RuntimeException e) {
-      if (process != null) {
-        process.close();
-      }
-      if (e instanceof UncheckedIOException
-          && !(e.getCause() instanceof CertificateFilesException)) {
-        throw new Failure(
-            ExitCode.ADDRESS_BUSY,
-            Faq.ADDRESS_BUSY,
-            "Cannot listen on "
-                + url
-                + ": "
-                + MemberRun.reason(e)
-                + ". Choose another URL, or stop the process that has it.",
-            e);
-      }
+      process.close();
       throw e;
     }
     EtcdLog.info(description(flags, process.member()));
@@ -119,26 +84,54 @@ final class EtcdMember {
   }
 
   /**
-   * Waits until a linearizable read has worked.
+   * Waits until a linearizable read has worked, the name and URLs of the member are published, and
+   * a new voter has its vote.
    *
    * @return false if the member has stopped before
    */
-  static boolean awaitReady(MemberProcess process) throws InterruptedException {
+  static boolean awaitReady(MemberProcess process, Flags flags) throws InterruptedException {
     RaftNode node = process.member().raftNode();
     String complaint = "";
     while (node.status().phase() == NodeStatus.Phase.RUNNING) {
       try {
-        node.read(() -> true).get();
-        return true;
+        publish(process.member(), flags, node.read(process.member().store()::view).get());
+        NodeStatus status = node.status();
+        Configuration members = status.members().configuration();
+        if (members.votes(status.member()) || members.learners().contains(status.member())) {
+          return true;
+        }
       } catch (ExecutionException failed) {
         String reason = MemberRun.reason(failed);
         if (!reason.equals(complaint)) {
           complaint = reason;
           EtcdLog.info("waiting for the cluster: " + reason);
         }
-        Thread.sleep(RETRY_MILLIS);
       }
+      Thread.sleep(RETRY_MILLIS);
     }
     return false;
+  }
+
+  /** After the first start only a client changes the peer URLs, as in etcd. */
+  private static void publish(Balsa member, Flags flags, StoreView view)
+      throws InterruptedException, ExecutionException {
+    long id = member.identity().memberId();
+    MemberAttributes old = view.members().get(id);
+    Flag clients =
+        flags.has(Flag.ADVERTISE_CLIENT_URLS)
+            ? Flag.ADVERTISE_CLIENT_URLS
+            : Flag.LISTEN_CLIENT_URLS;
+    MemberAttributes own =
+        new MemberAttributes(
+            id,
+            flags.text(Flag.NAME),
+            old == null ? flags.list(Flag.INITIAL_ADVERTISE_PEER_URLS) : old.peerUrls(),
+            flags.list(clients));
+    if (!own.equals(old)) {
+      // The limit on the requests of clients may be too small for this one.
+      StoreLimits limits =
+          member.memberSettings().store().withCommandBytes(StoreLimits.STANDARD.commandBytesMax());
+      member.raftNode().propose(Commands.encode(new MemberAttributesRequest(own), limits)).get();
+    }
   }
 }

@@ -1,11 +1,13 @@
 package dev.balsa.cli.etcd;
 
 import dev.balsa.MemberSettings;
+import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.server.ServerSettings;
 import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.OpenFiles;
 import dev.balsa.server.http.RateLimits;
+import java.time.Duration;
 import java.util.Set;
 
 /** Turns etcd's flags into Balsa's times and bounds. */
@@ -24,6 +26,7 @@ final class FlagSettings {
         .with(
             base.node()
                 .withTimeouts(requestMillis(flags), base.node().timeouts().closeTimeoutMillis()))
+        .with(autoCompaction(flags))
         .with(OpenFiles.fit(base.net(), OpenFiles.free()))
         .with(
             new StoreLimits(
@@ -36,6 +39,22 @@ final class FlagSettings {
                 store.answerBytesMax(),
                 store.visitedKeysMax(),
                 StoreLimits.HISTORY_UNLIMITED));
+  }
+
+  private static AutoCompaction autoCompaction(Flags flags) {
+    Flag retention = Flag.AUTO_COMPACTION_RETENTION;
+    AutoCompaction compaction;
+    if (flags.oneOf(Flag.AUTO_COMPACTION_MODE, "periodic", "revision").equals("revision")) {
+      long revisions = flags.number(retention, 0, Long.MAX_VALUE);
+      compaction = revisions == 0 ? AutoCompaction.OFF : AutoCompaction.revisions(revisions);
+    } else {
+      Duration time =
+          flags.text(retention).matches("\\d+")
+              ? Duration.ofHours(flags.number(retention, 0, 1_000_000))
+              : flags.duration(retention);
+      compaction = time.isZero() ? AutoCompaction.OFF : AutoCompaction.periodic(time);
+    }
+    return flags.isOn(Flag.BALSA_KEEP_HISTORY) ? compaction.keepingHistoryAtQuota() : compaction;
   }
 
   private static int electionMillis(Flags flags) {

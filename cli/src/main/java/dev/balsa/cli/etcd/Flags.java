@@ -50,6 +50,8 @@ final class Flags {
         throw new IllegalArgumentException("--" + name + " is refused: " + refusal);
       }
     });
+    // A wrong URL is refused now, not when it is first needed.
+    flags.values.keySet().stream().filter(flag -> flag.label.equals("URLS")).forEach(flags::urls);
     return flags;
   }
 

@@ -9,6 +9,7 @@ import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
 import dev.balsa.member.MemberAssembly;
+import dev.balsa.net.Security;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +29,11 @@ import org.jspecify.annotations.Nullable;
  * @param joins whether the member was added to a cluster that existed
  */
 record MemberIdentity(long clusterId, long number, List<Member> members, boolean joins) {
-  static MemberIdentity of(Flags flags) throws IOException {
+  static MemberIdentity of(Flags flags, Security security)
+      throws IOException, InterruptedException {
     StoredMember stored = stored(flags.dataDirectory());
     if (stored == null) {
-      return first(flags);
+      return first(flags, security);
     }
     long clusterId = stored.identity().clusterId();
     long number = MemberId.number(stored.identity().memberId());
@@ -43,14 +46,23 @@ record MemberIdentity(long clusterId, long number, List<Member> members, boolean
             .toList();
     if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
       MemberIdentity survivor = new MemberIdentity(clusterId, number, alone, false);
-      QuorumRecovery.begin(survivor.cluster(flags), number, Cluster.nameOf(clusterId));
+      QuorumRecovery.begin(
+          survivor.cluster(flags, security).settings(FlagSettings.member(flags)),
+          number,
+          Cluster.nameOf(clusterId));
       EtcdLog.warn(
           Flag.FORCE_NEW_CLUSTER
               + " has made this member the only one; leave the flag out at the next start");
       return survivor;
     }
     if (members.isEmpty()) {
-      members = stored.initialVoters().size() == 1 ? alone : first(flags).members();
+      // A first start ended before it had stored its list.
+      members =
+          switch (stored.initialVoters().size()) {
+            case 0 -> first(flags, security).members();
+            case 1 -> alone;
+            default -> InitialCluster.parse(flags.text(Flag.INITIAL_CLUSTER)).members();
+          };
     }
     return new MemberIdentity(clusterId, number, members, stored.initialVoters().isEmpty());
   }
@@ -77,7 +89,7 @@ record MemberIdentity(long clusterId, long number, List<Member> members, boolean
     }
   }
 
-  private static MemberIdentity first(Flags flags) {
+  private static MemberIdentity first(Flags flags, Security security) throws InterruptedException {
     String name = flags.text(Flag.NAME);
     List<MemberUrl> advertised = flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS);
     String list = flags.text(Flag.INITIAL_CLUSTER);
@@ -86,30 +98,48 @@ record MemberIdentity(long clusterId, long number, List<Member> members, boolean
             ? new InitialCluster(new TreeMap<>(Map.of(name, advertised)))
             : InitialCluster.parse(list);
     long number = initial.number(name);
-    boolean isTls = flags.urls(Flag.LISTEN_PEER_URLS).getFirst().isTls();
+    boolean isTls = security instanceof Security.Tls;
     if (initial.urls().size() > 1
         && initial.urls().values().stream().anyMatch(urls -> urls.getFirst().isTls() != isTls)) {
       throw new IllegalArgumentException(
           "--initial-cluster and --listen-peer-urls mix http and https; all members use TLS, or none");
     }
-    if (flags.oneOf(Flag.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing")) {
-      throw new IllegalArgumentException("--initial-cluster-state existing is not supported");
+    List<MemberUrl> own = Objects.requireNonNull(initial.urls().get(name));
+    if (flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)
+        && advertised.stream().noneMatch(url -> url.port() == own.getFirst().port())) {
+      throw new IllegalArgumentException(
+          "--initial-cluster has "
+              + name
+              + " at "
+              + own
+              + ", and --initial-advertise-peer-urls is "
+              + advertised
+              + "; correct one of them");
     }
-    return new MemberIdentity(
-        initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN)),
-        number,
-        initial.members(),
-        false);
+    List<MemberUrl> others =
+        initial.urls().values().stream()
+            .filter(urls -> !urls.equals(own))
+            .map(List::getFirst)
+            .toList();
+    ExistingCluster existing = new ExistingCluster(others, own, security);
+    if (flags.oneOf(Flag.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing")) {
+      return existing.join();
+    }
+    long clusterId = initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN));
+    existing.refuseSecondBeginning(clusterId);
+    return new MemberIdentity(clusterId, number, initial.members(), false);
   }
 
-  /** The cluster with the directory and the bounds of the flags, and without security. */
-  Cluster cluster(Flags flags) {
+  Cluster cluster(Flags flags, Security security) {
     Cluster cluster =
         Cluster.of(members)
             .name(Cluster.nameOf(clusterId))
             .directory(flags.dataDirectory())
-            .settings(FlagSettings.member(flags))
             .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address());
+    cluster =
+        security instanceof Security.Tls tls
+            ? cluster.tls(tls.files())
+            : cluster.unsafeWithoutTls();
     return joins ? cluster.joining() : cluster;
   }
 }

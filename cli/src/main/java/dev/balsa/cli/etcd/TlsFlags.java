@@ -87,9 +87,12 @@ enum TlsFlags {
     Map<MemberUrl, Security> security = new LinkedHashMap<>();
     for (MemberUrl url : urls) {
       security.put(url, url.isTls() ? tls : plain);
-      if (!url.isTls() && !given.isEmpty()) {
+      if (url.isTls() || flags.urls(Flag.LISTEN_METRICS_URLS).contains(url)) {
+        continue;
+      }
+      if (!given.isEmpty()) {
         warnings.accept(url + " has no TLS, so " + given + " do not protect it");
-      } else if (!url.isTls() && !url.resolve().getAddress().isLoopbackAddress()) {
+      } else if (!url.resolve().getAddress().isLoopbackAddress()) {
         warnings.accept(
             "other machines can reach "
                 + url
@@ -105,8 +108,8 @@ enum TlsFlags {
         : Stream.of(demands, revoked, hosts);
   }
 
-  /** The files and rules for the https URLs among these. */
-  TlsFiles files(Flags flags, List<MemberUrl> urls, Consumer<String> warnings) throws IOException {
+  private TlsFiles files(Flags flags, List<MemberUrl> urls, Consumer<String> warnings)
+      throws IOException {
     for (Flag each : needingAuthority().toList()) {
       if (flags.has(each) && !flags.has(trusted)) {
         throw new IllegalArgumentException(each + " needs " + trusted);

@@ -3,6 +3,7 @@ package dev.balsa.net.link;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetLimits;
+import dev.balsa.net.PeerCalls;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.wire.RefusalFrame;
 import dev.balsa.net.wire.WireFormatException;
@@ -12,6 +13,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongFunction;
@@ -38,6 +41,10 @@ public final class Acceptor {
   private final Set<Inbound> strangers = new LinkedHashSet<>();
   private final Map<Long, Inbound> members = new ConcurrentHashMap<>();
   private final List<Channel> listening = new CopyOnWriteArrayList<>();
+
+  private volatile PeerCalls.Handler calls =
+      (caller, request) ->
+          CompletableFuture.failedFuture(new IOException("this member answers no calls"));
 
   /** Counts the traffic from a member in its {@code counters}. */
   public Acceptor(NetContext net, LongFunction<LinkCounters> counters) {
@@ -76,6 +83,15 @@ public final class Acceptor {
         .addLast(
             new AcceptErrors(cause -> net.failed("connections cannot be accepted now", cause)));
     return (InetSocketAddress) bound.channel().localAddress();
+  }
+
+  PeerCalls.Handler calls() {
+    return calls;
+  }
+
+  /** Sets the handler of calls. By any thread. */
+  public void calls(PeerCalls.Handler handler) {
+    calls = handler;
   }
 
   private void accept(Channel channel) {

@@ -1,9 +1,12 @@
 package dev.balsa.net.link;
 
+import dev.balsa.core.ByteReader;
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Message;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
+import dev.balsa.net.PeerCalls;
 import dev.balsa.net.wire.FragmentAssembler;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
@@ -35,6 +38,7 @@ public final class Inbound implements Connection.Owner {
   private final Timer timer;
   private @Nullable Identity member;
   private boolean lost;
+  private boolean called;
   private long asked;
   private long askedNanos;
   private boolean sign;
@@ -72,6 +76,13 @@ public final class Inbound implements Connection.Owner {
   public void frame(Connection from, Frame frame) throws WireFormatException {
     Identity other = member;
     if (other == null) {
+      if (called) {
+        throw new WireFormatException("a " + frame.type() + " frame after a CALL");
+      }
+      if (frame.type() == FrameType.CALL) {
+        call(Bytes.wrap(frame.body()));
+        return;
+      }
       if (frame.type() != FrameType.HELLO) {
         throw new WireFormatException("the first frame is " + frame.type() + "; it must be HELLO");
       }
@@ -109,10 +120,39 @@ public final class Inbound implements Connection.Owner {
         FrameRules.noGroup(net, frame);
         net.noGroup(frame.groupId(), other.memberId());
       }
-      case HELLO, WELCOME ->
+      case HELLO, WELCOME, CALL, REPLY ->
           throw new WireFormatException(
               "a " + frame.type() + " frame after the handshake of a dialler");
     }
+  }
+
+  /** The caller stays a stranger, so the limits on handshakes bound the calls, too. */
+  private void call(Bytes body) throws WireFormatException {
+    if (body.length() < Long.BYTES) {
+      throw new WireFormatException("a CALL of " + body.length() + " bytes names no caller");
+    }
+    called = true;
+    ByteReader in = new ByteReader("a call", body);
+    long caller = in.anyLong("caller");
+    String objection = net.certified(connection).objection(caller);
+    if (objection != null) {
+      refuse(0, new RefusalFrame(RefusalReason.WRONG_CERTIFICATE, objection));
+      return;
+    }
+    timer.set(PeerCalls.ANSWER_MILLIS_MAX, () -> connection.close("the call has taken too long"));
+    acceptor
+        .calls()
+        .answer(caller, in.rest())
+        .whenCompleteAsync(
+            (reply, failure) -> {
+              if (failure == null) {
+                connection.send(FrameType.REPLY, out -> out.writeBytes(reply.toArray()));
+              } else {
+                connection.closeAfter(
+                    new RefusalFrame(RefusalReason.MALFORMED, WireFormatException.text(failure)));
+              }
+            },
+            net::execute);
   }
 
   private void hello(Frame frame) throws WireFormatException {

@@ -117,7 +117,7 @@ public final class NetContext {
     return acceptor == null ? Former.NONE : acceptor.former(theirs.identity(), nowNanos);
   }
 
-  private Certified certified(Connection from) {
+  Certified certified(Connection from) {
     return settings.security().namesMembers()
         ? CertificateNames.certified(settings.cluster(), from.certifiedNames())
         : Certified.NOT_ASKED;

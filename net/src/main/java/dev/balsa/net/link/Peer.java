@@ -239,7 +239,7 @@ public final class Peer implements Connection.Owner {
         FrameRules.noGroup(net, frame);
         net.noGroup(frame.groupId(), member);
       }
-      case HELLO, MESSAGE, FRAGMENT -> FrameRules.expect(false, frame);
+      case HELLO, MESSAGE, FRAGMENT, CALL, REPLY -> FrameRules.expect(false, frame);
     }
   }
 

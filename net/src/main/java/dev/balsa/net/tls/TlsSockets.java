@@ -1,14 +1,19 @@
 package dev.balsa.net.tls;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -74,5 +79,25 @@ public final class TlsSockets {
     KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
     factory.init(own, none);
     return factory.getKeyManagers();
+  }
+
+  /**
+   * Makes the handshake of TLS on a connection to a member, with the certificates and rules of the
+   * transport.
+   *
+   * @throws CertificateFilesException if the files cannot be used
+   */
+  public static Socket secure(Socket connected, String host, TlsFiles files) throws IOException {
+    JdkSslContext tls =
+        (JdkSslContext) CertificateContents.read(files).use(null, Instant.now()).client();
+    SSLSocket socket =
+        (SSLSocket)
+            tls.context()
+                .getSocketFactory()
+                .createSocket(connected, host, connected.getPort(), true);
+    socket.setSSLParameters(
+        tls.newEngine(ByteBufAllocator.DEFAULT, host, connected.getPort()).getSSLParameters());
+    socket.startHandshake();
+    return socket;
   }
 }

@@ -20,10 +20,19 @@ public enum FrameType {
    * The sender does not serve the group of this frame: the answer to a message for it, and the news
    * that it has ended. No body. Only members that serve many groups send it.
    */
-  NO_GROUP(8);
+  NO_GROUP(8),
+
+  /**
+   * In the place of {@link #HELLO}: the number of the caller in 8 bytes, and a request of the
+   * program.
+   */
+  CALL(9),
+
+  /** The answer to {@link #CALL}. The caller then closes the connection. */
+  REPLY(10);
 
   private static final FrameType[] BY_NUMBER = {
-    null, HELLO, WELCOME, REFUSED, PING, PONG, MESSAGE, FRAGMENT, NO_GROUP
+    null, HELLO, WELCOME, REFUSED, PING, PONG, MESSAGE, FRAGMENT, NO_GROUP, CALL, REPLY
   };
 
   private final int number;

@@ -35,7 +35,7 @@ public final class HttpExchange extends Exchange {
    *
    * @param method of HTTP
    * @param path without the query
-   * @param query the parameters of the path
+   * @param query the parameters of the path; commas join the values of a repeated one
    * @param body the whole of it
    */
   public record Asked(String method, String path, Map<String, String> query, Bytes body) {}

@@ -322,7 +322,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     HttpRequest request = head();
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     Map<String, String> query = new LinkedHashMap<>();
-    uri.parameters().forEach((name, values) -> query.put(name, values.getLast()));
+    uri.parameters().forEach((name, values) -> query.put(name, String.join(",", values)));
     Asked asked =
         new Asked(request.method().name(), uri.rawPath(), query, Bytes.wrap(body.toByteArray()));
     return new HttpExchange(ctx, asked, client, request.protocolVersion(), keepAlive, afterwards);

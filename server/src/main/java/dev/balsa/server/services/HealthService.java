@@ -1,7 +1,9 @@
 package dev.balsa.server.services;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.HardState;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.kv.requests.Alarm;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.ApiError;
 import dev.balsa.server.ServedMember;
@@ -9,83 +11,156 @@ import dev.balsa.server.ServerSettings;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Whether a member lives, whether it can serve, and why not, for machines and for people. */
+/** Whether a member lives and whether it can serve, at etcd's paths and in its words. */
 public final class HealthService {
   private static final String PLAIN = "text/plain; charset=utf-8";
 
+  /** The checks of liveness and readiness. In lower case the names are etcd's, but for the last. */
+  private enum Probe {
+    DATA_CORRUPTION,
+    SERIALIZABLE_READ,
+    LINEARIZABLE_READ,
+    NON_LEARNER,
+    DISK_SPACE;
+
+    String key() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   private final ServedMember member;
-  private final ServerSettings settings;
+  private final int timeoutMillis;
 
   public HealthService(ServedMember member, ServerSettings settings) {
     this.member = member;
-    this.settings = settings;
-  }
-
-  /** Liveness: if this fails, restart the process. */
-  public void live(HttpExchange exchange) {
-    NodeStatus status = member.replica().status();
-    boolean lives = status.phase() == NodeStatus.Phase.RUNNING;
-    exchange.answer(plain(lives, lives ? "ok" : "this member has stopped"));
+    this.timeoutMillis = settings.timeouts().healthTimeoutMillis();
   }
 
   /**
-   * Readiness: if this fails, send no requests here. It fails when the disk is full, the member is
-   * a witness, no majority is seen, or the member is behind. A read that every member of a majority
-   * has confirmed, and that this member has caught up with, tells the last two at once.
+   * The handlers by path. If /livez fails, restart the process; if /readyz fails, send no requests
+   * here.
    */
-  public void ready(HttpExchange exchange) {
-    NodeStatus status = member.replica().status();
-    if (status.phase() != NodeStatus.Phase.RUNNING || status.diskFull()) {
-      exchange.answer(
-          plain(false, status.diskFull() ? "the disk is full" : "this member has stopped"));
-      return;
-    }
-    if (status.witness()) {
-      exchange.answer(plain(false, "this member is a witness and answers no clients"));
-      return;
-    }
-    linearizableRead(member, settings)
-        .whenCompleteAsync(
-            (read, failure) ->
+  public Map<String, Consumer<HttpExchange>> pages() {
+    Map<String, Consumer<HttpExchange>> pages = new HashMap<>();
+    pages.put("/health", this::health);
+    Map.of("/livez", List.of(Probe.SERIALIZABLE_READ), "/readyz", List.of(Probe.values()))
+        .forEach((path, probes) -> {
+          pages.put(path, exchange -> report(exchange, probes));
+          probes.forEach(each ->
+              pages.put(path + "/" + each.key(), exchange -> report(exchange, List.of(each))));
+        });
+    return pages;
+  }
+
+  private void health(HttpExchange exchange) {
+    illness(exchange)
+        .thenAcceptAsync(
+            reason ->
                 exchange.answer(
-                    failure == null
-                        ? plain(true, "ok")
-                        : plain(
-                            false,
-                            "no majority was seen, or this member is behind: "
-                                + ApiError.of(failure).message())),
+                    Reply.json(
+                        status(reason.isEmpty()),
+                        new JsonWriter()
+                            .text("health", String.valueOf(reason.isEmpty()))
+                            .text("reason", reason)
+                            .end())),
             exchange.executor());
   }
 
-  /** Ends when a majority has confirmed a read, or with the reason why not, in bounded time. */
-  static CompletableFuture<Boolean> linearizableRead(ServedMember member, ServerSettings settings) {
+  /** Why the member is not healthy; empty if it is. */
+  private CompletableFuture<String> illness(HttpExchange exchange) {
+    for (Alarm alarm : member.store().view().alarms()) {
+      if (!isExcluded(exchange, alarm.type().name())) {
+        return CompletableFuture.completedFuture("ALARM " + alarm.type());
+      }
+    }
+    if ("true".equals(exchange.asked().query().get("serializable"))) {
+      return failure(Probe.SERIALIZABLE_READ)
+          .thenApply(why -> why.isEmpty() ? why : "RANGE ERROR:" + why);
+    }
+    return member.replica().status().leader() == HardState.NONE
+        ? CompletableFuture.completedFuture("RAFT NO LEADER")
+        : linearizableRead("RANGE ERROR:");
+  }
+
+  private void report(HttpExchange exchange, List<Probe> probes) {
+    Map<Probe, CompletableFuture<String>> failures = new EnumMap<>(Probe.class);
+    probes.stream()
+        .filter(each -> !isExcluded(exchange, each.key()))
+        .forEach(each -> failures.put(each, failure(each)));
+    CompletableFuture.allOf(failures.values().toArray(CompletableFuture<?>[]::new))
+        .thenRunAsync(
+            () -> {
+              boolean isGood = failures.values().stream().allMatch(why -> why.join().isEmpty());
+              StringBuilder text = new StringBuilder();
+              if (!isGood || exchange.asked().query().containsKey("verbose")) {
+                failures.forEach((probe, why) -> text.append(line(probe, why.join())));
+              }
+              exchange.answer(
+                  new Reply(
+                      status(isGood), PLAIN, Bytes.utf8(text + (isGood ? "ok\n" : "")), Map.of()));
+            },
+            exchange.executor());
+  }
+
+  private static String line(Probe probe, String failure) {
+    return failure.isEmpty()
+        ? "[+]" + probe.key() + " ok\n"
+        : "[-]" + probe.key() + " failed: " + failure + "\n";
+  }
+
+  /** Why a check fails; empty if it passes. */
+  private CompletableFuture<String> failure(Probe probe) {
+    NodeStatus status = member.replica().status();
+    return switch (probe) {
+      case DATA_CORRUPTION ->
+          failsIf(
+              member.store().view().alarms().stream()
+                  .anyMatch(each -> each.type() == Alarm.Type.CORRUPT),
+              "alarm activated: CORRUPT");
+      // A view can always be read. Asking the applier would have a member restarted while it loads
+      // a large snapshot.
+      case SERIALIZABLE_READ ->
+          failsIf(status.phase() != NodeStatus.Phase.RUNNING, "this member has stopped");
+      case LINEARIZABLE_READ ->
+          status.witness()
+              ? CompletableFuture.completedFuture("this member is a witness and answers no clients")
+              : linearizableRead("no majority was seen, or this member is behind: ");
+      case NON_LEARNER ->
+          failsIf(
+              status.members().configuration().learners().contains(status.member()),
+              "not supported for learner");
+      case DISK_SPACE -> failsIf(status.diskFull(), "the disk is full");
+    };
+  }
+
+  private static CompletableFuture<String> failsIf(boolean fails, String why) {
+    return CompletableFuture.completedFuture(fails ? why : "");
+  }
+
+  private CompletableFuture<String> linearizableRead(String prefix) {
     return member
         .replica()
-        .read(() -> true)
+        .read(() -> "")
         .copy()
-        .orTimeout(settings.timeouts().healthTimeoutMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> prefix + ApiError.of(failure).message());
   }
 
-  /** Explains, for people, why the member does or does not make progress. */
-  public void explain(HttpExchange exchange) {
-    NodeStatus status = member.replica().status();
-    List<String> lines = new ArrayList<>();
-    for (String line : Diagnosis.lines(status, member.links().get())) {
-      lines.add(JsonWriter.quoted(line));
-    }
-    exchange.answer(
-        Reply.ok(new JsonWriter().number("member", status.member()).array("lines", lines).end()));
+  private static boolean isExcluded(HttpExchange exchange, String name) {
+    return List.of(exchange.asked().query().getOrDefault("exclude", "").split(",", -1))
+        .contains(name);
   }
 
-  private static Reply plain(boolean good, String text) {
-    HttpResponseStatus status =
-        good ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
-    return new Reply(status, PLAIN, Bytes.utf8(text + "\n"), Map.of());
+  private static HttpResponseStatus status(boolean isGood) {
+    return isGood ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
   }
 }

@@ -245,7 +245,7 @@ class GatewayClientTest {
       assertThat(client.health(served.address())).isEqualTo(new Health(true, ""));
       served.replica.fail(new RequestException.Unknown("inside"));
       assertThat(client.health(served.address()))
-          .isEqualTo(new Health(false, "etcdserver: request timed out"));
+          .isEqualTo(new Health(false, "RANGE ERROR:etcdserver: request timed out"));
       InetSocketAddress nobody = free();
       assertThatExceptionOfType(GatewayException.NotDone.class)
           .isThrownBy(() -> client.status(nobody))

@@ -1,0 +1,117 @@
+package dev.balsa.server.cluster;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.PeerCalls;
+import dev.balsa.net.Security;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RequestException;
+import dev.balsa.node.admission.MemberAddresses;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ServedMember;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Brings changes of the members to the leader, and answers the calls of other members. Each change
+ * waits on a virtual thread. Safe for use by many threads.
+ */
+final class ChangeForwarder {
+  /** Changes at a time; further ones are refused as too many requests. */
+  static final int CHANGES_MAX = 16;
+
+  /** How long a change looks for a leader that takes it. */
+  private static final int LEADER_MILLIS = 5_000;
+
+  private static final long RETRY_MILLIS = 20;
+
+  private final ServedMember member;
+  private final LeaderChanges leader;
+  private final Semaphore places = new Semaphore(CHANGES_MAX);
+  private final PeerCalls peers;
+
+  ChangeForwarder(ServedMember member, LeaderChanges leader) {
+    this.member = member;
+    this.leader = leader;
+    this.peers = member.calls().apply(this::answer);
+  }
+
+  /** Whether the members speak TLS with each other. */
+  boolean isTls() {
+    return peers.security() instanceof Security.Tls;
+  }
+
+  /** Has the leader make a change. The future fails if the outcome is unknown. */
+  CompletableFuture<ChangeOutcome> submit(ClusterChange change) {
+    return start(() -> {
+      long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEADER_MILLIS);
+      ChangeOutcome outcome = offer(change);
+      while (outcome instanceof ChangeOutcome.Retry && System.nanoTime() - deadlineNanos < 0) {
+        Thread.sleep(RETRY_MILLIS);
+        outcome = offer(change);
+      }
+      return outcome;
+    });
+  }
+
+  private ChangeOutcome offer(ClusterChange change)
+      throws IOException, InterruptedException, ExecutionException {
+    NodeStatus status = member.replica().status();
+    if (status.leader() == status.member()) {
+      return leader.apply(change);
+    }
+    InetSocketAddress address =
+        MemberAddresses.parsed(status.members().configuration().address(status.leader()));
+    if (address == null) {
+      return new ChangeOutcome.Retry();
+    }
+    try {
+      Bytes request = change.encode(member.identity().bootstrapId());
+      return ChangeOutcome.decode(
+          peers.call(address.getHostString(), address.getPort(), request, 2 * LEADER_MILLIS));
+    } catch (ConnectException notSent) {
+      return new ChangeOutcome.Retry();
+    }
+  }
+
+  private CompletableFuture<Bytes> answer(long caller, Bytes request) {
+    Configuration members = member.replica().status().members().configuration();
+    if (members.isNone()) {
+      return CompletableFuture.failedFuture(new IOException("this member has not joined yet"));
+    }
+    if (request.equals(ClusterDescription.QUESTION)) {
+      return CompletableFuture.completedFuture(ClusterDescription.of(member).encode());
+    }
+    if (members.members().stream().noneMatch(each -> MemberId.isSameNumber(each, caller))) {
+      return CompletableFuture.failedFuture(new IOException(caller + " is no member"));
+    }
+    return start(() -> leader.apply(ClusterChange.decode(request, member.identity().bootstrapId())))
+        .thenApply(ChangeOutcome::encode);
+  }
+
+  private CompletableFuture<ChangeOutcome> start(Callable<ChangeOutcome> work) {
+    if (!places.tryAcquire()) {
+      return CompletableFuture.completedFuture(new ChangeOutcome.Refused(ApiError.busy()));
+    }
+    CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
+    Thread.ofVirtual()
+        .name("balsa-member-change")
+        .start(() -> {
+          try {
+            outcome.complete(work.call());
+          } catch (Exception e) {
+            outcome.completeExceptionally(new RequestException.Unknown(e.toString()));
+          } finally {
+            places.release();
+          }
+        });
+    return outcome;
+  }
+}

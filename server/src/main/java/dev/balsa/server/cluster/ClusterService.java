@@ -1,0 +1,174 @@
+package dev.balsa.server.cluster;
+
+import com.google.protobuf.Message;
+import dev.balsa.core.Configuration;
+import dev.balsa.etcd.rpc.Member;
+import dev.balsa.etcd.rpc.MemberAddRequest;
+import dev.balsa.etcd.rpc.MemberAddResponse;
+import dev.balsa.etcd.rpc.MemberListRequest;
+import dev.balsa.etcd.rpc.MemberListResponse;
+import dev.balsa.etcd.rpc.MemberPromoteRequest;
+import dev.balsa.etcd.rpc.MemberPromoteResponse;
+import dev.balsa.etcd.rpc.MemberRemoveRequest;
+import dev.balsa.etcd.rpc.MemberRemoveResponse;
+import dev.balsa.etcd.rpc.MemberUpdateRequest;
+import dev.balsa.etcd.rpc.MemberUpdateResponse;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.net.PeerCalls;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.ServedMember;
+import dev.balsa.server.cluster.ClusterChange.Kind;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.StoreAccess;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+
+/** etcd's Cluster service. Every member answers all of it. Safe for use by many threads. */
+public final class ClusterService {
+  /**
+   * New members get random ids, since the log forgets removed ones and no id may come twice. The
+   * range lies below that of replacements, see {@link dev.balsa.log.directory.MemberId}.
+   */
+  private static final long NEW_ID_LEAST = 1L << 44;
+
+  private static final long NEW_ID_BOUND = 1L << 47;
+
+  private final ServedMember member;
+  private final StoreAccess store;
+  private final ChangeForwarder changes;
+
+  /**
+   * Begins to answer the calls of other members.
+   *
+   * @param learnersMax how many learners clients may add while this member leads
+   */
+  public ClusterService(ServedMember member, StoreAccess store, int learnersMax) {
+    this.member = member;
+    this.store = store;
+    this.changes = new ChangeForwarder(member, new LeaderChanges(member, store, learnersMax));
+  }
+
+  public void addTo(MethodTable methods) {
+    methods.add("Cluster/MemberList", MemberListRequest.getDefaultInstance(), this::list);
+    methods.add("Cluster/MemberAdd", MemberAddRequest.getDefaultInstance(), this::add);
+    methods.add("Cluster/MemberRemove", MemberRemoveRequest.getDefaultInstance(), this::remove);
+    methods.add("Cluster/MemberUpdate", MemberUpdateRequest.getDefaultInstance(), this::update);
+    methods.add("Cluster/MemberPromote", MemberPromoteRequest.getDefaultInstance(), this::promote);
+  }
+
+  private void list(Call call, MemberListRequest request) {
+    store.view(
+        call,
+        !request.getLinearizable(),
+        view ->
+            call.answer(
+                MemberListResponse.newBuilder()
+                    .setHeader(store.header(0))
+                    .addAllMembers(members(member.replica().status().members().configuration()))
+                    .build()));
+  }
+
+  private void add(Call call, MemberAddRequest request) {
+    long id = ThreadLocalRandom.current().nextLong(NEW_ID_LEAST, NEW_ID_BOUND);
+    Kind kind = request.getIsLearner() ? Kind.ADD_LEARNER : Kind.ADD_VOTER;
+    change(
+        call,
+        new ClusterChange(kind, id, urls(request.getPeerURLsList())),
+        after ->
+            MemberAddResponse.newBuilder()
+                .setHeader(store.header(0))
+                .setMember(describe(after, id))
+                .addAllMembers(members(after)));
+  }
+
+  private void remove(Call call, MemberRemoveRequest request) {
+    change(
+        call,
+        new ClusterChange(Kind.REMOVE, request.getID(), List.of()),
+        after ->
+            MemberRemoveResponse.newBuilder()
+                .setHeader(store.header(0))
+                .addAllMembers(members(after)));
+  }
+
+  private void update(Call call, MemberUpdateRequest request) {
+    change(
+        call,
+        new ClusterChange(Kind.UPDATE, request.getID(), urls(request.getPeerURLsList())),
+        after ->
+            MemberUpdateResponse.newBuilder()
+                .setHeader(store.header(0))
+                .addAllMembers(members(after)));
+  }
+
+  private void promote(Call call, MemberPromoteRequest request) {
+    change(
+        call,
+        new ClusterChange(Kind.PROMOTE, request.getID(), List.of()),
+        after ->
+            MemberPromoteResponse.newBuilder()
+                .setHeader(store.header(0))
+                .addAllMembers(members(after)));
+  }
+
+  private static List<MemberUrl> urls(List<String> texts) {
+    try {
+      List<MemberUrl> urls = texts.stream().map(MemberUrl::parse).toList();
+      if (urls.isEmpty()
+          || urls.getFirst().port() == 0
+          || urls.toString().length() > PeerCalls.REQUEST_BYTES_MAX / 2) {
+        throw new ApiException(ClusterChange.BAD_URLS);
+      }
+      return urls;
+    } catch (IllegalArgumentException malformed) {
+      throw new ApiException(ClusterChange.BAD_URLS);
+    }
+  }
+
+  private void change(
+      Call call, ClusterChange change, Function<Configuration, Message.Builder> response) {
+    if (!call.propose()) {
+      return;
+    }
+    call.when(
+        changes.submit(change),
+        outcome -> {
+          switch (outcome) {
+            case ChangeOutcome.Refused(ApiError error) -> call.refuse(error);
+            case ChangeOutcome.Retry noLeader -> call.refuse(ClusterChange.UNHEALTHY);
+            case ChangeOutcome.Done(Configuration after) ->
+                call.when(caughtUp(after), read -> call.answer(response.apply(after).build()));
+          }
+        });
+  }
+
+  /** Lets the client's next list on this member show the change, which stands if the read fails. */
+  private CompletableFuture<Boolean> caughtUp(Configuration after) {
+    return after.isMember(member.identity().memberId())
+        ? member.replica().read(() -> true).exceptionally(failure -> false)
+        : CompletableFuture.completedFuture(false);
+  }
+
+  private List<Member> members(Configuration configuration) {
+    return configuration.members().stream().map(id -> describe(configuration, id)).toList();
+  }
+
+  private Member describe(Configuration configuration, long id) {
+    Member.Builder described =
+        Member.newBuilder().setID(id).setIsLearner(configuration.learners().contains(id));
+    String address = configuration.address(id);
+    MemberAttributes attributes = member.store().view().members().get(id);
+    if (attributes != null) {
+      described.setName(attributes.name()).addAllClientURLs(attributes.clientUrls());
+      // The configuration decides where a member is; the attributes add schemes and further URLs.
+      if (attributes.peerUrls().stream().anyMatch(url -> url.endsWith("//" + address))) {
+        return described.addAllPeerURLs(attributes.peerUrls()).build();
+      }
+    }
+    return described.addPeerURLs((changes.isTls() ? "https://" : "http://") + address).build();
+  }
+}

@@ -1,0 +1,167 @@
+package dev.balsa.server.cluster;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.HardState;
+import dev.balsa.core.Refusal;
+import dev.balsa.core.RoleName;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.node.MembershipView;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.turns.RefusalText;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.Replica;
+import dev.balsa.server.ServedMember;
+import dev.balsa.server.rpc.StoreAccess;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out changes of the members on the leader, one at a time. Its methods block. Safe for use
+ * by many threads.
+ */
+final class LeaderChanges {
+  /** How long a change waits for the one before it, and a learner may take to catch up. */
+  private static final long WAIT_MILLIS = 1_000;
+
+  private static final long POLL_MILLIS = 5;
+  private static final String WOULD_LOSE_QUORUM =
+      String.valueOf(RefusalText.ofChange(Refusal.WOULD_LOSE_QUORUM, 0, 0).getMessage());
+
+  private final ServedMember member;
+  private final Replica replica;
+  private final StoreAccess store;
+  private final int learnersMax;
+  private final ReentrantLock turn = new ReentrantLock();
+
+  LeaderChanges(ServedMember member, StoreAccess store, int learnersMax) {
+    this.member = member;
+    this.replica = member.replica();
+    this.store = store;
+    this.learnersMax = learnersMax;
+  }
+
+  /**
+   * Makes a change.
+   *
+   * @throws ExecutionException if its outcome is unknown
+   */
+  ChangeOutcome apply(ClusterChange change) throws InterruptedException, ExecutionException {
+    if (!turn.tryLock(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+      return new ChangeOutcome.Retry();
+    }
+    try {
+      ChangeOutcome obstacle = obstacle(change);
+      return obstacle != null ? obstacle : new ChangeOutcome.Done(commit(change));
+    } catch (ExecutionException failed) {
+      if (!(failed.getCause() instanceof NotDone notDone)) {
+        throw failed;
+      }
+      return switch (notDone.reason()) {
+        case NOT_LEADER, NO_LEADER, LOST, STOPPED -> new ChangeOutcome.Retry();
+        default ->
+            new ChangeOutcome.Refused(
+                WOULD_LOSE_QUORUM.equals(notDone.getMessage())
+                    ? ClusterChange.UNHEALTHY
+                    : ApiError.of(notDone));
+      };
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private @Nullable ChangeOutcome obstacle(ClusterChange change)
+      throws InterruptedException, ExecutionException {
+    // A new leader accepts changes only after it has committed an entry, which a read waits for.
+    replica.read(() -> true).get();
+    NodeStatus status = replica.status();
+    MembershipView members = status.members();
+    if (status.role() != RoleName.LEADER
+        || !members.isCommitted()
+        || members.configuration().isJoint()) {
+      return new ChangeOutcome.Retry();
+    }
+    ApiError wrong = change.check(members.configuration(), learnersMax);
+    if (wrong != null) {
+      return new ChangeOutcome.Refused(wrong);
+    }
+    if (change.kind() == ClusterChange.Kind.PROMOTE
+        && !await(() -> hasCaughtUp(change.id(), status.commitIndex()), WAIT_MILLIS)) {
+      return new ChangeOutcome.Refused(ClusterChange.LEARNER_NOT_READY);
+    }
+    if (change.kind() == ClusterChange.Kind.REMOVE && change.id() == status.member()) {
+      // A leader that removed itself would stop before it could answer.
+      replica.transferLeadership(HardState.NONE).get();
+      return new ChangeOutcome.Retry();
+    }
+    return null;
+  }
+
+  private boolean hasCaughtUp(long learner, long index) {
+    NodeStatus status = replica.status();
+    return status.heardMillis(learner) < WAIT_MILLIS
+        && status.followers().stream()
+            .anyMatch(each -> each.member() == learner && each.matchIndex() >= index);
+  }
+
+  private Configuration commit(ClusterChange change)
+      throws InterruptedException, ExecutionException {
+    long id = change.id();
+    if (change.adds()) {
+      // Before the member can start: later this could overwrite the name that it publishes.
+      storeUrls(change).get();
+    }
+    CompletableFuture<MembershipView> done = replica.changeMembers(change::applyTo);
+    // A client starts a new voter only after the answer, so the answer cannot wait for its vote.
+    await(() -> done.isDone() || (change.adds() && isCommittedMember(id)), Long.MAX_VALUE);
+    Configuration after = (done.isDone() ? done.get() : replica.status().members()).configuration();
+    if (change.kind() == ClusterChange.Kind.UPDATE) {
+      // The member has moved, so a failure must not read as a refusal.
+      storeUrls(change)
+          .exceptionally(failure -> {
+            throw new ApiException(ApiError.of(failure));
+          })
+          .get();
+    }
+    // If one of these proposals is lost, the next change repeats it.
+    member.store().view().members().keys().stream()
+        .filter(each -> !after.isMember(each))
+        .forEach(gone ->
+            store.propose(
+                new MemberAttributesRequest(new MemberAttributes(gone, "", List.of(), List.of()))));
+    return after;
+  }
+
+  private boolean isCommittedMember(long id) {
+    MembershipView members = replica.status().members();
+    return members.isCommitted() && members.configuration().isMember(id);
+  }
+
+  private CompletableFuture<?> storeUrls(ClusterChange change) {
+    MemberAttributes old = member.store().view().members().get(change.id());
+    return store.propose(
+        new MemberAttributesRequest(
+            new MemberAttributes(
+                change.id(),
+                old == null ? "" : old.name(),
+                change.urls().stream().map(MemberUrl::toString).toList(),
+                old == null ? List.of() : old.clientUrls())));
+  }
+
+  private static boolean await(BooleanSupplier condition, long millis) throws InterruptedException {
+    for (long waited = 0; !condition.getAsBoolean(); waited += POLL_MILLIS) {
+      if (waited >= millis) {
+        return false;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return true;
+  }
+}
