@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.server.watch.WatchSettings;
 import dev.balsa.core.Check;
 import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.RateLimits;
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param timeouts how long the server waits for clients, and for the member
  * @param rates how much one client may ask
  * @param grpc the settings of gRPC connections
+ * @param watches the memory and the progress notices of watches
  * @param hosts names under which clients may ask this port, besides {@code localhost} and
  *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
  *     speaks TLS, and none where it is not; see docs/security.md
@@ -27,7 +29,7 @@ public record ServerSettings(
     ConnectionLimits connections,
     Timeouts timeouts,
     RateLimits rates,
-    GrpcSettings grpc,
+    GrpcSettings grpc, WatchSettings watches,
     Set<String> hosts) {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -145,31 +147,37 @@ public record ServerSettings(
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.STANDARD,
-        GrpcSettings.STANDARD,
+        GrpcSettings.STANDARD, WatchSettings.forHeap(heapBytes),
         Set.of());
   }
 
   /** The same settings with other limits on requests. */
   ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads, newRequests, replies, connections, timeouts, rates, grpc, hosts);
+        threads, newRequests, replies, connections, timeouts, rates, grpc, watches, hosts);
   }
 
   /** The same settings with other rates for one client. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, newRates, grpc, hosts);
+        threads, requests, replies, connections, timeouts, newRates, grpc, watches, hosts);
   }
 
   /** The same settings with others for gRPC. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, newGrpc, hosts);
+        threads, requests, replies, connections, timeouts, rates, newGrpc, watches, hosts);
+  }
+
+  /** The same settings with others for watches. */
+  public ServerSettings with(WatchSettings newWatches) {
+    return new ServerSettings(
+        threads, requests, replies, connections, timeouts, rates, grpc, newWatches, hosts);
   }
 
   /** The same settings with names under which clients may ask. */
   public ServerSettings withHosts(Set<String> newHosts) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, grpc, newHosts);
+        threads, requests, replies, connections, timeouts, rates, grpc, watches, newHosts);
   }
 }

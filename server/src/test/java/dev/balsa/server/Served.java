@@ -154,7 +154,7 @@ public final class Served implements AutoCloseable {
         connections,
         timeouts,
         STANDARD.rates(),
-        STANDARD.grpc(),
+        STANDARD.grpc(), STANDARD.watches(),
         STANDARD.hosts());
   }
 

@@ -162,7 +162,9 @@ public final class JsonCall extends Call {
     onLoop(exchange::finishChunks);
   }
 
-  @Override
+  @Override public void abort() { exchange.closeConnection(); }
+
+@Override
   public boolean isReady() {
     return isOpen() && unsentBytes < UNSENT_BYTES_MAX;
   }

@@ -213,7 +213,9 @@ final class GrpcCall extends Call {
     }
   }
 
-  @Override
+  @Override public void abort() { connection.channel.close(); }
+
+@Override
   public boolean isReady() {
     return isOpen() && call.isReady();
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Call extends Exchange {
   /** A stream with this many bytes on their way is not ready. */
-  protected static final int UNSENT_BYTES_MAX = 64 << 10;
+  public static final int UNSENT_BYTES_MAX = 64 << 10;
 
   private static final System.Logger LOG = AsyncLogger.of(Call.class);
   private static final String BEARER = "Bearer ";
@@ -96,6 +96,9 @@ public abstract class Call extends Exchange {
 
   /** Ends a stream without an error. */
   public abstract void finish();
+
+/** Closes the connection, which frees the bytes that a client does not read. Clients of etcd resume their streams after that, but not after the reset of one stream. */
+public abstract void abort();
 
   /** Whether the stream is open and its client takes more. */
   public abstract boolean isReady();

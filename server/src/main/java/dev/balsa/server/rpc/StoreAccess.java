@@ -1,5 +1,6 @@
 package dev.balsa.server.rpc;
 
+import java.util.concurrent.CancellationException;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.Commands;
@@ -28,14 +29,15 @@ public final class StoreAccess {
    * Proposes a request of a call and goes on with its response, as by {@link Call#when}. An {@link
    * ErrorResponse} ends the call. A call may propose several requests, one after the other.
    *
+   * @return the encoded response, which comes also if the call has ended meanwhile
    * @throws KvException if the request breaks a rule of the API or a limit
    */
-  public <R extends Response> void propose(
+  public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
     Bytes command = Commands.encode(request, member.limits());
     boolean first = call.propose();
     if (!first && !call.isOpen()) {
-      return;
+      return CompletableFuture.failedFuture(new CancellationException());
     }
     CompletableFuture<Bytes> result = member.replica().propose(command);
     call.when(
@@ -47,7 +49,7 @@ public final class StoreAccess {
           } else {
             then.accept(type.cast(response));
           }
-        });
+        }); return result;
   }
 
   /** The node's "not done" holds for the last request only, not for the call. */

@@ -1,0 +1,62 @@
+package dev.balsa.server.lease;
+
+import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.rpc.RequestListener;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
+
+/** One call of {@code LeaseKeepAlive}. */
+final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, RenewalQueue.Listener {
+  /** Bounds the answers that a client that does not read can leave in the buffer of its stream. */
+  private static final int UNANSWERED_MAX = 1024;
+
+  private final Call call;
+  private final StoreAccess store;
+  private final RenewalQueue renewals;
+  private int unanswered;
+  private boolean halfClosed;
+
+  KeepAliveCall(Call call, StoreAccess store, RenewalQueue renewals) {
+    this.call = call;
+    this.store = store;
+    this.renewals = renewals;
+  }
+
+  @Override
+  public void onRequest(LeaseKeepAliveRequest request) {
+    unanswered++;
+    renewals.add(request.getID(), this);
+    if (unanswered >= UNANSWERED_MAX || renewals.isFull()) {
+      call.pauseRequests();
+    }
+  }
+
+  @Override
+  public void onHalfClose() {
+    halfClosed = true;
+    proceed();
+  }
+
+  @Override
+  public void onRenewed(long id, long ttlSeconds, long revision) {
+    unanswered--;
+    call.run(() -> {
+      call.send(LeaseKeepAliveResponse.newBuilder().setHeader(store.header(revision)).setID(id).setTTL(ttlSeconds).build());
+      proceed();
+    });
+  }
+
+  @Override
+  public void onFailure(Throwable failure) {
+    call.fail(failure);
+  }
+
+  private void proceed() {
+    if (halfClosed && unanswered == 0) {
+      call.finish();
+    } else {
+      call.resumeRequests();
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** etcd's Lease service. */
+@NullMarked
+package dev.balsa.server.lease;
+
+import org.jspecify.annotations.NullMarked;

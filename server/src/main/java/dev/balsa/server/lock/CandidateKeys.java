@@ -1,0 +1,64 @@
+package dev.balsa.server.lock;
+
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.KeyValue;
+import com.google.protobuf.ByteString;
+import java.util.concurrent.CompletableFuture;
+import dev.balsa.kv.StoreView;
+import java.util.function.Supplier;
+import dev.balsa.server.rpc.Protos;
+import java.util.function.Consumer;
+import dev.balsa.core.Bytes;
+import dev.balsa.server.http.WorkerPool;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import dev.balsa.kv.requests.RangeRequest.SortOrder;
+import java.util.Optional;
+/**
+ * The keys of one lock or election: its name, a slash, and a lease in hex. The key with the least
+ * create revision holds the lock or leads.
+ */
+final class CandidateKeys {
+  /** More keys than this are searched by the workers. */
+  private static final int INLINE_KEYS_MAX = 1024;
+
+  private final Bytes prefix;
+  private final Bytes prefixEnd;
+  private final WorkerPool workers;
+
+  CandidateKeys(ByteString name, WorkerPool workers) {
+    this.prefix = Protos.bytes(name.concat(ByteString.copyFromUtf8("/")));
+    this.prefixEnd = KeyRange.prefixEnd(prefix);
+    this.workers = workers;
+  }
+
+  KeyRange range() {
+    return KeyRange.of(prefix, prefixEnd);
+  }
+
+  /** A negative id keeps its sign, as Go prints it. */
+  Bytes keyOf(long lease) {
+    return Protos.bytes(Protos.bytes(prefix).concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
+  }
+
+  /** Goes on with the oldest key, if there is one. */
+  void first(Call call, StoreView view, Consumer<Optional<KeyValue>> then) {
+    search(call, view, SortOrder.ASCEND, 0, then);
+  }
+
+  /** Goes on with the youngest key that is older than a given one, if there is one. */
+  void predecessor(Call call, StoreView view, KeyValue own, Consumer<Optional<KeyValue>> then) {
+    search(call, view, SortOrder.DESCEND, own.createRevision() - 1, then);
+  }
+
+  private void search(Call call, StoreView view, SortOrder order, long createRevisionMax, Consumer<Optional<KeyValue>> then) {
+    RangeRequest request = new RangeRequest(prefix, prefixEnd, 1, 0, order, SortTarget.CREATE, false, false, false, 0, 0, 0, createRevisionMax);
+    Supplier<Optional<KeyValue>> search = () -> view.range(request).kvs().stream().findFirst();
+    if (view.count(prefix, prefixEnd) <= INLINE_KEYS_MAX) {
+      then.accept(search.get());
+    } else {
+      call.when(CompletableFuture.supplyAsync(search, work -> workers.run(call, work)), then);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package dev.balsa.server.watch;
+
+import com.google.protobuf.Message;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.kv.watch.WatchSink;
+import dev.balsa.server.rpc.RequestListener;
+import java.util.EnumSet;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.watch.WatchResponse;
+import dev.balsa.kv.watch.WatchRequest;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.StoreAccess;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.Set;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchCreateRequest.FilterType;
+import dev.balsa.kv.watch.WatchRequest.Option;
+
+/** One call of {@code Watch}: it translates between etcd's messages and a {@link WatchStream}. */
+final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest>, WatchSink, SendBudget.Sender {
+  private final Call call;
+  private final WatchLoop loop;
+  private final StoreAccess store;
+  private final long fragmentBytesMax;
+  private final LongAdder sentEvents;
+  private final WatchStream stream;
+
+  /**
+   * Events whose fragments are not all sent, and the answer to at most one request. Go's client
+   * drops the fragments that it has if another message comes between them.
+   */
+  private final Deque<WatchResponse> unsent = new ArrayDeque<>(2);
+
+  /** The first change of the next fragment. */
+  private int nextChange;
+
+  private String cancelReason = "";
+
+  WatchCall(Call call, WatchLoop loop, StoreAccess store, long fragmentBytesMax, LongAdder sentEvents) {
+    this.call = call;
+    this.loop = loop;
+    this.store = store;
+    this.fragmentBytesMax = Math.min(fragmentBytesMax, loop.budget.messageBytesMax());
+    this.sentEvents = sentEvents;
+    stream = loop.open(call, this);
+    call.onEnd(() -> loop.budget.release(this));
+    call.onReady(this::resume);
+  }
+
+  @Override
+  public void onRequest(dev.balsa.etcd.rpc.WatchRequest request) {
+    loop.refresh();
+    switch (request.getRequestUnionCase()) {
+      case CREATE_REQUEST -> stream.create(translate(request.getCreateRequest()));
+      case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
+      case PROGRESS_REQUEST -> stream.requestProgress();
+      case REQUESTUNION_NOT_SET -> {}
+    }
+    if (!unsent.isEmpty()) {
+      call.pauseRequests();
+    }
+  }
+
+  private static WatchRequest translate(WatchCreateRequest create) {
+    Set<Option> options = EnumSet.allOf(Option.class);
+    options.removeIf(option -> !asks(create, option));
+    // No key is empty, and etcd takes the empty one for the least.
+    Bytes key = create.getKey().isEmpty() ? Bytes.wrap(new byte[1]) : Protos.bytes(create.getKey());
+    return new WatchRequest(KeyRange.of(key, Protos.bytes(create.getRangeEnd())), create.getStartRevision(), create.getWatchId(), options);
+  }
+
+  private static boolean asks(WatchCreateRequest create, Option option) {
+    return switch (option) {
+      case NO_PUT -> create.getFiltersList().contains(FilterType.NOPUT);
+      case NO_DELETE -> create.getFiltersList().contains(FilterType.NODELETE);
+      case PREV_KV -> create.getPrevKv();
+      case PROGRESS_NOTIFY -> create.getProgressNotify();
+      case FRAGMENT -> create.getFragment();
+    };
+  }
+
+  @Override
+  public boolean isReady() {
+    return unsent.isEmpty() && hasRoom();
+  }
+
+  private boolean hasRoom() {
+    return call.isReady() && loop.budget.admits(this);
+  }
+
+  @Override
+  public void send(WatchResponse response) {
+    unsent.add(response);
+    // A failure must end this call only. In the hub it would cost other watchers their events.
+    call.run(this::flush);
+  }
+
+  @Override
+  public void resume() {
+    if (call.isReady()) {
+      loop.budget.release(this);
+    }
+    call.run(this::flush);
+    if (unsent.isEmpty()) {
+      stream.onReady();
+      call.resumeRequests();
+    }
+    loop.wake();
+  }
+
+  @Override
+  public void abort() {
+    call.abort();
+  }
+
+  private void flush() {
+    while (!unsent.isEmpty()) {
+      if (!(unsent.element() instanceof WatchResponse.Events events)) {
+        call.send(withoutEvents(unsent.remove()));
+      } else if (hasRoom()) {
+        sendPiece(events);
+      } else {
+        return;
+      }
+    }
+  }
+
+  private void sendPiece(WatchResponse.Events events) {
+    boolean fragments = events.request().has(Option.FRAGMENT);
+    long bytesMax = fragments ? fragmentBytesMax : loop.budget.messageBytesMax();
+    if (!fragments && !loop.encoder.fit(events, bytesMax)) {
+      unsent.remove();
+      cancelReason = "balsa: the events of revision %d are longer than %d bytes; watch with fragment".formatted(events.changes().getLast().revision(), bytesMax);
+      stream.cancel(events.watchId());
+      return;
+    }
+    EventEncoder.Piece piece = loop.encoder.encode(events, nextChange, bytesMax, store);
+    sentEvents.add(piece.end() - nextChange);
+    nextChange = piece.end();
+    if (nextChange == events.changes().size()) {
+      nextChange = 0;
+      unsent.remove();
+    }
+    call.sendEncoded(EventEncoder.withWatchId(piece, events.watchId()));
+    if (call.isOpen() && !call.isReady()) {
+      loop.budget.charge(this, (long) Call.UNSENT_BYTES_MAX + piece.bytes().size(), loop.nowMillis());
+    }
+  }
+
+  private Message withoutEvents(WatchResponse response) {
+    var message = dev.balsa.etcd.rpc.WatchResponse.newBuilder().setHeader(store.header(response.revision())).setWatchId(response.watchId());
+    switch (response) {
+      case WatchResponse.Created _ -> message.setCreated(true);
+      case WatchResponse.Refused refused -> message.setCreated(true).setCanceled(true).setCancelReason(refused.reason());
+      case WatchResponse.Canceled _ -> message.setCanceled(true).setCancelReason(cancelReason);
+      case WatchResponse.Compacted end -> message.setCanceled(true).setCompactRevision(end.compactRevision());
+      case WatchResponse.Progress _, WatchResponse.Events _ -> {}
+    }
+    cancelReason = "";
+    return message.build();
+  }
+}

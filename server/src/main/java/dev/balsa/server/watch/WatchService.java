@@ -1,0 +1,70 @@
+package dev.balsa.server.watch;
+
+import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.kv.watch.WatchLimits;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import dev.balsa.server.ServedMember;
+import dev.balsa.server.ServerSettings;
+import java.util.concurrent.ConcurrentHashMap;
+import dev.balsa.server.rpc.MethodTable;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.function.ToLongFunction;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.etcd.rpc.WatchRequest;
+
+/** etcd's Watch service. Each event loop serves its own streams. Safe for use by many threads. */
+public final class WatchService {
+  private final ServedMember member;
+  private final StoreAccess store;
+  private final WatchSettings settings;
+  private final int threads;
+  private final Map<EventExecutor, WatchLoop> loops = new ConcurrentHashMap<>();
+  private final LongAdder sentEvents = new LongAdder();
+
+  public WatchService(ServedMember member, StoreAccess store, ServerSettings settings) {
+    this.member = member;
+    this.store = store;
+    this.settings = settings.watches();
+    this.threads = settings.threads();
+  }
+
+  public void addTo(MethodTable methods) {
+    methods.addBidirectional("Watch/Watch", WatchRequest.getDefaultInstance(),
+        call -> new WatchCall(call, loopOf(call), store, member.limits().commandBytesMax(), sentEvents));
+  }
+
+  /** The hub of a call's event loop. The caller runs there, and opens a stream at once. */
+  public WatchLoop loopOf(Call call) {
+    return loops.computeIfAbsent(call.executor(), this::newLoop);
+  }
+
+  /** Open streams, with those of waiting locks and of observed elections. */
+  public long streamCount() {
+    return sum(WatchLoop.Counts::streams);
+  }
+
+  public long watcherCount() {
+    return sum(WatchLoop.Counts::watchers);
+  }
+
+  /** Watchers that are behind the store. */
+  public long slowWatcherCount() {
+    return sum(WatchLoop.Counts::slowWatchers);
+  }
+
+  /** Events sent since the start. */
+  public long sentEventCount() {
+    return sentEvents.sum();
+  }
+
+  private WatchLoop newLoop(EventExecutor executor) {
+    WatchLimits limits = WatchLimits.DEFAULT.withProgressIntervalMillis(settings.progressIntervalMillis()).withWatcherBytesMax(settings.watcherBytesMax() / threads);
+    SendBudget budget = new SendBudget(settings.unsentBytesMax() / threads, settings.stallMillis());
+    return new WatchLoop(executor, member.store(), limits, budget, () -> loops.remove(executor));
+  }
+
+  private long sum(ToLongFunction<WatchLoop.Counts> gauge) {
+    return loops.values().stream().map(loop -> loop.counts).mapToLong(gauge).sum();
+  }
+}

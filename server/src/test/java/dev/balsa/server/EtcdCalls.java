@@ -1,0 +1,99 @@
+package dev.balsa.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import com.google.protobuf.Message;
+import dev.balsa.server.client.GrpcClient;
+import java.io.IOException;
+import dev.balsa.server.client.GrpcStream;
+import java.util.Objects;
+import dev.balsa.etcd.rpc.LeaseRevokeResponse;
+import java.net.InetSocketAddress;
+import dev.balsa.etcd.rpc.LeaseGrantRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.LeaseRevokeRequest;
+import dev.balsa.etcd.rpc.PutRequest;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import dev.balsa.etcd.rpc.PutResponse;
+import java.time.Duration;
+import dev.balsa.etcd.rpc.LeaseGrantResponse;
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+
+/** One connection to a member, with the calls that tests of streams need again and again. */
+public final class EtcdCalls implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final InetSocketAddress address;
+  private final GrpcClient grpc;
+  private @Nullable HttpClient http;
+
+  public EtcdCalls(InetSocketAddress address) {
+    this.address = address;
+    grpc = new GrpcClient(address, null);
+  }
+
+  public <A extends Message> A call(String method, Message.Builder request, A answer) {
+    return grpc.call(method, request.build(), answer, TIMEOUT);
+  }
+
+  /** Opens a stream and sends its first request. */
+  public <A extends Message> GrpcStream<A> open(String method, Message.Builder request, A answer) {
+    GrpcStream<A> stream = grpc.open(method, answer);
+    stream.send(request.build());
+    return stream;
+  }
+
+  public static <A> A next(GrpcStream<A> stream) {
+    return Objects.requireNonNull(stream.next(TIMEOUT), "no message came");
+  }
+
+  /** Returns the revision. */
+  public long put(String key, String value, long lease) {
+    return call("etcdserverpb.KV/Put", PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(copyFromUtf8(value)).setLease(lease), PutResponse.getDefaultInstance()).getHeader().getRevision();
+  }
+
+  public LeaseGrantResponse grant(long id, long ttlSeconds) {
+    return call("etcdserverpb.Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds), LeaseGrantResponse.getDefaultInstance());
+  }
+
+  public void revoke(long id) {
+    call("etcdserverpb.Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(id), LeaseRevokeResponse.getDefaultInstance());
+  }
+
+  /** A request to watch the printable keys with a prefix. */
+  public static WatchCreateRequest.Builder prefix(String prefix) {
+    return WatchCreateRequest.newBuilder().setKey(copyFromUtf8(prefix)).setRangeEnd(copyFromUtf8(prefix + "~"));
+  }
+
+  /** A stream with one watcher, which has been created. */
+  public GrpcStream<WatchResponse> watch(WatchCreateRequest.Builder create) {
+    GrpcStream<WatchResponse> stream = open("etcdserverpb.Watch/Watch", WatchRequest.newBuilder().setCreateRequest(create), WatchResponse.getDefaultInstance());
+    assertThat(next(stream).getCreated()).isTrue();
+    return stream;
+  }
+
+  /** The lines of an answer of the JSON gateway, as they arrive. Both sides use single quotes. */
+  public Stream<String> json(String path, String body) throws IOException, InterruptedException {
+    if (http == null) {
+      http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+    HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + path)).timeout(TIMEOUT)
+        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))).build();
+    return http.send(request, HttpResponse.BodyHandlers.ofLines()).body().map(line -> line.replace('"', '\''));
+  }
+
+  @Override
+  public void close() {
+    grpc.close();
+    if (http != null) {
+      http.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Tests of the lease services. */
+@NullMarked
+package dev.balsa.server.lease;
+
+import org.jspecify.annotations.NullMarked;

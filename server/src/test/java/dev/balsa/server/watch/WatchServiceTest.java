@@ -1,0 +1,167 @@
+package dev.balsa.server.watch;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.ArrayList;
+import java.util.List;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchProgressRequest;
+import java.io.IOException;
+import dev.balsa.server.RunningMember;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import dev.balsa.etcd.rpc.CompactionResponse;
+import org.junit.jupiter.api.AfterAll;
+import java.util.Iterator;
+import dev.balsa.etcd.rpc.WatchResponse;
+import java.nio.file.Path;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchCancelRequest;
+import dev.balsa.etcd.rpc.CompactionRequest;
+import dev.balsa.server.ServerSettings;
+import dev.balsa.server.EtcdCalls;
+import org.junit.jupiter.api.io.TempDir;
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static dev.balsa.server.EtcdCalls.next;
+import static dev.balsa.server.EtcdCalls.prefix;
+import dev.balsa.etcd.kv.Event;
+
+class WatchServiceTest {
+  private static final String MEGABYTE = "x".repeat(1_000_000);
+
+  /** Each event loop has 8 MiB for unsent events, so a message may have 4 MiB. */
+  private static final WatchSettings SETTINGS = new WatchSettings(50, 1 << 20, (8L << 20) * ServerSettings.STANDARD.threads(), 200);
+
+  private static RunningMember member;
+
+  private final EtcdCalls client = new EtcdCalls(member.address());
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    member = new RunningMember(directory, ServerSettings.STANDARD.with(SETTINGS));
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+  }
+
+  @AfterAll
+  static void stop() {
+    member.close();
+  }
+
+  @Test
+  void watchersOfOneRangeGetTheirOwnIdsFiltersAndPreviousPairs() {
+    long lease = client.grant(0, 600).getID();
+    client.put("own/a", "old", lease);
+    var plain = client.watch(prefix("own/"));
+    var named = client.watch(prefix("own/").setWatchId(7));
+    var previous = client.watch(prefix("own/").setPrevKv(true));
+    var deletions = client.watch(prefix("own/").addFilters(WatchCreateRequest.FilterType.NOPUT));
+    long revision = client.put("own/a", "new", lease);
+
+    WatchResponse first = next(plain);
+    assertThat(first.getHeader().getRevision()).isEqualTo(revision);
+    assertThat(first.getEvents(0).hasPrevKv()).isFalse();
+    assertThat(next(named)).isEqualTo(first.toBuilder().setWatchId(7).build());
+    assertThat(next(previous).getEvents(0).getPrevKv().getValue().toStringUtf8()).isEqualTo("old");
+
+    client.revoke(lease);
+    Event.Builder deletion = Event.newBuilder().setType(Event.EventType.DELETE);
+    deletion.getKvBuilder().setKey(copyFromUtf8("own/a")).setModRevision(revision + 1);
+    assertThat(next(deletions).getEventsList()).containsExactly(deletion.build());
+  }
+
+  @Test
+  void progressComesOnRequestAndAfterEachInterval() {
+    var asked = client.watch(prefix("quiet/"));
+    long revision = client.put("elsewhere", "", 0);
+    asked.send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+    WatchResponse notice = next(asked);
+    assertThat(notice.getWatchId()).isEqualTo(-1);
+    assertThat(notice.getHeader().getRevision()).isEqualTo(revision);
+
+    var periodic = client.watch(prefix("quiet/").setProgressNotify(true).setWatchId(3));
+    assertThat(List.of(next(periodic), next(periodic))).containsOnly(notice.toBuilder().setWatchId(3).build());
+  }
+
+  @Test
+  void aWatcherBelowTheCompactionIsCreatedAndCanceled() {
+    long revision = client.put("compacted", "", 0);
+    client.call("etcdserverpb.KV/Compact", CompactionRequest.newBuilder().setRevision(revision), CompactionResponse.getDefaultInstance());
+    WatchResponse end = next(client.watch(prefix("compacted").setStartRevision(revision - 1)));
+    assertThat(end.getCanceled()).isTrue();
+    assertThat(end.getCompactRevision()).isEqualTo(revision);
+  }
+
+  @Test
+  void aLargeRevisionComesInFragmentsWithNothingBetweenThem() {
+    long revision = deleteMegabytes("split/", 20);
+    var stream = client.watch(prefix("split/").setStartRevision(revision).setPrevKv(true).setFragment(true));
+    assertThat(next(stream).getFragment()).isTrue();
+    stream.send(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
+    for (int i = 1; i < 20; i++) {
+      WatchResponse piece = next(stream);
+      assertThat(piece.getEvents(0).getKv().getKey().toStringUtf8()).isEqualTo("split/" + (10 + i));
+      assertThat(piece.getFragment()).isEqualTo(i < 19);
+    }
+    assertThat(next(stream).getCanceled()).isTrue();
+  }
+
+  @Test
+  void withoutFragmentsARevisionComesWholeOrEndsTheWatcher() {
+    long revision = deleteMegabytes("whole/", 5);
+    var some = prefix("whole/").setStartRevision(revision).setPrevKv(true);
+    assertThat(next(client.watch(some)).getCancelReason()).endsWith("watch with fragment");
+    assertThat(next(client.watch(some.setKey(copyFromUtf8("whole/12")))).getEventsCount()).isEqualTo(3);
+  }
+
+  @Test
+  void aStreamThatIsNotReadHoldsNoOtherBackAndLosesNothing() {
+    var slow = client.watch(prefix("slow/"));
+    var fast = client.watch(prefix("slow/"));
+    List<Long> revisions = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      revisions.add(client.put("slow/a", MEGABYTE, 0));
+      assertThat(next(fast).getEvents(0).getKv().getModRevision()).isEqualTo(revisions.getLast());
+    }
+    for (long revision : revisions) {
+      assertThat(next(slow).getEvents(0).getKv().getModRevision()).isEqualTo(revision);
+    }
+  }
+
+  @Test
+  void aClientWhoseUnreadStreamsUseUpTheBudgetLosesItsConnection() {
+    var idle = client.watch(prefix("idle/"));
+    for (int i = 0; i < 10; i++) {
+      client.watch(prefix("stalled/"));
+    }
+    try (EtcdCalls writer = new EtcdCalls(member.address())) {
+      for (int i = 0; i < 20; i++) {
+        writer.put("stalled/a", i < 8 ? "" : MEGABYTE, 0);
+      }
+    }
+    assertThatThrownBy(() -> next(idle)).hasMessageStartingWith("UNAVAILABLE");
+  }
+
+  @Test
+  void theGatewayStreamsLines() throws Exception {
+    Iterator<String> lines = client.json("/v3/watch", "{'create_request':{'key':'anNvbg==','watch_id':5}}").iterator();
+    assertThat(lines.next()).startsWith("{'result':{'header':").contains("'created':true");
+    client.put("json", "v", 0);
+    assertThat(lines.next()).contains("'watch_id':'5'", "'key':'anNvbg=='", "'value':'dg=='");
+  }
+
+  /** Returns the one revision that deletes them. */
+  private long deleteMegabytes(String prefix, int keys) {
+    long lease = client.grant(0, 600).getID();
+    long revision = 0;
+    for (int i = 0; i < keys; i++) {
+      revision = client.put(prefix + (10 + i), MEGABYTE, lease);
+    }
+    client.revoke(lease);
+    return revision + 1;
+  }
+}
