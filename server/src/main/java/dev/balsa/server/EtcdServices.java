@@ -1,18 +1,18 @@
 package dev.balsa.server;
 
 import dev.balsa.server.cluster.ClusterService;
-import dev.balsa.server.lease.LeaseService;
-import dev.balsa.server.watch.WatchService;
-import dev.balsa.server.lock.ElectionService;
-import dev.balsa.server.lock.LockService;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.kv.KvService;
+import dev.balsa.server.lease.LeaseService;
+import dev.balsa.server.lock.ElectionService;
+import dev.balsa.server.lock.LockService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.services.GrpcHealthService;
 import dev.balsa.server.services.MaintenanceService;
+import dev.balsa.server.watch.WatchService;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,16 +32,10 @@ final class EtcdServices implements AutoCloseable {
     new MaintenanceService(member, store).addTo(methods);
     new ClusterService(member, store, 1).addTo(methods);
     WatchService watches = new WatchService(member, store, settings);
-watches.addTo(methods);
-new LeaseService(member, store, workers).addTo(methods);
-new LockService(store, watches, workers).addTo(methods);
-new ElectionService(store, watches, workers).addTo(methods);
-new KvService(member, store, settings, workers, clientLimits).addTo(methods);
-    StatusService status = new StatusService(member, settings);
-    methods.add(
-        "Maintenance/Status",
-        dev.balsa.etcd.rpc.StatusRequest.getDefaultInstance(),
-        (call, request) -> status.maintenance(call, store));
+    watches.addTo(methods);
+    new LeaseService(member, store, workers).addTo(methods);
+    new LockService(store, watches, workers).addTo(methods);
+    new ElectionService(store, watches, workers).addTo(methods);
   }
 
   MethodTable methods() {

@@ -1,9 +1,9 @@
 package dev.balsa.server;
 
-import dev.balsa.server.watch.WatchSettings;
 import dev.balsa.core.Check;
 import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.RateLimits;
+import dev.balsa.server.watch.WatchSettings;
 import java.util.Set;
 
 /**
@@ -29,7 +29,8 @@ public record ServerSettings(
     ConnectionLimits connections,
     Timeouts timeouts,
     RateLimits rates,
-    GrpcSettings grpc, WatchSettings watches,
+    GrpcSettings grpc,
+    WatchSettings watches,
     Set<String> hosts) {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -147,7 +148,8 @@ public record ServerSettings(
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.STANDARD,
-        GrpcSettings.STANDARD, WatchSettings.forHeap(heapBytes),
+        GrpcSettings.STANDARD,
+        WatchSettings.forHeap(heapBytes),
         Set.of());
   }
 

@@ -1,30 +1,30 @@
 package dev.balsa.server;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.balsa.etcd.rpc.WatchCreateRequest;
-import com.google.protobuf.Message;
-import dev.balsa.server.client.GrpcClient;
-import java.io.IOException;
-import dev.balsa.server.client.GrpcStream;
-import java.util.Objects;
-import dev.balsa.etcd.rpc.LeaseRevokeResponse;
-import java.net.InetSocketAddress;
-import dev.balsa.etcd.rpc.LeaseGrantRequest;
-import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.etcd.rpc.LeaseRevokeRequest;
-import dev.balsa.etcd.rpc.PutRequest;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import dev.balsa.etcd.rpc.PutResponse;
-import java.time.Duration;
-import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
+import dev.balsa.etcd.rpc.LeaseGrantRequest;
+import dev.balsa.etcd.rpc.LeaseGrantResponse;
+import dev.balsa.etcd.rpc.LeaseRevokeRequest;
+import dev.balsa.etcd.rpc.LeaseRevokeResponse;
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.PutResponse;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.server.client.GrpcClient;
+import dev.balsa.server.client.GrpcStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One connection to a member, with the calls that tests of streams need again and again. */
 public final class EtcdCalls implements AutoCloseable {
@@ -56,25 +56,45 @@ public final class EtcdCalls implements AutoCloseable {
 
   /** Returns the revision. */
   public long put(String key, String value, long lease) {
-    return call("etcdserverpb.KV/Put", PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(copyFromUtf8(value)).setLease(lease), PutResponse.getDefaultInstance()).getHeader().getRevision();
+    return call(
+            "etcdserverpb.KV/Put",
+            PutRequest.newBuilder()
+                .setKey(copyFromUtf8(key))
+                .setValue(copyFromUtf8(value))
+                .setLease(lease),
+            PutResponse.getDefaultInstance())
+        .getHeader()
+        .getRevision();
   }
 
   public LeaseGrantResponse grant(long id, long ttlSeconds) {
-    return call("etcdserverpb.Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds), LeaseGrantResponse.getDefaultInstance());
+    return call(
+        "etcdserverpb.Lease/LeaseGrant",
+        LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds),
+        LeaseGrantResponse.getDefaultInstance());
   }
 
   public void revoke(long id) {
-    call("etcdserverpb.Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(id), LeaseRevokeResponse.getDefaultInstance());
+    call(
+        "etcdserverpb.Lease/LeaseRevoke",
+        LeaseRevokeRequest.newBuilder().setID(id),
+        LeaseRevokeResponse.getDefaultInstance());
   }
 
   /** A request to watch the printable keys with a prefix. */
   public static WatchCreateRequest.Builder prefix(String prefix) {
-    return WatchCreateRequest.newBuilder().setKey(copyFromUtf8(prefix)).setRangeEnd(copyFromUtf8(prefix + "~"));
+    return WatchCreateRequest.newBuilder()
+        .setKey(copyFromUtf8(prefix))
+        .setRangeEnd(copyFromUtf8(prefix + "~"));
   }
 
   /** A stream with one watcher, which has been created. */
   public GrpcStream<WatchResponse> watch(WatchCreateRequest.Builder create) {
-    GrpcStream<WatchResponse> stream = open("etcdserverpb.Watch/Watch", WatchRequest.newBuilder().setCreateRequest(create), WatchResponse.getDefaultInstance());
+    GrpcStream<WatchResponse> stream =
+        open(
+            "etcdserverpb.Watch/Watch",
+            WatchRequest.newBuilder().setCreateRequest(create),
+            WatchResponse.getDefaultInstance());
     assertThat(next(stream).getCreated()).isTrue();
     return stream;
   }
@@ -84,9 +104,14 @@ public final class EtcdCalls implements AutoCloseable {
     if (http == null) {
       http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     }
-    HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + path)).timeout(TIMEOUT)
-        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))).build();
-    return http.send(request, HttpResponse.BodyHandlers.ofLines()).body().map(line -> line.replace('"', '\''));
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + path))
+            .timeout(TIMEOUT)
+            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+            .build();
+    return http.send(request, HttpResponse.BodyHandlers.ofLines())
+        .body()
+        .map(line -> line.replace('"', '\''));
   }
 
   @Override

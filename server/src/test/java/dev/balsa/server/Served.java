@@ -154,7 +154,8 @@ public final class Served implements AutoCloseable {
         connections,
         timeouts,
         STANDARD.rates(),
-        STANDARD.grpc(), STANDARD.watches(),
+        STANDARD.grpc(),
+        STANDARD.watches(),
         STANDARD.hosts());
   }
 

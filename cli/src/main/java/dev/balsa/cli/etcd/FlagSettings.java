@@ -1,6 +1,5 @@
 package dev.balsa.cli.etcd;
 
-import dev.balsa.server.watch.WatchSettings;
 import dev.balsa.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
@@ -8,6 +7,7 @@ import dev.balsa.server.ServerSettings;
 import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.OpenFiles;
 import dev.balsa.server.http.RateLimits;
+import dev.balsa.server.watch.WatchSettings;
 import java.time.Duration;
 import java.util.Set;
 
@@ -94,18 +94,19 @@ final class FlagSettings {
     RateLimits unlimited = RateLimits.STANDARD.withRequests(0, 1).withBytes(0, 1);
     return ServerSettings.STANDARD
         .with(unlimited)
-        .with(grpc(flags)).with(watches(flags))
+        .with(grpc(flags))
+        .with(watches(flags))
         .withHosts(Set.copyOf(flags.list(Flag.HOST_WHITELIST)));
   }
 
   /** As in etcd, 0 means the standard interval, and the least one is 100 ms. */
-private static WatchSettings watches(Flags flags) {
-WatchSettings standard = ServerSettings.STANDARD.watches();
-long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
-return millis == 0 ? standard : standard.withProgressIntervalMillis(Math.max(100, millis));
-}
+  private static WatchSettings watches(Flags flags) {
+    WatchSettings standard = ServerSettings.STANDARD.watches();
+    long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
+    return millis == 0 ? standard : standard.withProgressIntervalMillis(Math.max(100, millis));
+  }
 
-private static GrpcSettings grpc(Flags flags) {
+  private static GrpcSettings grpc(Flags flags) {
     return new GrpcSettings(
         (int)
             Math.min(flags.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xffffffffL), Integer.MAX_VALUE),

@@ -162,9 +162,12 @@ public final class JsonCall extends Call {
     onLoop(exchange::finishChunks);
   }
 
-  @Override public void abort() { exchange.closeConnection(); }
+  @Override
+  public void abort() {
+    exchange.closeConnection();
+  }
 
-@Override
+  @Override
   public boolean isReady() {
     return isOpen() && unsentBytes < UNSENT_BYTES_MAX;
   }

@@ -160,8 +160,7 @@ final class GrpcCall extends Call {
         if (encoded.size() > SHORT_BYTES) {
           // A closed call cannot be cancelled, so the connection has to free the bytes.
           setTimeout(
-              server.timeouts.writeTimeoutMillis() + encoded.size() / BYTES_PER_MILLI,
-              connection.channel::close);
+              server.timeouts.writeTimeoutMillis() + encoded.size() / BYTES_PER_MILLI, this::abort);
         }
       }
     });
@@ -213,9 +212,15 @@ final class GrpcCall extends Call {
     }
   }
 
-  @Override public void abort() { connection.channel.close(); }
+  @Override
+  public void abort() {
+    // The handler of HTTP/2 would wait for the end of all streams, so this goes past it.
+    if (connection.channel.isOpen()) {
+      connection.channel.pipeline().firstContext().close();
+    }
+  }
 
-@Override
+  @Override
   public boolean isReady() {
     return isOpen() && call.isReady();
   }

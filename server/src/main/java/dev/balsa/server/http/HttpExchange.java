@@ -219,7 +219,8 @@ public final class HttpExchange extends Exchange {
     return response;
   }
 
-/** Drops the bytes that the client has not read. */
-public void closeConnection() { context.channel().close(); }
-
+  /** Drops the bytes that the client has not read. */
+  public void closeConnection() {
+    context.channel().close();
+  }
 }

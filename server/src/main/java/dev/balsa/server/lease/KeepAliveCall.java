@@ -1,10 +1,10 @@
 package dev.balsa.server.lease;
 
-import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.RequestListener;
-import dev.balsa.server.rpc.Call;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.RequestListener;
+import dev.balsa.server.rpc.StoreAccess;
 
 /** One call of {@code LeaseKeepAlive}. */
 final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, RenewalQueue.Listener {
@@ -42,7 +42,12 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   public void onRenewed(long id, long ttlSeconds, long revision) {
     unanswered--;
     call.run(() -> {
-      call.send(LeaseKeepAliveResponse.newBuilder().setHeader(store.header(revision)).setID(id).setTTL(ttlSeconds).build());
+      call.send(
+          LeaseKeepAliveResponse.newBuilder()
+              .setHeader(store.header(revision))
+              .setID(id)
+              .setTTL(ttlSeconds)
+              .build());
       proceed();
     });
   }

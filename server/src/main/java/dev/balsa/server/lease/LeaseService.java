@@ -1,29 +1,30 @@
 package dev.balsa.server.lease;
 
 import com.google.protobuf.Message;
-import dev.balsa.server.ServedMember;
-import java.util.function.Function;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.balsa.server.rpc.Protos;
-import dev.balsa.server.http.WorkerPool;
-import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
-import java.util.Map;
-import dev.balsa.etcd.rpc.LeaseRevokeResponse;
-import dev.balsa.kv.Lease;
-import dev.balsa.server.rpc.MethodTable;
-import io.netty.util.concurrent.EventExecutor;
 import dev.balsa.etcd.rpc.LeaseGrantRequest;
-import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.Call;
-import dev.balsa.etcd.rpc.LeaseRevokeRequest;
-import dev.balsa.etcd.rpc.LeaseLeasesRequest;
-import dev.balsa.etcd.rpc.LeaseStatus;
-import dev.balsa.etcd.rpc.LeaseLeasesResponse;
-import dev.balsa.kv.requests.RevisionResponse;
-import dev.balsa.kv.StoreView;
-import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.LeaseLeasesRequest;
+import dev.balsa.etcd.rpc.LeaseLeasesResponse;
+import dev.balsa.etcd.rpc.LeaseRevokeRequest;
+import dev.balsa.etcd.rpc.LeaseRevokeResponse;
+import dev.balsa.etcd.rpc.LeaseStatus;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
+import dev.balsa.kv.Lease;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.server.ServedMember;
+import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.StoreAccess;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
 /** etcd's Lease service. Every member serves all of it. Safe for use by many threads. */
 public final class LeaseService {
   /** Bounds the time for which one entry of renewals occupies the applier. */
@@ -43,45 +44,76 @@ public final class LeaseService {
     this.workers = workers;
     // As in etcd: one and a half election timeouts, rounded up.
     ttlSecondsMin = Math.ceilDiv(3L * member.replica().electionTimeoutMillis(), 2000);
-    renewalsPerEntry = Math.min(RENEWALS_PER_ENTRY_MAX, member.limits().commandBytesMax() / ID_BYTES);
+    renewalsPerEntry =
+        Math.min(RENEWALS_PER_ENTRY_MAX, member.limits().commandBytesMax() / ID_BYTES);
   }
 
   public void addTo(MethodTable methods) {
     methods.add("Lease/LeaseGrant", LeaseGrantRequest.getDefaultInstance(), this::grant);
     methods.add("Lease/LeaseRevoke", LeaseRevokeRequest.getDefaultInstance(), this::revoke);
-    methods.addBidirectional("Lease/LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), this::keepAlive);
-    methods.add("Lease/LeaseTimeToLive", LeaseTimeToLiveRequest.getDefaultInstance(),
+    methods.addBidirectional(
+        "Lease/LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), this::keepAlive);
+    methods.add(
+        "Lease/LeaseTimeToLive",
+        LeaseTimeToLiveRequest.getDefaultInstance(),
         (call, request) -> read(call, request.getKeys(), view -> timeToLive(request, view)));
-    methods.add("Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), (call, request) -> read(call, true, this::leases));
+    methods.add(
+        "Lease/LeaseLeases",
+        LeaseLeasesRequest.getDefaultInstance(),
+        (call, request) -> read(call, true, this::leases));
   }
 
   private void grant(Call call, LeaseGrantRequest request) {
-    store.propose(call, new dev.balsa.kv.requests.LeaseGrantRequest(request.getID(), Math.max(request.getTTL(), ttlSecondsMin)),
+    store.propose(
+        call,
+        new dev.balsa.kv.requests.LeaseGrantRequest(
+            request.getID(), Math.max(request.getTTL(), ttlSecondsMin)),
         dev.balsa.kv.requests.LeaseGrantResponse.class,
-        lease -> call.answer(LeaseGrantResponse.newBuilder().setHeader(store.header(lease.revision())).setID(lease.id()).setTTL(lease.ttlSeconds()).build()));
+        lease ->
+            call.answer(
+                LeaseGrantResponse.newBuilder()
+                    .setHeader(store.header(lease.revision()))
+                    .setID(lease.id())
+                    .setTTL(lease.ttlSeconds())
+                    .build()));
   }
 
   private void revoke(Call call, LeaseRevokeRequest request) {
-    store.propose(call, new dev.balsa.kv.requests.LeaseRevokeRequest(request.getID()), RevisionResponse.class,
-        done -> call.answer(LeaseRevokeResponse.newBuilder().setHeader(store.header(done.revision())).build()));
+    store.propose(
+        call,
+        new dev.balsa.kv.requests.LeaseRevokeRequest(request.getID()),
+        RevisionResponse.class,
+        done ->
+            call.answer(
+                LeaseRevokeResponse.newBuilder().setHeader(store.header(done.revision())).build()));
   }
 
   private KeepAliveCall keepAlive(Call call) {
-    return new KeepAliveCall(call, store, renewals.computeIfAbsent(call.executor(), loop -> new RenewalQueue(store::propose, loop, renewalsPerEntry)));
+    return new KeepAliveCall(
+        call,
+        store,
+        renewals.computeIfAbsent(
+            call.executor(), loop -> new RenewalQueue(store::propose, loop, renewalsPerEntry)));
   }
 
   private void read(Call call, boolean mayBeLong, Function<StoreView, Message> answer) {
-    store.view(call, false, view -> {
-      if (mayBeLong) {
-        workers.run(call, () -> call.run(() -> call.answer(answer.apply(view))));
-      } else {
-        call.answer(answer.apply(view));
-      }
-    });
+    store.view(
+        call,
+        false,
+        view -> {
+          if (mayBeLong) {
+            workers.run(call, () -> call.run(() -> call.answer(answer.apply(view))));
+          } else {
+            call.answer(answer.apply(view));
+          }
+        });
   }
 
   private Message timeToLive(LeaseTimeToLiveRequest request, StoreView view) {
-    LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder().setHeader(store.header(view.revision())).setID(request.getID());
+    LeaseTimeToLiveResponse.Builder response =
+        LeaseTimeToLiveResponse.newBuilder()
+            .setHeader(store.header(view.revision()))
+            .setID(request.getID());
     Lease lease = view.leases().get(request.getID());
     if (lease == null) {
       return response.setTTL(-1).build();
@@ -89,12 +121,18 @@ public final class LeaseService {
     if (request.getKeys()) {
       view.leases().keys(lease.id()).forEach(key -> response.addKeys(Protos.bytes(key)));
     }
-    return response.setTTL(lease.remainingSeconds(view.logTimeMillis())).setGrantedTTL(lease.ttlSeconds()).build();
+    return response
+        .setTTL(lease.remainingSeconds(view.logTimeMillis()))
+        .setGrantedTTL(lease.ttlSeconds())
+        .build();
   }
 
   private Message leases(StoreView view) {
-    LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision()));
-    view.leases().all().forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
+    LeaseLeasesResponse.Builder response =
+        LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision()));
+    view.leases()
+        .all()
+        .forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
     return response.build();
   }
 }

@@ -1,21 +1,22 @@
 package dev.balsa.server.lease;
 
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRenewResponse;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.Response;
+import dev.balsa.node.RequestException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ArrayDeque;
-import dev.balsa.kv.requests.Response;
-import dev.balsa.kv.requests.LeaseRenewRequest;
-import java.util.function.Function;
-import dev.balsa.kv.requests.LeaseRenewResponse;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import dev.balsa.kv.requests.Request;
 import java.util.concurrent.Executor;
-import dev.balsa.node.RequestException;
+import java.util.function.Function;
 
 /**
- * Gathers the keepalives of one event loop. One entry is under way at a time, and the next one takes
- * all that came meanwhile. Answers come in the order of the requests. Only that loop may use it.
+ * Gathers the keepalives of one event loop. One entry is under way at a time, and the next one
+ * takes all that came meanwhile. Answers come in the order of the requests. Only that loop may use
+ * it.
  */
 final class RenewalQueue {
   /** The renewals that may wait before streams are paused. */
@@ -70,19 +71,23 @@ final class RenewalQueue {
         .thenCompose(proposer)
         .exceptionallyComposeAsync(failure -> repeat(request, failure), loop)
         .thenApply(response -> response.as(LeaseRenewResponse.class))
-        .whenCompleteAsync((response, failure) -> {
-          if (failure == null) {
-            answer(batch, response);
-          } else {
-            batch.forEach(renewal -> renewal.listener.onFailure(failure));
-          }
-          proposeNext();
-        }, loop);
+        .whenCompleteAsync(
+            (response, failure) -> {
+              if (failure == null) {
+                answer(batch, response);
+              } else {
+                batch.forEach(renewal -> renewal.listener.onFailure(failure));
+              }
+              proposeNext();
+            },
+            loop);
   }
 
   /** A second renewal does no harm, so a change of the leader need not end the streams. */
   private CompletableFuture<Response> repeat(Request request, Throwable failure) {
-    return failure.getCause() instanceof RequestException.Unknown ? proposer.apply(request) : CompletableFuture.failedFuture(failure);
+    return failure.getCause() instanceof RequestException.Unknown
+        ? proposer.apply(request)
+        : CompletableFuture.failedFuture(failure);
   }
 
   private static void answer(List<Renewal> batch, LeaseRenewResponse response) {

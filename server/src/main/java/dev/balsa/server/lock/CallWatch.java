@@ -1,20 +1,23 @@
 package dev.balsa.server.lock;
 
+import dev.balsa.kv.Change;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.watch.WatchRequest;
+import dev.balsa.kv.watch.WatchResponse;
+import dev.balsa.kv.watch.WatchSink;
+import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.watch.WatchLoop;
+import dev.balsa.server.watch.WatchService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import dev.balsa.kv.Change;
-import dev.balsa.server.ApiError;
-import dev.balsa.server.watch.WatchLoop;
-import dev.balsa.kv.watch.WatchRequest;
-import dev.balsa.server.watch.WatchService;
-import dev.balsa.kv.watch.WatchSink;
-import dev.balsa.server.rpc.RpcMethod;
-import dev.balsa.kv.watch.WatchStream;
-import dev.balsa.kv.watch.WatchResponse;
-import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.server.rpc.Call;
-/** Watches keys for a call until a change, or a compaction, means that it has to read them again. */
+
+/**
+ * Watches keys for a call until a change, or a compaction, means that it has to read them again.
+ */
 final class CallWatch implements WatchSink {
   private final Call call;
   private final Predicate<Change> until;
@@ -59,7 +62,8 @@ final class CallWatch implements WatchSink {
       switch (response) {
         case WatchResponse.Events events when events.changes().stream().anyMatch(until) -> end();
         case WatchResponse.Compacted _ -> end();
-        case WatchResponse.Refused refused -> call.refuse(ApiError.of(ApiError.RESOURCE_EXHAUSTED, refused.reason()));
+        case WatchResponse.Refused refused ->
+            call.refuse(ApiError.of(ApiError.RESOURCE_EXHAUSTED, refused.reason()));
         default -> {}
       }
     });

@@ -1,27 +1,28 @@
 package dev.balsa.server.lock;
 
-import java.util.List;
 import com.google.protobuf.Message;
-import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.server.ApiError;
+import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
-import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Compare;
-import dev.balsa.server.watch.WatchService;
-import dev.balsa.kv.requests.RequestOp;
-import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseGrantResponse;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.server.ApiError;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.server.watch.WatchService;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.TxnResponse;
-import dev.balsa.kv.requests.LeaseGrantResponse;
-import dev.balsa.core.Bytes;
+
 /**
  * One call of {@code Lock} or {@code Campaign}. It writes its key and waits until no older key is
  * left. It watches only its own key and the one before, so a release wakes one waiter.
@@ -46,7 +47,13 @@ final class Candidacy {
   /** Whether the key stays when the call ends. */
   private boolean settled;
 
-  Candidacy(Call call, StoreAccess store, WatchService watches, CandidateKeys keys, ApiError keyLost, Answer answer) {
+  Candidacy(
+      Call call,
+      StoreAccess store,
+      WatchService watches,
+      CandidateKeys keys,
+      ApiError keyLost,
+      Answer answer) {
     this.call = call;
     this.store = store;
     this.watches = watches;
@@ -57,14 +64,25 @@ final class Candidacy {
 
   void start(long lease, Bytes value) {
     if (lease == 0) {
-      store.propose(call, new LeaseGrantRequest(0, TTL_SECONDS), LeaseGrantResponse.class, granted -> start(granted.id(), value));
+      store.propose(
+          call,
+          new LeaseGrantRequest(0, TTL_SECONDS),
+          LeaseGrantResponse.class,
+          granted -> start(granted.id(), value));
       return;
     }
     call.endWithConnection();
     Bytes key = keys.keyOf(lease);
-    // An existing key keeps its place. Writing it again takes it from an earlier call: see withdraw.
-    List<RequestOp> putAndRead = List.of(new PutRequest(key, value, lease, false, false, false), RangeRequest.of(key));
-    CompletableFuture<Bytes> written = store.propose(call, new TxnRequest(List.of(), putAndRead, List.of()), TxnResponse.class, txn -> check(ownKey(txn)));
+    // An existing key keeps its place. Writing it again takes it from an earlier call: see
+    // withdraw.
+    List<RequestOp> putAndRead =
+        List.of(new PutRequest(key, value, lease, false, false, false), RangeRequest.of(key));
+    CompletableFuture<Bytes> written =
+        store.propose(
+            call,
+            new TxnRequest(List.of(), putAndRead, List.of()),
+            TxnResponse.class,
+            txn -> check(ownKey(txn)));
     // The client may leave while its key is being written.
     call.onEnd(() -> written.thenAcceptAsync(this::withdraw, call.executor()));
   }
@@ -73,17 +91,28 @@ final class Candidacy {
     return txn.responses().getLast().as(RangeResponse.class).kvs().getFirst();
   }
 
-  /** This member has applied the call's own write, so each of its views is one from during the call. */
+  /**
+   * This member has applied the call's own write, so each of its views is one from during the call.
+   */
   private void check(KeyValue own) {
-    store.view(call, true, view -> {
-      KeyValue now = view.get(own.key());
-      if (now == null || now.createRevision() != own.createRevision()) {
-        settled = true;
-        call.refuse(keyLost);
-        return;
-      }
-      keys.predecessor(call, view, own, older -> older.ifPresentOrElse(key -> await(own, key, view.revision()), () -> win(own, view.revision())));
-    });
+    store.view(
+        call,
+        true,
+        view -> {
+          KeyValue now = view.get(own.key());
+          if (now == null || now.createRevision() != own.createRevision()) {
+            settled = true;
+            call.refuse(keyLost);
+            return;
+          }
+          keys.predecessor(
+              call,
+              view,
+              own,
+              older ->
+                  older.ifPresentOrElse(
+                      key -> await(own, key, view.revision()), () -> win(own, view.revision())));
+        });
   }
 
   private void win(KeyValue own, long revision) {
@@ -96,19 +125,24 @@ final class Candidacy {
       call.clearTimeout();
       watch = new CallWatch(call, watches, change -> change.after() == null, () -> check(own));
     }
-    watch.start(revision + 1, KeyRange.of(older.key(), Bytes.EMPTY), KeyRange.of(own.key(), Bytes.EMPTY));
+    watch.start(
+        revision + 1, KeyRange.of(older.key(), Bytes.EMPTY), KeyRange.of(own.key(), Bytes.EMPTY));
   }
 
   /**
    * Deletes the key of a call that ended without the lock, unless another call with the same lease
-   * may hold it: a later one, which has written the key again, or an earlier one, if this call never
-   * had to wait. If the deletion fails, the key ends with its lease.
+   * may hold it: a later one, which has written the key again, or an earlier one, if this call
+   * never had to wait. If the deletion fails, the key ends with its lease.
    */
   private void withdraw(Bytes written) {
     if (!settled && Commands.decodeResponse(written) instanceof TxnResponse txn) {
       KeyValue own = ownKey(txn);
       if (own.version() == 1 || watch != null) {
-        store.propose(new TxnRequest(List.of(Compare.unchanged(own.key(), own.modRevision())), List.of(DeleteRangeRequest.of(own.key())), List.of()));
+        store.propose(
+            new TxnRequest(
+                List.of(Compare.unchanged(own.key(), own.modRevision())),
+                List.of(DeleteRangeRequest.of(own.key())),
+                List.of()));
       }
     }
   }

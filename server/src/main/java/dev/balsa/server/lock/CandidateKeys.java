@@ -1,20 +1,21 @@
 package dev.balsa.server.lock;
 
-import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.KeyValue;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletableFuture;
-import dev.balsa.kv.StoreView;
-import java.util.function.Supplier;
-import dev.balsa.server.rpc.Protos;
-import java.util.function.Consumer;
 import dev.balsa.core.Bytes;
-import dev.balsa.server.http.WorkerPool;
+import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.server.rpc.Call;
-import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
+import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.Protos;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
 /**
  * The keys of one lock or election: its name, a slash, and a lease in hex. The key with the least
  * create revision holds the lock or leads.
@@ -39,7 +40,8 @@ final class CandidateKeys {
 
   /** A negative id keeps its sign, as Go prints it. */
   Bytes keyOf(long lease) {
-    return Protos.bytes(Protos.bytes(prefix).concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
+    return Protos.bytes(
+        Protos.bytes(prefix).concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
   }
 
   /** Goes on with the oldest key, if there is one. */
@@ -52,8 +54,27 @@ final class CandidateKeys {
     search(call, view, SortOrder.DESCEND, own.createRevision() - 1, then);
   }
 
-  private void search(Call call, StoreView view, SortOrder order, long createRevisionMax, Consumer<Optional<KeyValue>> then) {
-    RangeRequest request = new RangeRequest(prefix, prefixEnd, 1, 0, order, SortTarget.CREATE, false, false, false, 0, 0, 0, createRevisionMax);
+  private void search(
+      Call call,
+      StoreView view,
+      SortOrder order,
+      long createRevisionMax,
+      Consumer<Optional<KeyValue>> then) {
+    RangeRequest request =
+        new RangeRequest(
+            prefix,
+            prefixEnd,
+            1,
+            0,
+            order,
+            SortTarget.CREATE,
+            false,
+            false,
+            false,
+            0,
+            0,
+            0,
+            createRevisionMax);
     Supplier<Optional<KeyValue>> search = () -> view.range(request).kvs().stream().findFirst();
     if (view.count(prefix, prefixEnd) <= INLINE_KEYS_MAX) {
       then.accept(search.get());

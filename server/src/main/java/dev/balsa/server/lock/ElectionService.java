@@ -1,35 +1,37 @@
 package dev.balsa.server.lock;
 
-import java.util.List;
-import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyValue;
 import com.google.protobuf.ByteString;
-import dev.balsa.server.ApiError;
-import dev.balsa.server.rpc.Protos;
-import dev.balsa.server.http.WorkerPool;
 import dev.balsa.etcd.election.CampaignRequest;
-import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.kv.requests.Compare;
-import dev.balsa.etcd.election.ResignRequest;
-import dev.balsa.server.watch.WatchService;
-import dev.balsa.kv.requests.RequestOp;
-import dev.balsa.server.rpc.Call;
-import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.etcd.election.CampaignResponse;
+import dev.balsa.etcd.election.LeaderKey;
+import dev.balsa.etcd.election.LeaderRequest;
 import dev.balsa.etcd.election.ProclaimRequest;
 import dev.balsa.etcd.election.ProclaimResponse;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.etcd.election.LeaderRequest;
-import dev.balsa.server.ApiException;
+import dev.balsa.etcd.election.ResignRequest;
 import dev.balsa.etcd.election.ResignResponse;
-import dev.balsa.etcd.election.LeaderKey;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.watch.WatchService;
+import java.util.List;
+
 /** etcd's v3election service. Safe for use by many threads. */
 public final class ElectionService {
   private static final ApiError NO_LEADER = ApiError.of(ApiError.UNKNOWN, "election: no leader");
   private static final ApiError NOT_LEADER = ApiError.of(ApiError.UNKNOWN, "election: not leader");
-  private static final ApiError NO_LEADER_KEY = ApiError.of(ApiError.UNKNOWN, "\"leader\" field must be provided");
+  private static final ApiError NO_LEADER_KEY =
+      ApiError.of(ApiError.UNKNOWN, "\"leader\" field must be provided");
 
   private final StoreAccess store;
   private final WatchService watches;
@@ -51,13 +53,26 @@ public final class ElectionService {
 
   private void campaign(Call call, CampaignRequest request) {
     ByteString name = request.getName();
-    new Candidacy(call, store, watches, new CandidateKeys(name, workers), NOT_LEADER, (own, revision) -> elected(name, own, revision))
+    new Candidacy(
+            call,
+            store,
+            watches,
+            new CandidateKeys(name, workers),
+            NOT_LEADER,
+            (own, revision) -> elected(name, own, revision))
         .start(request.getLease(), Protos.bytes(request.getValue()));
   }
 
   private CampaignResponse elected(ByteString name, KeyValue own, long revision) {
-    return CampaignResponse.newBuilder().setHeader(store.header(revision))
-        .setLeader(LeaderKey.newBuilder().setName(name).setKey(Protos.bytes(own.key())).setRev(own.createRevision()).setLease(own.lease())).build();
+    return CampaignResponse.newBuilder()
+        .setHeader(store.header(revision))
+        .setLeader(
+            LeaderKey.newBuilder()
+                .setName(name)
+                .setKey(Protos.bytes(own.key()))
+                .setRev(own.createRevision())
+                .setLease(own.lease()))
+        .build();
   }
 
   private void proclaim(Call call, ProclaimRequest request) {
@@ -67,26 +82,46 @@ public final class ElectionService {
     LeaderKey leader = request.getLeader();
     // A key that lost its lease would lead for ever.
     boolean keepsLease = leader.getLease() == 0;
-    PutRequest put = new PutRequest(Protos.bytes(leader.getKey()), Protos.bytes(request.getValue()), leader.getLease(), false, false, keepsLease);
-    store.propose(call, ifStillThere(leader, put), TxnResponse.class, txn -> {
-      if (txn.succeeded()) {
-        call.answer(ProclaimResponse.newBuilder().setHeader(store.header(txn.revision())).build());
-      } else {
-        call.refuse(NOT_LEADER);
-      }
-    });
+    PutRequest put =
+        new PutRequest(
+            Protos.bytes(leader.getKey()),
+            Protos.bytes(request.getValue()),
+            leader.getLease(),
+            false,
+            false,
+            keepsLease);
+    store.propose(
+        call,
+        ifStillThere(leader, put),
+        TxnResponse.class,
+        txn -> {
+          if (txn.succeeded()) {
+            call.answer(
+                ProclaimResponse.newBuilder().setHeader(store.header(txn.revision())).build());
+          } else {
+            call.refuse(NOT_LEADER);
+          }
+        });
   }
 
   private void leader(Call call, LeaderRequest request) {
     CandidateKeys keys = new CandidateKeys(request.getName(), workers);
-    store.view(call, false, view -> keys.first(call, view, first -> {
-      KeyValue leader = first.orElseThrow(() -> new ApiException(NO_LEADER));
-      call.answer(ObserveCall.message(store, leader, view.revision()));
-    }));
+    store.view(
+        call,
+        false,
+        view ->
+            keys.first(
+                call,
+                view,
+                first -> {
+                  KeyValue leader = first.orElseThrow(() -> new ApiException(NO_LEADER));
+                  call.answer(ObserveCall.message(store, leader, view.revision()));
+                }));
   }
 
   private void observe(Call call, LeaderRequest request) {
-    new ObserveCall(call, store, watches, new CandidateKeys(request.getName(), workers)).read(false);
+    new ObserveCall(call, store, watches, new CandidateKeys(request.getName(), workers))
+        .read(false);
   }
 
   private void resign(Call call, ResignRequest request) {
@@ -94,12 +129,22 @@ public final class ElectionService {
       throw new ApiException(NO_LEADER_KEY);
     }
     LeaderKey leader = request.getLeader();
-    store.propose(call, ifStillThere(leader, DeleteRangeRequest.of(Protos.bytes(leader.getKey()))), TxnResponse.class,
-        txn -> call.answer(ResignResponse.newBuilder().setHeader(store.header(txn.revision())).build()));
+    store.propose(
+        call,
+        ifStillThere(leader, DeleteRangeRequest.of(Protos.bytes(leader.getKey()))),
+        TxnResponse.class,
+        txn ->
+            call.answer(
+                ResignResponse.newBuilder().setHeader(store.header(txn.revision())).build()));
   }
 
   private static TxnRequest ifStillThere(LeaderKey leader, RequestOp operation) {
-    Compare same = Compare.of(Protos.bytes(leader.getKey()), Compare.Target.CREATE, Compare.Relation.EQUAL, leader.getRev());
+    Compare same =
+        Compare.of(
+            Protos.bytes(leader.getKey()),
+            Compare.Target.CREATE,
+            Compare.Relation.EQUAL,
+            leader.getRev());
     return new TxnRequest(List.of(same), List.of(operation), List.of());
   }
 }

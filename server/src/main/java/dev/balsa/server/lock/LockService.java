@@ -1,23 +1,25 @@
 package dev.balsa.server.lock;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.lock.LockRequest;
+import dev.balsa.etcd.lock.LockResponse;
+import dev.balsa.etcd.lock.UnlockRequest;
+import dev.balsa.etcd.lock.UnlockResponse;
 import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.ApiError;
-import dev.balsa.server.rpc.Protos;
-import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.server.http.WorkerPool;
-import dev.balsa.etcd.lock.LockResponse;
-import dev.balsa.etcd.lock.UnlockResponse;
-import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.watch.WatchService;
 import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.etcd.lock.UnlockRequest;
-import dev.balsa.etcd.lock.LockRequest;
-import dev.balsa.core.Bytes;
+import dev.balsa.server.watch.WatchService;
+
 /** etcd's v3lock service. Safe for use by many threads. */
 public final class LockService {
-  private static final ApiError EXPIRED = ApiError.of(ApiError.UNKNOWN, "mutex: session is expired");
+  private static final ApiError EXPIRED =
+      ApiError.of(ApiError.UNKNOWN, "mutex: session is expired");
 
   private final StoreAccess store;
   private final WatchService watches;
@@ -35,15 +37,30 @@ public final class LockService {
   }
 
   private void lock(Call call, LockRequest request) {
-    new Candidacy(call, store, watches, new CandidateKeys(request.getName(), workers), EXPIRED, this::locked).start(request.getLease(), Bytes.EMPTY);
+    new Candidacy(
+            call,
+            store,
+            watches,
+            new CandidateKeys(request.getName(), workers),
+            EXPIRED,
+            this::locked)
+        .start(request.getLease(), Bytes.EMPTY);
   }
 
   private LockResponse locked(KeyValue own, long revision) {
-    return LockResponse.newBuilder().setHeader(store.header(revision)).setKey(Protos.bytes(own.key())).build();
+    return LockResponse.newBuilder()
+        .setHeader(store.header(revision))
+        .setKey(Protos.bytes(own.key()))
+        .build();
   }
 
   private void unlock(Call call, UnlockRequest request) {
-    store.propose(call, DeleteRangeRequest.of(Protos.bytes(request.getKey())), DeleteRangeResponse.class,
-        done -> call.answer(UnlockResponse.newBuilder().setHeader(store.header(done.revision())).build()));
+    store.propose(
+        call,
+        DeleteRangeRequest.of(Protos.bytes(request.getKey())),
+        DeleteRangeResponse.class,
+        done ->
+            call.answer(
+                UnlockResponse.newBuilder().setHeader(store.header(done.revision())).build()));
   }
 }

@@ -1,13 +1,14 @@
 package dev.balsa.server.lock;
 
-import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.etcd.election.LeaderResponse;
 import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.etcd.election.LeaderResponse;
-import dev.balsa.server.watch.WatchService;
-import dev.balsa.server.rpc.Protos;
-import org.jspecify.annotations.Nullable;
 import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.watch.WatchService;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One call of {@code Observe}: it sends the leader, and each value that the leader proclaims. As in
  * etcd, an observer that is behind may miss a leader that has resigned already.
@@ -27,10 +28,17 @@ final class ObserveCall {
   }
 
   void read(boolean serializable) {
-    store.view(call, serializable, view -> keys.first(call, view, first -> {
-      announce(first.orElse(null), view.revision());
-      watch.start(view.revision() + 1, keys.range());
-    }));
+    store.view(
+        call,
+        serializable,
+        view ->
+            keys.first(
+                call,
+                view,
+                first -> {
+                  announce(first.orElse(null), view.revision());
+                  watch.start(view.revision() + 1, keys.range());
+                }));
   }
 
   /** Returns whether the leader is gone. */
@@ -49,6 +57,9 @@ final class ObserveCall {
   }
 
   static LeaderResponse message(StoreAccess store, KeyValue leader, long revision) {
-    return LeaderResponse.newBuilder().setHeader(store.header(revision)).setKv(Protos.pair(leader)).build();
+    return LeaderResponse.newBuilder()
+        .setHeader(store.header(revision))
+        .setKv(Protos.pair(leader))
+        .build();
   }
 }

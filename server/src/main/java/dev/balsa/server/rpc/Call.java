@@ -97,8 +97,11 @@ public abstract class Call extends Exchange {
   /** Ends a stream without an error. */
   public abstract void finish();
 
-/** Closes the connection, which frees the bytes that a client does not read. Clients of etcd resume their streams after that, but not after the reset of one stream. */
-public abstract void abort();
+  /**
+   * Closes the connection, which frees the bytes that a client does not read. Clients of etcd
+   * resume their streams after that, but not after the reset of one stream.
+   */
+  public abstract void abort();
 
   /** Whether the stream is open and its client takes more. */
   public abstract boolean isReady();

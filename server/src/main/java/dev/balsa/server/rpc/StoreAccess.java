@@ -1,6 +1,5 @@
 package dev.balsa.server.rpc;
 
-import java.util.concurrent.CancellationException;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.Commands;
@@ -13,6 +12,7 @@ import dev.balsa.server.ApiError;
 import dev.balsa.server.ApiException;
 import dev.balsa.server.Replica;
 import dev.balsa.server.ServedMember;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,7 +49,8 @@ public final class StoreAccess {
           } else {
             then.accept(type.cast(response));
           }
-        }); return result;
+        });
+    return result;
   }
 
   /** The node's "not done" holds for the last request only, not for the call. */

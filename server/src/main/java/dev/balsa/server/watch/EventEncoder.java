@@ -1,16 +1,16 @@
 package dev.balsa.server.watch;
 
-import dev.balsa.server.rpc.StoreAccess;
-import java.util.List;
-import dev.balsa.kv.Change;
-import dev.balsa.kv.requests.KeyValue;
 import com.google.protobuf.ByteString;
-import dev.balsa.server.rpc.Protos;
-import org.jspecify.annotations.Nullable;
 import dev.balsa.etcd.kv.Event;
 import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.kv.Change;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.WatchResponse.Events;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.StoreAccess;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes events as protobuf. The watchers of one range get the same list one after the other, so
@@ -35,10 +35,14 @@ final class EventEncoder {
   Piece encode(Events events, int from, long bytesMax, StoreAccess store) {
     List<Change> changes = events.changes();
     Piece whole = cached(events, bytesMax);
-if (from == 0 && whole != null) { return whole;
+    if (from == 0 && whole != null) {
+      return whole;
     }
     int end = end(events, from, bytesMax);
-    WatchResponse.Builder message = WatchResponse.newBuilder().setHeader(store.header(events.revision())).setFragment(end < changes.size());
+    WatchResponse.Builder message =
+        WatchResponse.newBuilder()
+            .setHeader(store.header(events.revision()))
+            .setFragment(end < changes.size());
     for (Change change : changes.subList(from, end)) {
       message.addEvents(event(change, events.prevKv(change)));
     }
@@ -51,7 +55,9 @@ if (from == 0 && whole != null) { return whole;
 
   /** Protobuf merges messages that follow each other, so the shared bytes need no copy. */
   static ByteString withWatchId(Piece piece, long watchId) {
-    return watchId == 0 ? piece.bytes : WatchResponse.newBuilder().setWatchId(watchId).build().toByteString().concat(piece.bytes);
+    return watchId == 0
+        ? piece.bytes
+        : WatchResponse.newBuilder().setWatchId(watchId).build().toByteString().concat(piece.bytes);
   }
 
   /** Whether one message has room for all events. */
@@ -62,7 +68,9 @@ if (from == 0 && whole != null) { return whole;
   @SuppressWarnings("ReferenceEquality") // Comparing the lists would cost as much as encoding.
   private @Nullable Piece cached(Events events, long bytesMax) {
     Cached last = cache[slot(events)];
-    return last != null && last.changes == events.changes() && last.piece.bytes.size() <= bytesMax ? last.piece : null;
+    return last != null && last.changes == events.changes() && last.piece.bytes.size() <= bytesMax
+        ? last.piece
+        : null;
   }
 
   private static int slot(Events events) {
@@ -92,7 +100,11 @@ if (from == 0 && whole != null) { return whole;
     Event.Builder event = Event.newBuilder();
     KeyValue after = change.after();
     if (after == null) {
-      event.setType(Event.EventType.DELETE).getKvBuilder().setKey(Protos.bytes(change.key())).setModRevision(change.revision());
+      event
+          .setType(Event.EventType.DELETE)
+          .getKvBuilder()
+          .setKey(Protos.bytes(change.key()))
+          .setModRevision(change.revision());
     } else {
       event.setKv(Protos.pair(after));
     }

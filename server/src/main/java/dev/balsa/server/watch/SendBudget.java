@@ -1,9 +1,9 @@
 package dev.balsa.server.watch;
 
-import java.util.SequencedSet;
-import java.util.LinkedHashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 
 /**
  * Bounds the bytes in the buffers of all full streams of an event loop. Without it one value of 1
@@ -64,7 +64,9 @@ final class SendBudget {
 
   /** When {@link #turn} aborts a stream, or {@link Long#MAX_VALUE}. */
   long deadlineMillis() {
-    return bytes < bytesMax || waiting.isEmpty() ? Long.MAX_VALUE : charges.firstEntry().getValue().sinceMillis + stallMillis;
+    return bytes < bytesMax || waiting.isEmpty()
+        ? Long.MAX_VALUE
+        : charges.firstEntry().getValue().sinceMillis + stallMillis;
   }
 
   void turn(long nowMillis) {

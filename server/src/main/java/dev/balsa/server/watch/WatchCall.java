@@ -1,27 +1,28 @@
 package dev.balsa.server.watch;
 
 import com.google.protobuf.Message;
-import dev.balsa.server.rpc.Protos;
-import dev.balsa.kv.watch.WatchStream;
-import dev.balsa.kv.watch.WatchSink;
-import dev.balsa.server.rpc.RequestListener;
-import java.util.EnumSet;
-import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.kv.watch.WatchResponse;
-import dev.balsa.kv.watch.WatchRequest;
-import dev.balsa.server.rpc.Call;
-import dev.balsa.server.rpc.StoreAccess;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.Set;
-import java.util.Deque;
-import java.util.ArrayDeque;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest.FilterType;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchRequest.Option;
+import dev.balsa.kv.watch.WatchResponse;
+import dev.balsa.kv.watch.WatchSink;
+import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.RequestListener;
+import dev.balsa.server.rpc.StoreAccess;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 
 /** One call of {@code Watch}: it translates between etcd's messages and a {@link WatchStream}. */
-final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest>, WatchSink, SendBudget.Sender {
+final class WatchCall
+    implements RequestListener<dev.balsa.etcd.rpc.WatchRequest>, WatchSink, SendBudget.Sender {
   private final Call call;
   private final WatchLoop loop;
   private final StoreAccess store;
@@ -40,7 +41,8 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
 
   private String cancelReason = "";
 
-  WatchCall(Call call, WatchLoop loop, StoreAccess store, long fragmentBytesMax, LongAdder sentEvents) {
+  WatchCall(
+      Call call, WatchLoop loop, StoreAccess store, long fragmentBytesMax, LongAdder sentEvents) {
     this.call = call;
     this.loop = loop;
     this.store = store;
@@ -70,7 +72,11 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
     options.removeIf(option -> !asks(create, option));
     // No key is empty, and etcd takes the empty one for the least.
     Bytes key = create.getKey().isEmpty() ? Bytes.wrap(new byte[1]) : Protos.bytes(create.getKey());
-    return new WatchRequest(KeyRange.of(key, Protos.bytes(create.getRangeEnd())), create.getStartRevision(), create.getWatchId(), options);
+    return new WatchRequest(
+        KeyRange.of(key, Protos.bytes(create.getRangeEnd())),
+        create.getStartRevision(),
+        create.getWatchId(),
+        options);
   }
 
   private static boolean asks(WatchCreateRequest create, Option option) {
@@ -134,7 +140,9 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
     long bytesMax = fragments ? fragmentBytesMax : loop.budget.messageBytesMax();
     if (!fragments && !loop.encoder.fit(events, bytesMax)) {
       unsent.remove();
-      cancelReason = "balsa: the events of revision %d are longer than %d bytes; watch with fragment".formatted(events.changes().getLast().revision(), bytesMax);
+      cancelReason =
+          "balsa: the events of revision %d are longer than %d bytes; watch with fragment"
+              .formatted(events.changes().getLast().revision(), bytesMax);
       stream.cancel(events.watchId());
       return;
     }
@@ -147,17 +155,23 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
     }
     call.sendEncoded(EventEncoder.withWatchId(piece, events.watchId()));
     if (call.isOpen() && !call.isReady()) {
-      loop.budget.charge(this, (long) Call.UNSENT_BYTES_MAX + piece.bytes().size(), loop.nowMillis());
+      loop.budget.charge(
+          this, (long) Call.UNSENT_BYTES_MAX + piece.bytes().size(), loop.nowMillis());
     }
   }
 
   private Message withoutEvents(WatchResponse response) {
-    var message = dev.balsa.etcd.rpc.WatchResponse.newBuilder().setHeader(store.header(response.revision())).setWatchId(response.watchId());
+    var message =
+        dev.balsa.etcd.rpc.WatchResponse.newBuilder()
+            .setHeader(store.header(response.revision()))
+            .setWatchId(response.watchId());
     switch (response) {
       case WatchResponse.Created _ -> message.setCreated(true);
-      case WatchResponse.Refused refused -> message.setCreated(true).setCanceled(true).setCancelReason(refused.reason());
+      case WatchResponse.Refused refused ->
+          message.setCreated(true).setCanceled(true).setCancelReason(refused.reason());
       case WatchResponse.Canceled _ -> message.setCanceled(true).setCancelReason(cancelReason);
-      case WatchResponse.Compacted end -> message.setCanceled(true).setCompactRevision(end.compactRevision());
+      case WatchResponse.Compacted end ->
+          message.setCanceled(true).setCompactRevision(end.compactRevision());
       case WatchResponse.Progress _, WatchResponse.Events _ -> {}
     }
     cancelReason = "";

@@ -1,20 +1,21 @@
 package dev.balsa.server.watch;
 
-import dev.balsa.kv.watch.WatchStream;
-import java.util.function.Consumer;
-import dev.balsa.kv.watch.ViewQueue;
-import io.netty.util.concurrent.EventExecutor;
-import dev.balsa.kv.watch.WatchSink;
-import dev.balsa.server.rpc.Call;
 import dev.balsa.kv.Store;
-import java.util.concurrent.TimeUnit;
-import dev.balsa.kv.watch.WatchHub;
 import dev.balsa.kv.StoreView;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Future;
+import dev.balsa.kv.watch.ViewQueue;
+import dev.balsa.kv.watch.WatchHub;
 import dev.balsa.kv.watch.WatchLimits;
+import dev.balsa.kv.watch.WatchSink;
+import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.server.rpc.Call;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Runs a {@link WatchHub} on one event loop, from its first stream to its last. Without streams it
  * would cost the applier time and keep an old view in memory. Only that event loop may use it.
@@ -38,7 +39,12 @@ public final class WatchLoop {
   private @Nullable Future<?> timer;
   private long timerMillis = Long.MAX_VALUE;
 
-  WatchLoop(EventExecutor executor, Store store, WatchLimits limits, SendBudget budget, Runnable onClose) {
+  WatchLoop(
+      EventExecutor executor,
+      Store store,
+      WatchLimits limits,
+      SendBudget budget,
+      Runnable onClose) {
     this.executor = executor;
     this.store = store;
     this.budget = budget;

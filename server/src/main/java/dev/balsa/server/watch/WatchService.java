@@ -1,17 +1,17 @@
 package dev.balsa.server.watch;
 
-import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.kv.watch.WatchLimits;
-import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 import dev.balsa.server.ServedMember;
 import dev.balsa.server.ServerSettings;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.balsa.server.rpc.MethodTable;
-import io.netty.util.concurrent.EventExecutor;
-import java.util.function.ToLongFunction;
 import dev.balsa.server.rpc.Call;
-import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.StoreAccess;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToLongFunction;
 
 /** etcd's Watch service. Each event loop serves its own streams. Safe for use by many threads. */
 public final class WatchService {
@@ -30,8 +30,12 @@ public final class WatchService {
   }
 
   public void addTo(MethodTable methods) {
-    methods.addBidirectional("Watch/Watch", WatchRequest.getDefaultInstance(),
-        call -> new WatchCall(call, loopOf(call), store, member.limits().commandBytesMax(), sentEvents));
+    methods.addBidirectional(
+        "Watch/Watch",
+        WatchRequest.getDefaultInstance(),
+        call ->
+            new WatchCall(
+                call, loopOf(call), store, member.limits().commandBytesMax(), sentEvents));
   }
 
   /** The hub of a call's event loop. The caller runs there, and opens a stream at once. */
@@ -59,7 +63,10 @@ public final class WatchService {
   }
 
   private WatchLoop newLoop(EventExecutor executor) {
-    WatchLimits limits = WatchLimits.DEFAULT.withProgressIntervalMillis(settings.progressIntervalMillis()).withWatcherBytesMax(settings.watcherBytesMax() / threads);
+    WatchLimits limits =
+        WatchLimits.DEFAULT
+            .withProgressIntervalMillis(settings.progressIntervalMillis())
+            .withWatcherBytesMax(settings.watcherBytesMax() / threads);
     SendBudget budget = new SendBudget(settings.unsentBytesMax() / threads, settings.stallMillis());
     return new WatchLoop(executor, member.store(), limits, budget, () -> loops.remove(executor));
   }

@@ -1,28 +1,27 @@
 package dev.balsa.server.lease;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.io.IOException;
-import dev.balsa.server.RunningMember;
-import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
-import org.junit.jupiter.api.BeforeAll;
-import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterAll;
-import java.nio.file.Path;
-import dev.balsa.etcd.rpc.LeaseLeasesRequest;
-import dev.balsa.etcd.rpc.LeaseStatus;
-import dev.balsa.etcd.rpc.LeaseLeasesResponse;
-import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
-import java.time.Duration;
-import dev.balsa.server.EtcdCalls;
-import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
-import org.junit.jupiter.api.io.TempDir;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.balsa.server.EtcdCalls.next;
-import static dev.balsa.server.EtcdCalls.prefix;
-import dev.balsa.etcd.kv.Event;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
+import dev.balsa.etcd.rpc.LeaseLeasesRequest;
+import dev.balsa.etcd.rpc.LeaseLeasesResponse;
+import dev.balsa.etcd.rpc.LeaseStatus;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
+import dev.balsa.server.EtcdCalls;
+import dev.balsa.server.RunningMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LeaseServiceTest {
   private static RunningMember member;
@@ -52,8 +51,15 @@ class LeaseServiceTest {
     assertThat(alive.getTTL()).isBetween(540L, 600L);
     assertThat(alive.getGrantedTTL()).isEqualTo(600);
     assertThat(alive.getKeysList()).containsExactly(copyFromUtf8("attached"));
-    assertThat(client.call("etcdserverpb.Lease/LeaseLeases", LeaseLeasesRequest.newBuilder(), LeaseLeasesResponse.getDefaultInstance()).getLeasesList())
-        .extracting(LeaseStatus::getID).contains(1L);
+    assertThat(
+            client
+                .call(
+                    "etcdserverpb.Lease/LeaseLeases",
+                    LeaseLeasesRequest.newBuilder(),
+                    LeaseLeasesResponse.getDefaultInstance())
+                .getLeasesList())
+        .extracting(LeaseStatus::getID)
+        .contains(1L);
     client.revoke(1);
     assertThat(timeToLive(1).getTTL()).isEqualTo(-1);
   }
@@ -61,9 +67,12 @@ class LeaseServiceTest {
   @Test
   void refusalsHaveTheCodesAndWordsOfEtcd() {
     client.grant(2, 600);
-    assertThatThrownBy(() -> client.grant(2, 600)).hasMessage("FAILED_PRECONDITION: etcdserver: lease already exists");
-    assertThatThrownBy(() -> client.grant(0, 9_000_000_001L)).hasMessage("OUT_OF_RANGE: etcdserver: too large lease TTL");
-    assertThatThrownBy(() -> client.revoke(404)).hasMessage("NOT_FOUND: etcdserver: requested lease not found");
+    assertThatThrownBy(() -> client.grant(2, 600))
+        .hasMessage("FAILED_PRECONDITION: etcdserver: lease already exists");
+    assertThatThrownBy(() -> client.grant(0, 9_000_000_001L))
+        .hasMessage("OUT_OF_RANGE: etcdserver: too large lease TTL");
+    assertThatThrownBy(() -> client.revoke(404))
+        .hasMessage("NOT_FOUND: etcdserver: requested lease not found");
     assertThat(client.grant(0, -5).getTTL()).isPositive();
   }
 
@@ -71,7 +80,11 @@ class LeaseServiceTest {
   void keepalivesShareEntriesAndAreAnsweredInOrderAlsoForMissingLeases() {
     client.grant(3500, 600);
     long entriesBefore = member.member.store().appliedIndex();
-    var stream = client.open("etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveRequest.newBuilder().setID(1000), LeaseKeepAliveResponse.getDefaultInstance());
+    var stream =
+        client.open(
+            "etcdserverpb.Lease/LeaseKeepAlive",
+            LeaseKeepAliveRequest.newBuilder().setID(1000),
+            LeaseKeepAliveResponse.getDefaultInstance());
     for (long id = 1001; id < 4000; id++) {
       stream.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
@@ -89,10 +102,16 @@ class LeaseServiceTest {
   @Test
   void aKeepaliveThroughTheGatewayEndsAfterItsAnswer() throws Exception {
     client.grant(4, 600);
-    assertThat(client.json("/v3/lease/keepalive", "{'ID':4}")).singleElement().asString().endsWith("'ID':'4','TTL':'600'}}");
+    assertThat(client.json("/v3/lease/keepalive", "{'ID':4}"))
+        .singleElement()
+        .asString()
+        .endsWith("'ID':'4','TTL':'600'}}");
   }
 
   private LeaseTimeToLiveResponse timeToLive(long id) {
-    return client.call("etcdserverpb.Lease/LeaseTimeToLive", LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true), LeaseTimeToLiveResponse.getDefaultInstance());
+    return client.call(
+        "etcdserverpb.Lease/LeaseTimeToLive",
+        LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true),
+        LeaseTimeToLiveResponse.getDefaultInstance());
   }
 }

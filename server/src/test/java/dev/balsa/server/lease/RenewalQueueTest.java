@@ -1,16 +1,17 @@
 package dev.balsa.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.CompletableFuture;
+
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRenewResponse;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.node.RequestException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 
 class RenewalQueueTest implements RenewalQueue.Listener {
   private final List<String> transcript = new ArrayList<>();
@@ -22,7 +23,8 @@ class RenewalQueueTest implements RenewalQueue.Listener {
     LongStream.rangeClosed(1, 5).forEach(id -> queue.add(id, this));
     entry.complete(new LeaseRenewResponse(1, List.of(10L)));
     entry.complete(new LeaseRenewResponse(1, List.of(20L, 0L, 40L)));
-    assertThat(transcript).containsExactly("[1]", "1: 10", "[2, 3, 4]", "2: 20", "3: 0", "4: 40", "[5]");
+    assertThat(transcript)
+        .containsExactly("[1]", "1: 10", "[2, 3, 4]", "2: 20", "3: 0", "4: 40", "[5]");
   }
 
   @Test

@@ -1,35 +1,36 @@
 package dev.balsa.server.lock;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.io.IOException;
-import dev.balsa.server.RunningMember;
-import dev.balsa.etcd.election.CampaignRequest;
-import dev.balsa.etcd.lock.LockResponse;
-import dev.balsa.server.client.GrpcStream;
-import org.junit.jupiter.api.BeforeAll;
-import dev.balsa.etcd.lock.UnlockResponse;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterAll;
-import dev.balsa.etcd.election.LeaderResponse;
-import dev.balsa.etcd.election.ResignRequest;
-import dev.balsa.etcd.rpc.WatchResponse;
-import java.nio.file.Path;
-import dev.balsa.etcd.election.CampaignResponse;
-import dev.balsa.etcd.election.ProclaimRequest;
-import dev.balsa.etcd.election.ProclaimResponse;
-import dev.balsa.etcd.lock.UnlockRequest;
-import dev.balsa.etcd.election.LeaderRequest;
-import dev.balsa.etcd.election.ResignResponse;
-import dev.balsa.etcd.lock.LockRequest;
-import dev.balsa.etcd.election.LeaderKey;
-import dev.balsa.server.EtcdCalls;
-import org.junit.jupiter.api.io.TempDir;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.balsa.server.EtcdCalls.next;
 import static dev.balsa.server.EtcdCalls.prefix;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.etcd.election.CampaignRequest;
+import dev.balsa.etcd.election.CampaignResponse;
+import dev.balsa.etcd.election.LeaderKey;
+import dev.balsa.etcd.election.LeaderRequest;
+import dev.balsa.etcd.election.LeaderResponse;
+import dev.balsa.etcd.election.ProclaimRequest;
+import dev.balsa.etcd.election.ProclaimResponse;
+import dev.balsa.etcd.election.ResignRequest;
+import dev.balsa.etcd.election.ResignResponse;
 import dev.balsa.etcd.kv.Event;
+import dev.balsa.etcd.lock.LockRequest;
+import dev.balsa.etcd.lock.LockResponse;
+import dev.balsa.etcd.lock.UnlockRequest;
+import dev.balsa.etcd.lock.UnlockResponse;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.server.EtcdCalls;
+import dev.balsa.server.RunningMember;
+import dev.balsa.server.client.GrpcStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LockAndElectionTest {
   private static RunningMember member;
@@ -98,13 +99,17 @@ class LockAndElectionTest {
     var waiter = enqueue("expire", 0x42, keys);
     client.revoke(0x42);
     assertThatThrownBy(() -> next(waiter)).hasMessage("UNKNOWN: mutex: session is expired");
-    assertThatThrownBy(() -> next(lock("expire", 0x42))).hasMessageEndingWith("etcdserver: requested lease not found");
+    assertThatThrownBy(() -> next(lock("expire", 0x42)))
+        .hasMessageEndingWith("etcdserver: requested lease not found");
   }
 
   @Test
   void aLockWithoutALeaseGetsOneThroughTheGatewayToo() throws Exception {
     var keys = client.watch(prefix("json/"));
-    assertThat(client.json("/v3/lock/lock", "{'name':'anNvbg=='}")).singleElement().asString().contains("'key':'anNvbi");
+    assertThat(client.json("/v3/lock/lock", "{'name':'anNvbg=='}"))
+        .singleElement()
+        .asString()
+        .contains("'key':'anNvbi");
     assertThat(next(keys).getEvents(0).getKv().getLease()).isPositive();
   }
 
@@ -114,7 +119,8 @@ class LockAndElectionTest {
     LeaderResponse answer = LeaderResponse.getDefaultInstance();
     var observer = client.open("v3electionpb.Election/Observe", election, answer);
     observer.halfClose();
-    assertThatThrownBy(() -> client.call("v3electionpb.Election/Leader", election, answer)).hasMessage("UNKNOWN: election: no leader");
+    assertThatThrownBy(() -> client.call("v3electionpb.Election/Leader", election, answer))
+        .hasMessage("UNKNOWN: election: no leader");
 
     LeaderKey ann = next(campaign("ann")).getLeader();
     assertThat(next(observer).getKv().getValue().toStringUtf8()).isEqualTo("ann");
@@ -122,15 +128,22 @@ class LockAndElectionTest {
     proclaim(ProclaimRequest.newBuilder().setLeader(ann).setValue(copyFromUtf8("still ann")));
     assertThat(next(observer).getKv().getValue().toStringUtf8()).isEqualTo("still ann");
 
-    client.call("v3electionpb.Election/Resign", ResignRequest.newBuilder().setLeader(ann), ResignResponse.getDefaultInstance());
-    assertThat(next(bob).getLeader().getKey()).isEqualTo(next(observer).getKv().getKey())
+    client.call(
+        "v3electionpb.Election/Resign",
+        ResignRequest.newBuilder().setLeader(ann),
+        ResignResponse.getDefaultInstance());
+    assertThat(next(bob).getLeader().getKey())
+        .isEqualTo(next(observer).getKv().getKey())
         .isEqualTo(client.call("v3electionpb.Election/Leader", election, answer).getKv().getKey());
-    assertThatThrownBy(() -> proclaim(ProclaimRequest.newBuilder().setLeader(ann))).hasMessage("UNKNOWN: election: not leader");
-    assertThatThrownBy(() -> proclaim(ProclaimRequest.newBuilder())).hasMessage("UNKNOWN: \"leader\" field must be provided");
+    assertThatThrownBy(() -> proclaim(ProclaimRequest.newBuilder().setLeader(ann)))
+        .hasMessage("UNKNOWN: election: not leader");
+    assertThatThrownBy(() -> proclaim(ProclaimRequest.newBuilder()))
+        .hasMessage("UNKNOWN: \"leader\" field must be provided");
   }
 
   /** Asks for a lock with a new lease, and waits until the key is written. */
-  private GrpcStream<LockResponse> enqueue(String name, long lease, GrpcStream<WatchResponse> keys) {
+  private GrpcStream<LockResponse> enqueue(
+      String name, long lease, GrpcStream<WatchResponse> keys) {
     client.grant(lease, 600);
     var call = lock(name, lease);
     next(keys);
@@ -138,17 +151,33 @@ class LockAndElectionTest {
   }
 
   private GrpcStream<LockResponse> lock(String name, long lease) {
-    var call = client.open("v3lockpb.Lock/Lock", LockRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease), LockResponse.getDefaultInstance());
+    var call =
+        client.open(
+            "v3lockpb.Lock/Lock",
+            LockRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease),
+            LockResponse.getDefaultInstance());
     call.halfClose();
     return call;
   }
 
   private long unlock(String key) {
-    return client.call("v3lockpb.Lock/Unlock", UnlockRequest.newBuilder().setKey(copyFromUtf8(key)), UnlockResponse.getDefaultInstance()).getHeader().getRevision();
+    return client
+        .call(
+            "v3lockpb.Lock/Unlock",
+            UnlockRequest.newBuilder().setKey(copyFromUtf8(key)),
+            UnlockResponse.getDefaultInstance())
+        .getHeader()
+        .getRevision();
   }
 
   private GrpcStream<CampaignResponse> campaign(String value) {
-    var call = client.open("v3electionpb.Election/Campaign", CampaignRequest.newBuilder().setName(copyFromUtf8("vote")).setValue(copyFromUtf8(value)), CampaignResponse.getDefaultInstance());
+    var call =
+        client.open(
+            "v3electionpb.Election/Campaign",
+            CampaignRequest.newBuilder()
+                .setName(copyFromUtf8("vote"))
+                .setValue(copyFromUtf8(value)),
+            CampaignResponse.getDefaultInstance());
     call.halfClose();
     return call;
   }

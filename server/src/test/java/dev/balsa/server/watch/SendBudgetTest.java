@@ -1,10 +1,12 @@
 package dev.balsa.server.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 class SendBudgetTest {
   private final List<String> calls = new ArrayList<>();
   private final SendBudget budget = new SendBudget(100, 2000);

@@ -1,37 +1,39 @@
 package dev.balsa.server.watch;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.util.List;
-import dev.balsa.etcd.rpc.WatchCreateRequest;
-import dev.balsa.etcd.rpc.WatchProgressRequest;
-import java.io.IOException;
-import dev.balsa.server.RunningMember;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import dev.balsa.etcd.rpc.CompactionResponse;
-import org.junit.jupiter.api.AfterAll;
-import java.util.Iterator;
-import dev.balsa.etcd.rpc.WatchResponse;
-import java.nio.file.Path;
-import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.etcd.rpc.WatchCancelRequest;
-import dev.balsa.etcd.rpc.CompactionRequest;
-import dev.balsa.server.ServerSettings;
-import dev.balsa.server.EtcdCalls;
-import org.junit.jupiter.api.io.TempDir;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.balsa.server.EtcdCalls.next;
 import static dev.balsa.server.EtcdCalls.prefix;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.balsa.etcd.kv.Event;
+import dev.balsa.etcd.rpc.CompactionRequest;
+import dev.balsa.etcd.rpc.CompactionResponse;
+import dev.balsa.etcd.rpc.WatchCancelRequest;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchProgressRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.server.EtcdCalls;
+import dev.balsa.server.RunningMember;
+import dev.balsa.server.ServerSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class WatchServiceTest {
   private static final String MEGABYTE = "x".repeat(1_000_000);
 
   /** Each event loop has 8 MiB for unsent events, so a message may have 4 MiB. */
-  private static final WatchSettings SETTINGS = new WatchSettings(50, 1 << 20, (8L << 20) * ServerSettings.STANDARD.threads(), 200);
+  private static final WatchSettings SETTINGS =
+      new WatchSettings(50, 1 << 20, (8L << 20) * ServerSettings.STANDARD.threads(), 200);
 
   private static RunningMember member;
 
@@ -78,19 +80,26 @@ class WatchServiceTest {
   void progressComesOnRequestAndAfterEachInterval() {
     var asked = client.watch(prefix("quiet/"));
     long revision = client.put("elsewhere", "", 0);
-    asked.send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+    asked.send(
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build());
     WatchResponse notice = next(asked);
     assertThat(notice.getWatchId()).isEqualTo(-1);
     assertThat(notice.getHeader().getRevision()).isEqualTo(revision);
 
     var periodic = client.watch(prefix("quiet/").setProgressNotify(true).setWatchId(3));
-    assertThat(List.of(next(periodic), next(periodic))).containsOnly(notice.toBuilder().setWatchId(3).build());
+    assertThat(List.of(next(periodic), next(periodic)))
+        .containsOnly(notice.toBuilder().setWatchId(3).build());
   }
 
   @Test
   void aWatcherBelowTheCompactionIsCreatedAndCanceled() {
     long revision = client.put("compacted", "", 0);
-    client.call("etcdserverpb.KV/Compact", CompactionRequest.newBuilder().setRevision(revision), CompactionResponse.getDefaultInstance());
+    client.call(
+        "etcdserverpb.KV/Compact",
+        CompactionRequest.newBuilder().setRevision(revision),
+        CompactionResponse.getDefaultInstance());
     WatchResponse end = next(client.watch(prefix("compacted").setStartRevision(revision - 1)));
     assertThat(end.getCanceled()).isTrue();
     assertThat(end.getCompactRevision()).isEqualTo(revision);
@@ -99,9 +108,13 @@ class WatchServiceTest {
   @Test
   void aLargeRevisionComesInFragmentsWithNothingBetweenThem() {
     long revision = deleteMegabytes("split/", 20);
-    var stream = client.watch(prefix("split/").setStartRevision(revision).setPrevKv(true).setFragment(true));
+    var stream =
+        client.watch(prefix("split/").setStartRevision(revision).setPrevKv(true).setFragment(true));
     assertThat(next(stream).getFragment()).isTrue();
-    stream.send(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
+    stream.send(
+        WatchRequest.newBuilder()
+            .setCancelRequest(WatchCancelRequest.getDefaultInstance())
+            .build());
     for (int i = 1; i < 20; i++) {
       WatchResponse piece = next(stream);
       assertThat(piece.getEvents(0).getKv().getKey().toStringUtf8()).isEqualTo("split/" + (10 + i));
@@ -115,7 +128,8 @@ class WatchServiceTest {
     long revision = deleteMegabytes("whole/", 5);
     var some = prefix("whole/").setStartRevision(revision).setPrevKv(true);
     assertThat(next(client.watch(some)).getCancelReason()).endsWith("watch with fragment");
-    assertThat(next(client.watch(some.setKey(copyFromUtf8("whole/12")))).getEventsCount()).isEqualTo(3);
+    assertThat(next(client.watch(some.setKey(copyFromUtf8("whole/12")))).getEventsCount())
+        .isEqualTo(3);
   }
 
   @Test
@@ -148,7 +162,8 @@ class WatchServiceTest {
 
   @Test
   void theGatewayStreamsLines() throws Exception {
-    Iterator<String> lines = client.json("/v3/watch", "{'create_request':{'key':'anNvbg==','watch_id':5}}").iterator();
+    Iterator<String> lines =
+        client.json("/v3/watch", "{'create_request':{'key':'anNvbg==','watch_id':5}}").iterator();
     assertThat(lines.next()).startsWith("{'result':{'header':").contains("'created':true");
     client.put("json", "v", 0);
     assertThat(lines.next()).contains("'watch_id':'5'", "'key':'anNvbg=='", "'value':'dg=='");
