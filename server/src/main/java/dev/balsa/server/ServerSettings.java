@@ -10,7 +10,7 @@ import java.util.Set;
  * The settings of a server. Each group checks its own bounds, and throws an {@link
  * IllegalArgumentException} that names the setting, its value and its range.
  *
- * @param threads event loops; 1 to 64, standard 2
+ * @param threads event loops; 1 to 64, standard one for each two processors, 1 to 8
  * @param requests how long a request may be
  * @param replies how long an answer to a read may be
  * @param connections how many clients may be connected
@@ -78,9 +78,9 @@ public record ServerSettings(
    * Bounds on long answers.
    *
    * @param replyBytesMax longest answer to a read, measured in keys and values, in bytes; 1 KiB to
-   *     1 GiB, standard a 16th of the heap, 64 MiB at most
+   *     1 GiB, standard a 16th of the heap up to 64 MiB, then a 32nd up to 512 MiB
    * @param repliesBytesMax all long answers that wait for their readers together, in bytes; {@code
-   *     replyBytesMax} to 64 GiB, standard a 16th of the heap, 256 MiB at most
+   *     replyBytesMax} to 64 GiB, standard a 16th of the heap, 1 GiB at most
    */
   public record ReplyLimits(long replyBytesMax, long repliesBytesMax) {
     /** Checks every range. */
@@ -142,9 +142,10 @@ public record ServerSettings(
   static ServerSettings forHeap(long heapBytes) {
     long share = Math.max(heapBytes / HEAP_PART, BODY_BYTES_STANDARD);
     return new ServerSettings(
-        2,
+        Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8),
         new RequestLimits(BODY_BYTES_STANDARD, Math.min(128 * MIB, share), 16 * KIB, 100),
-        new ReplyLimits(Math.min(64 * MIB, share), Math.min(256 * MIB, share)),
+        new ReplyLimits(
+            Math.clamp(share / 2, Math.min(64 * MIB, share), GIB / 2), Math.min(GIB, share)),
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.STANDARD,

@@ -37,6 +37,7 @@ public final class FakeReplica implements Replica {
   private volatile boolean silent;
   private volatile long leader = 1;
   private volatile boolean witness;
+  volatile Configuration configuration = new Configuration(List.of(1L));
 
   /** From now on every request fails so; null for none. */
   public void fail(Throwable with) {
@@ -152,7 +153,7 @@ public final class FakeReplica implements Replica {
             applied + 6,
             applied + 5,
             0,
-            new ConfigurationAt(0, new Configuration(List.of(1L))),
+            new ConfigurationAt(0, configuration),
             true,
             false,
             List.of());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.net.InsecureListenException;
@@ -14,8 +15,10 @@ import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.ClientTls;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.GatewayException;
+import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.http.ClientName;
 import dev.balsa.server.http.RateLimits;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -77,6 +80,26 @@ class TlsServerTest {
 
   private static PutRequest put(String key) {
     return PutRequest.of(Bytes.utf8(key), Bytes.utf8("value"));
+  }
+
+  @Test
+  void grpcNeedsACertificateToo() throws Exception {
+    Path ca = folder.resolve("ca.crt");
+    Message put = GrpcServed.putRequest("a", 1);
+    Message answer = dev.balsa.etcd.rpc.PutResponse.getDefaultInstance();
+    try (Served served = new Served();
+        BalsaServer server = serve(served, true)) {
+      InetSocketAddress address =
+          InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort());
+      try (GrpcClient known =
+              new GrpcClient(address, ClientTls.of(ca, issue("client", List.of()), key("client")));
+          GrpcClient nameless = new GrpcClient(address, ClientTls.of(ca, null, null))) {
+        known.call("etcdserverpb.KV/Put", put, answer, GrpcServed.WAIT);
+        assertThatThrownBy(() -> nameless.call("etcdserverpb.KV/Put", put, answer, GrpcServed.WAIT))
+            .isInstanceOf(StatusRuntimeException.class);
+        assertThat(served.replica.store.view().revision()).isEqualTo(2);
+      }
+    }
   }
 
   @Test

@@ -27,6 +27,7 @@ public final class GrpcStream<A> implements AutoCloseable {
   private final BlockingQueue<Optional<A>> answers = new LinkedBlockingQueue<>();
 
   private volatile Status status = Status.OK;
+  private volatile Metadata lastTrailers = new Metadata();
   private volatile boolean ended;
 
   GrpcStream(ClientCall<Message, A> call, Metadata headers) {
@@ -40,6 +41,7 @@ public final class GrpcStream<A> implements AutoCloseable {
 
           @Override
           public void onClose(Status last, Metadata trailers) {
+            lastTrailers = trailers;
             status = last;
             answers.add(Optional.empty());
           }
@@ -84,7 +86,7 @@ public final class GrpcStream<A> implements AutoCloseable {
       ended = true;
     }
     if (!status.isOk()) {
-      throw status.asRuntimeException();
+      throw status.asRuntimeException(lastTrailers);
     }
     return null;
   }

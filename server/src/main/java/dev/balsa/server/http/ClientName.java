@@ -1,13 +1,11 @@
 package dev.balsa.server.http;
 
+import dev.balsa.net.tls.CertificateNames;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.math.BigInteger;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
@@ -43,20 +41,7 @@ public final class ClientName {
   /** The common name in the certificate that the client has shown, or null. */
   public static @Nullable String commonName(Channel channel) {
     X509Certificate shown = certificate(channel);
-    if (shown == null) {
-      return null;
-    }
-    try {
-      for (Rdn part :
-          new LdapName(shown.getSubjectX500Principal().getName()).getRdns().reversed()) {
-        if (part.getType().equals("CN") && part.getValue() instanceof String name) {
-          return name;
-        }
-      }
-      return null;
-    } catch (InvalidNameException nameless) {
-      return null;
-    }
+    return shown == null ? null : CertificateNames.commonName(shown);
   }
 
   private static @Nullable X509Certificate certificate(Channel channel) {

@@ -15,7 +15,7 @@ public final class FairQuota {
    */
 
   /** The result of a request for a part of the quota. */
-  enum Answer {
+  public enum Answer {
     /** It was taken. */
     TAKEN,
     /** Too little is left for any client. */

@@ -30,4 +30,8 @@ public final class Reservation {
   public void giveBack() {
     resize(0);
   }
+
+  public synchronized long taken() {
+    return taken;
+  }
 }

@@ -3,6 +3,7 @@ package dev.balsa.server.kv;
 import com.google.protobuf.Message;
 import dev.balsa.etcd.rpc.CompactionResponse;
 import dev.balsa.kv.RequestBudget;
+import dev.balsa.kv.RevisionView;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
@@ -19,7 +20,6 @@ import dev.balsa.server.ServedMember;
 import dev.balsa.server.ServerSettings;
 import dev.balsa.server.http.AnswerRoom;
 import dev.balsa.server.http.ClientLimits;
-import dev.balsa.server.http.FairQuota;
 import dev.balsa.server.http.Reservation;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.rpc.Call;
@@ -27,6 +27,7 @@ import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.StoreAccess;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Etcd's KV service. */
 public final class KvService {
@@ -40,8 +41,8 @@ public final class KvService {
   private final StoreAccess store;
   private final long replyBytesMax;
   private final WorkerPool workers;
-  private final ClientLimits clientLimits;
-  private final FairQuota replies;
+  private final ReplyBudget replies;
+  private final int idleTimeoutMillis;
 
   public KvService(
       ServedMember member,
@@ -53,8 +54,8 @@ public final class KvService {
     this.store = store;
     this.replyBytesMax = settings.replies().replyBytesMax();
     this.workers = workers;
-    this.clientLimits = clientLimits;
-    this.replies = new FairQuota(settings.replies().repliesBytesMax(), replyBytesMax);
+    this.replies = new ReplyBudget(settings.replies(), clientLimits);
+    this.idleTimeoutMillis = settings.timeouts().idleTimeoutMillis();
   }
 
   public void addTo(MethodTable methods) {
@@ -62,6 +63,10 @@ public final class KvService {
         "KV/Range",
         dev.balsa.etcd.rpc.RangeRequest.getDefaultInstance(),
         (call, range) -> range(call, KvRequests.range(range)));
+    methods.add(
+        "KV/RangeStream",
+        dev.balsa.etcd.rpc.RangeRequest.getDefaultInstance(),
+        (call, range) -> rangeStream(call, KvRequests.range(range)));
     methods.add(
         "KV/Put",
         dev.balsa.etcd.rpc.PutRequest.getDefaultInstance(),
@@ -105,16 +110,22 @@ public final class KvService {
 
   private void write(Call call, Request request) {
     refuseWrong(request);
-    Reservation room = new Reservation(replies, call.client().replies);
+    Reservation room = replies.roomOf(call);
     long answerBytesMax = Math.min(member.limits().answerBytesMax(), replyBytesMax);
-    resize(call, room, AnswerRoom.needed(request, member.store().view(), answerBytesMax));
+    long bytes = AnswerRoom.needed(request, member.store().view(), answerBytesMax);
+    if (replies.reserve(call, room, bytes, () -> propose(call, request, room))) {
+      propose(call, request, room);
+    }
+  }
+
+  private void propose(Call call, Request request, Reservation room) {
     store.propose(
         call,
         request,
         ResponseOp.class,
         response -> {
           call.applied();
-          answer(call, response, room);
+          answerWrite(call, response, room);
         });
   }
 
@@ -127,7 +138,9 @@ public final class KvService {
             run(
                 call,
                 isSlow(request, view),
-                () -> answerRead(call, view.range(request, budget(call)))));
+                () ->
+                    answerRead(
+                        call, replies.roomOf(call), () -> view.range(request, budget(call)))));
   }
 
   private static boolean isSlow(RangeRequest request, StoreView view) {
@@ -138,13 +151,41 @@ public final class KvService {
             && view.count(request.key(), request.rangeEnd()) > INLINE_KEYS_MAX);
   }
 
+  private void rangeStream(Call call, RangeRequest request) {
+    RangeStream.check(request);
+    Runnable read =
+        () ->
+            view(
+                call,
+                request,
+                request.serializable(),
+                view -> run(call, request.revision() > 0, () -> stream(call, request, view)));
+    if (replies.reserve(
+        call, replies.roomOf(call), Math.min(RangeStream.PIECE_BYTES, replyBytesMax), read)) {
+      read.run();
+    }
+  }
+
+  private void stream(Call call, RangeRequest request, StoreView view) {
+    RevisionView pairs = view.at(request.revision() > 0 ? request.revision() : view.revision());
+    RangeStream stream =
+        new RangeStream(call, request, pairs, store.header(view.revision()), idleTimeoutMillis);
+    call.executor().execute(() -> call.run(stream::start));
+  }
+
   private void txn(Call call, TxnRequest request) {
     if (request.isReadOnly()) {
       view(
           call,
           request,
           request.isSerializable(),
-          view -> run(call, true, () -> answerRead(call, view.txn(request, budget(call)))));
+          view ->
+              run(
+                  call,
+                  true,
+                  () ->
+                      answerRead(
+                          call, replies.roomOf(call), () -> view.txn(request, budget(call)))));
     } else {
       write(call, request);
     }
@@ -191,7 +232,9 @@ public final class KvService {
         member.limits().visitedKeysMax(), Long.MAX_VALUE, () -> !call.isOpen());
   }
 
-  private void answerRead(Call call, ResponseOp response) {
+  /** A call that waits for room reads again afterwards, so that it holds no answer meanwhile. */
+  private void answerRead(Call call, Reservation room, Supplier<ResponseOp> read) {
+    ResponseOp response = read.get();
     if (KvResponses.sizeBytes(response) > replyBytesMax) {
       throw new ApiException(
           ApiError.of(
@@ -200,28 +243,23 @@ public final class KvService {
                   + replyBytesMax
                   + " bytes; ask for a smaller range or give a limit"));
     }
-    answer(call, response, new Reservation(replies, call.client().replies));
+    answer(call, response, room, () -> run(call, true, () -> answerRead(call, room, read)));
   }
 
-  private void answer(Call call, ResponseOp response, Reservation room) {
+  private void answerWrite(Call call, ResponseOp response, Reservation room) {
+    answer(call, response, room, () -> answerWrite(call, response, room));
+  }
+
+  private void answer(Call call, ResponseOp response, Reservation room, Runnable again) {
     long bytes = KvResponses.sizeBytes(response);
     boolean isLong = bytes > AnswerRoom.LONG_BYTES;
-    resize(call, room, isLong ? bytes : 0);
-    run(
-        call,
-        isLong,
-        () ->
-            call.answer(KvResponses.message(response, store.header(response.revision())).build()));
-  }
-
-  /** Holds room for a long answer until the call ends. */
-  private void resize(Call call, Reservation room, long bytes) {
-    ApiError refused = clientLimits.refusal(call.client(), room.resize(bytes), "in long answers");
-    if (refused != null) {
-      throw new ApiException(refused);
-    }
-    if (bytes > 0) {
-      call.onEnd(room::giveBack);
+    if (!isLong || replies.reserve(call, room, bytes, again)) {
+      run(
+          call,
+          isLong,
+          () ->
+              call.answer(
+                  KvResponses.message(response, store.header(response.revision())).build()));
     }
   }
 }

@@ -1,0 +1,135 @@
+package dev.balsa.server.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.rpc.RangeStreamResponse;
+import dev.balsa.etcd.rpc.ResponseHeader;
+import dev.balsa.kv.RequestBudget;
+import dev.balsa.kv.RevisionView;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.Protos;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of {@code KV.RangeStream}: the pairs of one revision, in pieces, as fast as the client
+ * reads. It runs on the event loop of the call.
+ */
+final class RangeStream {
+  /** A piece ends with the pair that takes it above so many bytes. */
+  static final int PIECE_BYTES = 256 << 10;
+
+  private final Call call;
+  private final RangeRequest request;
+  private final ResponseHeader header;
+  private final long count;
+  private final long wanted;
+  private final int stallMillis;
+  private @Nullable RevisionView view;
+  private @Nullable ScheduledFuture<?> stall;
+  private Bytes next;
+  private long sent;
+  private long pieceBytes;
+
+  /**
+   * A stream that ends if its client reads nothing for {@code stallMillis}, since the view keeps
+   * replaced pairs in memory.
+   */
+  RangeStream(
+      Call call, RangeRequest request, RevisionView view, ResponseHeader header, int stallMillis) {
+    this.call = call;
+    this.request = request;
+    this.view = view;
+    this.header = header;
+    this.stallMillis = stallMillis;
+    this.next = request.keys().from();
+    this.count = view.range(request.counting(), RequestBudget.unlimited()).count();
+    long limit = request.limit() > 0 ? Math.min(request.limit(), count) : count;
+    this.wanted = request.countOnly() ? 0 : limit;
+  }
+
+  /** Refuses what cannot be answered in the order of the keys, in etcd's words. */
+  static void check(RangeRequest request) {
+    boolean ascending =
+        request.sortTarget() == RangeRequest.SortTarget.KEY
+            && request.sortOrder() != RangeRequest.SortOrder.DESCEND;
+    if (!ascending) {
+      throw unsupported("custom sort orders");
+    }
+    if (request.minModRevision() != 0
+        || request.maxModRevision() != 0
+        || request.minCreateRevision() != 0
+        || request.maxCreateRevision() != 0) {
+      throw unsupported("revision filters");
+    }
+  }
+
+  private static ApiException unsupported(String what) {
+    return new ApiException(
+        ApiError.of(ApiError.UNIMPLEMENTED, "RangeStream does not support " + what));
+  }
+
+  void start() {
+    call.onReady(this::sendPiece);
+    call.onEnd(this::release);
+    sendPiece();
+  }
+
+  private void sendPiece() {
+    if (view == null || !call.isReady()) {
+      return;
+    }
+    dev.balsa.etcd.rpc.RangeResponse.Builder piece = dev.balsa.etcd.rpc.RangeResponse.newBuilder();
+    pieceBytes = 0;
+    view.scan(new KeyRange(next, request.keys().to()), pair -> add(pair, piece));
+    if (sent == wanted) {
+      piece.setHeader(header).setCount(count).setMore(!request.countOnly() && sent < count);
+    }
+    call.send(RangeStreamResponse.newBuilder().setRangeResponse(piece).build());
+    if (sent == wanted) {
+      release();
+      call.finish();
+    } else {
+      cancelStall();
+      stall = call.executor().schedule(this::stalled, stallMillis, TimeUnit.MILLISECONDS);
+      // Other calls of this event loop come between two pieces.
+      call.executor().execute(() -> call.run(this::sendPiece));
+    }
+  }
+
+  private boolean add(KeyValue pair, dev.balsa.etcd.rpc.RangeResponse.Builder piece) {
+    if (sent == wanted || pieceBytes >= PIECE_BYTES) {
+      next = pair.key();
+      return false;
+    }
+    KeyValue shown = request.keysOnly() ? pair.withoutValue() : pair;
+    piece.addKvs(Protos.pair(shown));
+    pieceBytes += shown.sizeBytes();
+    sent++;
+    return true;
+  }
+
+  private void stalled() {
+    release();
+    call.answer(
+        ApiError.of(
+            ApiError.UNAVAILABLE,
+            "balsa: the client read nothing of this range for " + stallMillis + " ms; ask again"));
+  }
+
+  private void release() {
+    view = null;
+    cancelStall();
+  }
+
+  private void cancelStall() {
+    if (stall != null) {
+      stall.cancel(false);
+    }
+  }
+}

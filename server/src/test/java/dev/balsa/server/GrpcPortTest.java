@@ -1,0 +1,227 @@
+package dev.balsa.server;
+
+import static dev.balsa.server.GrpcServed.ALL;
+import static dev.balsa.server.GrpcServed.WAIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.etcd.health.HealthCheckRequest;
+import dev.balsa.etcd.health.HealthCheckResponse;
+import dev.balsa.etcd.rpc.PutResponse;
+import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.net.Security;
+import dev.balsa.server.client.GrpcClient;
+import dev.balsa.server.client.GrpcStream;
+import dev.balsa.server.grpc.GrpcSettings;
+import dev.balsa.server.http.RateLimits;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class GrpcPortTest {
+  @Test
+  void grpcAndJsonShareEveryAddress() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      assertThat(port.put("a", 3).getHeader().getRevision()).isEqualTo(2);
+      InetSocketAddress second =
+          port.served
+              .server()
+              .listen(
+                  new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                  new Security.LoopbackOnly());
+      try (RawHttp http = new RawHttp(second);
+          GrpcClient other = new GrpcClient(second, null)) {
+        assertThat(http.post("/v3beta/kv/range", "{\"key\":\"YQ==\"}").body()).contains("AAAA");
+        assertThat(
+                other
+                    .call("etcdserverpb.KV/Range", ALL, RangeResponse.getDefaultInstance(), WAIT)
+                    .getCount())
+            .isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void wrongRequestsGetEtcdsErrorsAndLeaveTheConnectionUsable() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      assertThatThrownBy(() -> port.put("", 1))
+          .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
+      assertThatThrownBy(() -> port.put("a", 1600 << 10))
+          .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
+      assertThatThrownBy(() -> port.put("a", 2100 << 10))
+          .hasMessageStartingWith("RESOURCE_EXHAUSTED");
+      assertThatThrownBy(() -> port.range(ALL.toBuilder().setSortOrderValue(9).build()))
+          .hasMessage("INVALID_ARGUMENT: etcdserver: invalid sort option");
+      assertThatThrownBy(() -> port.client.call("etcdserverpb.KV/Later", ALL, ALL, WAIT))
+          .hasMessageStartingWith("UNIMPLEMENTED");
+      assertThat(port.put("a", 1500 << 10).getHeader().getRevision()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aWriteWithoutAnAnswerIsUnknownAndAReadIsNotDone() throws Exception {
+    try (GrpcServed port = new GrpcServed(Served.memberTimeouts(1000, 1000))) {
+      port.replica.fallSilent();
+      assertThat(failure(() -> port.range(ALL)))
+          .isEqualTo("not-done UNAVAILABLE: etcdserver: request timed out");
+      assertThat(failure(() -> port.put("a", 1)))
+          .isEqualTo("unknown UNAVAILABLE: etcdserver: request timed out");
+    }
+  }
+
+  @Test
+  void aLostLeaderIsNamedInTheTimeout() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      GrpcStream<PutResponse> put = unansweredPut(port, 1);
+      CompletableFuture<?> proposal = port.replica.awaitUnanswered();
+      port.replica.loseLeader();
+      proposal.completeExceptionally(new TimeoutException());
+      assertThatThrownBy(() -> put.next(WAIT))
+          .hasMessage(
+              "UNAVAILABLE: etcdserver: request timed out, possibly due to previous leader failure");
+    }
+  }
+
+  @Test
+  void onlyCallsThatAskForALeaderEndWithoutOne() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      GrpcStream<HealthCheckResponse> patient = health(port);
+      port.client.header("hasleader", "true");
+      GrpcStream<HealthCheckResponse> demanding = health(port);
+      port.replica.loseLeader();
+      assertThat(failure(() -> port.put("a", 1)))
+          .isEqualTo("not-done UNAVAILABLE: etcdserver: no leader");
+      assertThatThrownBy(() -> demanding.next(WAIT))
+          .hasMessage("UNAVAILABLE: etcdserver: no leader");
+      port.served.close();
+      assertThatThrownBy(() -> patient.next(WAIT))
+          .hasMessage("UNAVAILABLE: etcdserver: server stopped");
+    }
+  }
+
+  @Test
+  void aLearnerServesSerializableReadsOnly() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      port.replica.configuration =
+          new Configuration(List.of(2L), List.of(), List.of(1L), List.of(), List.of());
+      assertThat(port.range(ALL.toBuilder().setSerializable(true).build()).getCount()).isZero();
+      assertThatThrownBy(() -> port.range(ALL))
+          .hasMessage("FAILED_PRECONDITION: etcdserver: rpc not supported for learner");
+    }
+  }
+
+  @Test
+  void aWriteUnderWayIsAnsweredWhileTheServerCloses() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      GrpcStream<HealthCheckResponse> stream = health(port);
+      GrpcStream<PutResponse> put = unansweredPut(port, 1);
+      CompletableFuture<?> proposal = port.replica.awaitUnanswered();
+      Thread closing = Thread.ofPlatform().start(port.served::close);
+      assertThatThrownBy(() -> stream.next(WAIT)).hasMessageContaining("server stopped");
+      proposal.completeExceptionally(new TimeoutException());
+      assertThatThrownBy(() -> put.next(WAIT))
+          .hasMessageContaining("etcdserver: request timed out");
+      closing.join();
+    }
+  }
+
+  @Test
+  void oneConnectionHasHundredsOfStreamsButOneClientOnlyHalfOfAll() throws Exception {
+    try (GrpcServed port =
+        new GrpcServed(
+            ServerSettings.STANDARD.with(new GrpcSettings(Integer.MAX_VALUE, 5000, 0, 0, 400)))) {
+      GrpcStream<HealthCheckResponse> first = health(port);
+      for (int i = 1; i < 200; i++) {
+        health(port);
+      }
+      assertThat(failure(() -> port.put("a", 1)))
+          .startsWith("not-done RESOURCE_EXHAUSTED")
+          .contains("open calls");
+      first.close();
+      assertThat(port.put("a", 1).getHeader().getRevision()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void requestsCountAgainstTheQuotaOfBodies() throws Exception {
+    try (GrpcServed port = new GrpcServed(Served.bodies(100_000, 100_000))) {
+      for (int i = 0; i < 5; i++) {
+        port.put("a", 60_000);
+      }
+      unansweredPut(port, 60_000);
+      port.replica.awaitUnanswered();
+      assertThat(failure(() -> port.put("b", 60_000)))
+          .isEqualTo("not-done RESOURCE_EXHAUSTED: etcdserver: too many requests");
+    }
+  }
+
+  @Test
+  void theRateOfAClientHolds() throws Exception {
+    try (GrpcServed port =
+        new GrpcServed(ServerSettings.STANDARD.with(RateLimits.STANDARD.withBytes(64 << 10, 1)))) {
+      port.put("a", 1500 << 10);
+      assertThat(failure(() -> port.put("a", 1)))
+          .startsWith("not-done RESOURCE_EXHAUSTED")
+          .contains("--client-bytes");
+    }
+  }
+
+  @Test
+  void aConnectionWithACallMakesNoRoomForAnother() throws Exception {
+    try (GrpcServed port = new GrpcServed(Served.connections(1, 1, 1))) {
+      health(port);
+      try (RawHttp other = port.served.connect()) {
+        assertThat(other.isClosed()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void longAnswersWaitForTheirRoom() throws Exception {
+    try (GrpcServed port = new GrpcServed(Served.replies(1 << 20, 1 << 20))) {
+      port.put("a", 700_000);
+      List<GrpcStream<RangeResponse>> ranges =
+          Stream.generate(
+                  () -> port.ask("etcdserverpb.KV/Range", ALL, RangeResponse.getDefaultInstance()))
+              .limit(10)
+              .toList();
+      assertThat(ranges)
+          .allSatisfy(range -> assertThat(range.next(WAIT).getKvsCount()).isEqualTo(1));
+      port.put("b", 700_000);
+      assertThatThrownBy(() -> port.range(ALL)).hasMessageEndingWith("give a limit");
+    }
+  }
+
+  private static GrpcStream<PutResponse> unansweredPut(GrpcServed port, int bytes) {
+    port.replica.fallSilent();
+    return port.ask(
+        "etcdserverpb.KV/Put", GrpcServed.putRequest("a", bytes), PutResponse.getDefaultInstance());
+  }
+
+  private static GrpcStream<HealthCheckResponse> health(GrpcServed port) {
+    GrpcStream<HealthCheckResponse> stream =
+        port.ask(
+            "grpc.health.v1.Health/Watch",
+            HealthCheckRequest.getDefaultInstance(),
+            HealthCheckResponse.getDefaultInstance());
+    assertThat(stream.next(WAIT).getStatus()).isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+    return stream;
+  }
+
+  private static String failure(Runnable call) {
+    StatusRuntimeException failure = catchThrowableOfType(StatusRuntimeException.class, call::run);
+    return failure
+            .getTrailers()
+            .get(Metadata.Key.of("x-balsa-outcome", Metadata.ASCII_STRING_MARSHALLER))
+        + " "
+        + failure.getMessage();
+  }
+}

@@ -1,0 +1,64 @@
+package dev.balsa.server;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.PutResponse;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.server.client.GrpcClient;
+import dev.balsa.server.client.GrpcStream;
+import java.time.Duration;
+
+/** A server before a fake member, with a gRPC client. */
+final class GrpcServed implements AutoCloseable {
+  static final Duration WAIT = Duration.ofSeconds(30);
+  static final RangeRequest ALL =
+      RangeRequest.newBuilder()
+          .setKey(ByteString.copyFromUtf8("\0"))
+          .setRangeEnd(ByteString.copyFromUtf8("\0"))
+          .build();
+
+  final Served served;
+  final FakeReplica replica;
+  final GrpcClient client;
+
+  GrpcServed() {
+    this(ServerSettings.STANDARD);
+  }
+
+  GrpcServed(ServerSettings settings) {
+    served = new Served(settings);
+    replica = served.replica;
+    client = new GrpcClient(served.address(), null);
+  }
+
+  static PutRequest putRequest(String key, int bytes) {
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setValue(ByteString.copyFrom(new byte[bytes]))
+        .build();
+  }
+
+  PutResponse put(String key, int bytes) {
+    return client.call(
+        "etcdserverpb.KV/Put", putRequest(key, bytes), PutResponse.getDefaultInstance(), WAIT);
+  }
+
+  RangeResponse range(RangeRequest request) {
+    return client.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance(), WAIT);
+  }
+
+  <A extends Message> GrpcStream<A> ask(String method, Message request, A answer) {
+    GrpcStream<A> stream = client.open(method, answer);
+    stream.send(request);
+    stream.halfClose();
+    return stream;
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    served.close();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.balsa.server;
+
+import static dev.balsa.server.GrpcServed.ALL;
+import static dev.balsa.server.GrpcServed.WAIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.etcd.rpc.RangeStreamResponse;
+import dev.balsa.server.client.GrpcStream;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RangeStreamTest {
+  @Test
+  void thePiecesTogetherAreTheAnswerOfRange() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      for (int i = 0; i < 30; i++) {
+        port.put("k" + i % 20, 50_000);
+      }
+      for (RangeRequest.Builder request :
+          List.of(
+              ALL.toBuilder(),
+              ALL.toBuilder().setLimit(6),
+              ALL.toBuilder().setLimit(20),
+              ALL.toBuilder().setRevision(15),
+              ALL.toBuilder().setKeysOnly(true),
+              ALL.toBuilder().setCountOnly(true),
+              ALL.toBuilder().clearRangeEnd(),
+              RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k1")))) {
+        assertThat(rest(open(port, request))).isEqualTo(port.range(request.build()));
+      }
+    }
+  }
+
+  @Test
+  void aRangeAboveTheBudgetComesFromOneRevisionThoughThatIsCompacted() throws Exception {
+    try (GrpcServed port = new GrpcServed(Served.replies(1 << 20, 1 << 20))) {
+      for (int i = 10; i < 50; i++) {
+        port.put("k" + i, 500_000);
+      }
+      GrpcStream<RangeStreamResponse> stream = open(port, ALL.toBuilder());
+      assertThat(stream.next(WAIT).getRangeResponse().getKvsCount()).isEqualTo(1);
+      long revision = port.put("k49", 1).getHeader().getRevision();
+      port.served.post("/v3/kv/compaction", "{\"revision\":" + revision + "}");
+      assertThat(rest(stream).getKvsList()).hasSize(39).allMatch(pair -> pair.getVersion() == 1);
+      assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().setRevision(revision - 1))))
+          .hasMessage("OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted");
+    }
+  }
+
+  @Test
+  void otherOrdersAndFiltersAreRefused() throws Exception {
+    try (GrpcServed port = new GrpcServed()) {
+      assertThatThrownBy(
+              () -> rest(open(port, ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND))))
+          .hasMessage("UNIMPLEMENTED: RangeStream does not support custom sort orders");
+      assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().setMinModRevision(1))))
+          .hasMessage("UNIMPLEMENTED: RangeStream does not support revision filters");
+    }
+  }
+
+  private static GrpcStream<RangeStreamResponse> open(
+      GrpcServed port, RangeRequest.Builder request) {
+    return port.ask(
+        "etcdserverpb.KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
+  }
+
+  /** Merges pieces up to the one with the header, which must be the last. */
+  private static RangeResponse rest(GrpcStream<RangeStreamResponse> stream) {
+    RangeResponse.Builder whole = RangeResponse.newBuilder();
+    while (!whole.hasHeader()) {
+      whole.mergeFrom(stream.next(WAIT).getRangeResponse());
+    }
+    assertThat(stream.next(WAIT)).isNull();
+    return whole.build();
+  }
+}
