@@ -6,5 +6,6 @@ module dev.balsa {
   requires tools.jackson.core;
 
   exports dev.balsa;
+  exports dev.balsa.recipes;
   exports dev.balsa.telemetry;
 }

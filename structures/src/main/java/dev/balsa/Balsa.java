@@ -1,5 +1,6 @@
 package dev.balsa;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.kv.Store;
@@ -7,6 +8,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.machine.MachineTypes;
 import dev.balsa.member.DutyProposer;
+import dev.balsa.member.LeaderCallbacks;
 import dev.balsa.member.MemberAssembly;
 import dev.balsa.member.MemberNumbers;
 import dev.balsa.member.ProgramThreads;
@@ -18,6 +20,17 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
+import dev.balsa.recipes.DistributedBarrier;
+import dev.balsa.recipes.DistributedLatch;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedReadWriteLock;
+import dev.balsa.recipes.DistributedSemaphore;
+import dev.balsa.recipes.Election;
+import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.holds.MemberLease;
+import dev.balsa.recipes.holds.QueueConsumer;
+import dev.balsa.recipes.holds.RecipeContext;
+import dev.balsa.recipes.holds.WaitQueue;
 import dev.balsa.requests.KeyHandle;
 import dev.balsa.requests.RequestObservers;
 import dev.balsa.requests.Requests;
@@ -52,20 +65,24 @@ public final class Balsa implements AutoCloseable {
 
   private final Cluster cluster;
   private final RunningMember member;
-  private final Leadership leadership;
+  private final LeaderCallbacks leadership;
   private final Requests requests;
   private final RequestObservers observers;
   private final KnownCommands known;
+  private final RecipeContext recipes;
   private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
 
   private Balsa(
       Cluster cluster, RunningMember member, Leadership leadership, RequestObservers observers) {
     this.cluster = cluster;
     this.member = member;
-    this.leadership = leadership;
+    this.leadership = leadership.callbacks();
     this.requests = new Requests(member, cluster.memberSettings(), observers);
     this.observers = observers;
     this.known = new KnownCommands(requests, member, this::members);
+    Bytes leases = KeyLayout.leases(member.identity().memberId());
+    MemberLease lease = new MemberLease(requests, leases, cluster.memberSettings().leaseSeconds());
+    this.recipes = new RecipeContext(requests, lease, self().address());
   }
 
   /**
@@ -115,6 +132,7 @@ public final class Balsa implements AutoCloseable {
     watch();
     leadership.start();
     DutyProposer.start(member, cluster.memberSettings());
+    recipes.lease().revokeEarlier(member.node());
     known.announce(cluster.part().machines());
     return this;
   }
@@ -149,6 +167,7 @@ public final class Balsa implements AutoCloseable {
                 .terminated()
                 .whenCompleteAsync(
                     (nothing, failure) -> {
+                      recipes.stop();
                       if (failure == null) {
                         terminated.complete(null);
                       } else if (failure.getCause() instanceof EntriesLostException lost) {
@@ -254,6 +273,58 @@ public final class Balsa implements AutoCloseable {
   /** As {@link #multimap(String, Class)}, with other codecs. */
   public <K, V> ReplicatedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values) {
     return new ReplicatedMultimap<>(requests, KeyLayout.map(name), keys, values);
+  }
+
+  /**
+   * The lock of a name; {@code etcdctl lock /lock/NAME} takes the same one.
+   *
+   * @param name as for {@link #value}, or etcd's name of the lock if it begins with {@code /}. Such
+   *     names must not be nested: {@code /a} would also wait for {@code /a/b}
+   */
+  public DistributedLock lock(String name) {
+    return new DistributedLock(new WaitQueue(recipes, KeyLayout.lock(name)));
+  }
+
+  /** The read-write lock of a name; see {@link #value} for names. */
+  public DistributedReadWriteLock readWriteLock(String name) {
+    return new DistributedReadWriteLock(new WaitQueue(recipes, KeyLayout.readWriteLock(name)));
+  }
+
+  /** The semaphore of a name. The number of permits, from 0, applies if the semaphore is new. */
+  public DistributedSemaphore semaphore(String name, int permits) {
+    return new DistributedSemaphore(new WaitQueue(recipes, KeyLayout.semaphore(name)), permits);
+  }
+
+  /** Stands in an election, with this member's address as its text; see {@link #lock} for names. */
+  public Election election(String name) {
+    return election(name, self().address());
+  }
+
+  /** As {@link #election(String)}, with the text that {@link Election#leader} gives. */
+  public Election election(String name, String text) {
+    return Election.start(new WaitQueue(recipes, KeyLayout.election(name)), text);
+  }
+
+  /** The latch of a name. The count, from 0, applies if the latch is new. */
+  public DistributedLatch latch(String name, long count) {
+    return new DistributedLatch(recipes, KeyLayout.latch(name), count);
+  }
+
+  /** The barrier of a name. All programs must name the same number of parties, 1 to 127. */
+  public DistributedBarrier barrier(String name, int parties) {
+    WaitQueue queue = new WaitQueue(recipes, KeyLayout.barrier(name));
+    return new DistributedBarrier(queue, parties, memberSettings().store().txnOpsMax());
+  }
+
+  /** The queue of a name, with JSON as elements; see {@link #list}. */
+  public <T> ReplicatedQueue<T> queue(String name, Class<T> type) {
+    return queue(name, Codec.json(type));
+  }
+
+  /** As {@link #queue(String, Class)}, with another codec. */
+  public <T> ReplicatedQueue<T> queue(String name, Codec<T> codec) {
+    var consumer = new QueueConsumer(recipes, KeyLayout.list(name), KeyLayout.taken(name));
+    return new ReplicatedQueue<>(list(name, codec), codec, consumer);
   }
 
   /**
@@ -475,13 +546,14 @@ public final class Balsa implements AutoCloseable {
   }
 
   /**
-   * Stops this member: tells the program that it leads no more, answers all requests that wait, and
-   * gives back the address and the directory. The others go on if they are a majority. Idempotent;
-   * returns in bounded time.
+   * Stops this member: tells the program that it leads no more, ends its holds, answers all
+   * requests that wait, and gives back the address and the directory. The others go on if they are
+   * a majority. Idempotent; returns in bounded time.
    */
   @Override
   public void close() {
     leadership.close(CALLBACKS_CLOSE_MILLIS);
+    recipes.close();
     requests.close();
     member.close();
   }

@@ -37,6 +37,48 @@ final class KeyLayout {
     return Bytes.utf8("/machine/" + checked(name) + "/" + member);
   }
 
+  static Bytes lock(String name) {
+    return sharedWithEtcd("/lock/", name);
+  }
+
+  static Bytes election(String name) {
+    return sharedWithEtcd("/election/", name);
+  }
+
+  static Bytes readWriteLock(String name) {
+    return below("/rwlock/", name);
+  }
+
+  static Bytes semaphore(String name) {
+    return below("/semaphore/", name);
+  }
+
+  static Bytes barrier(String name) {
+    return below("/barrier/", name);
+  }
+
+  static Bytes latch(String name) {
+    return Bytes.utf8("/latch/" + checked(name));
+  }
+
+  /** The prefix of the keys that mark elements of a queue as handed out. */
+  static Bytes taken(String name) {
+    return below("/taken/", name);
+  }
+
+  /** The prefix of the keys that name the leases of a member. */
+  static Bytes leases(long memberId) {
+    return below("/lease/", Long.toString(memberId));
+  }
+
+  private static Bytes sharedWithEtcd(String kind, String name) {
+    return name.startsWith("/") ? Bytes.utf8(name + "/") : below(kind, name);
+  }
+
+  private static Bytes below(String kind, String name) {
+    return Bytes.utf8(kind + checked(name) + "/");
+  }
+
   private static String checked(String name) {
     if (name.isEmpty() || name.length() > LENGTH_MAX) {
       throw new IllegalArgumentException(

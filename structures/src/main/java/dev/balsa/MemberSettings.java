@@ -25,6 +25,8 @@ import dev.balsa.node.sessions.SessionLimits;
  * @param scrub how fast and how often the disk is read again
  * @param sessions how long a program that uses structures may be silent, and how many results are
  *     kept so that its writes are applied once
+ * @param leaseSeconds how long the locks and other holds of this member outlive its last renewal; 2
+ *     to 600, and 10 in the standard
  */
 public record MemberSettings(
     Settings consensus,
@@ -35,7 +37,8 @@ public record MemberSettings(
     StoreLimits store,
     AutoCompaction compaction,
     ScrubLimits scrub,
-    SessionLimits sessions) {
+    SessionLimits sessions,
+    int leaseSeconds) {
   /*
    * A stored byte takes a byte of heap, as KeyValue.sizeBytes counts it, and two while a snapshot
    * is written or restored: the state that it holds stays in memory, and all of it may have been
@@ -59,15 +62,25 @@ public record MemberSettings(
   /** The memory of a fingerprint of a snapshot, in bytes. */
   private static final int FINGERPRINT_BYTES = 44;
 
+  private static final int LEASE_SECONDS_MIN = 2;
+  private static final int LEASE_SECONDS_STANDARD = 10;
+  private static final int LEASE_SECONDS_MAX = 600;
+
   /** The standard of every part, as far as the heap of this program has room for it. */
   public static final MemberSettings STANDARD = forHeap(Runtime.getRuntime().maxMemory());
 
   /**
    * Checks that the parts fit together.
    *
-   * @throws IllegalArgumentException if a command that one part takes is too large for the next
+   * @throws IllegalArgumentException if a command that one part takes is too large for the next, or
+   *     the lease is out of its range
    */
   public MemberSettings {
+    if (leaseSeconds < LEASE_SECONDS_MIN || leaseSeconds > LEASE_SECONDS_MAX) {
+      throw new IllegalArgumentException(
+          "leaseSeconds is %d; it must be from %d to %d"
+              .formatted(leaseSeconds, LEASE_SECONDS_MIN, LEASE_SECONDS_MAX));
+    }
     atMost(
         "commandBytesMax of the store",
         store.commandBytesMax(),
@@ -134,7 +147,8 @@ public record MemberSettings(
             sessions.resultsMax(),
             sessions.resultBytesMax(),
             Math.min(sessions.bytesMax(), 2 * waitingBytes),
-            sessions.timeoutMillis()));
+            sessions.timeoutMillis()),
+        LEASE_SECONDS_STANDARD);
   }
 
   /**
@@ -163,55 +177,55 @@ public record MemberSettings(
   /** The same settings with other times and bounds of the consensus core. */
   public MemberSettings with(Settings newConsensus) {
     return new MemberSettings(
-        newConsensus, node, log, net, snapshots, store, compaction, scrub, sessions);
+        newConsensus, node, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of the node. */
   public MemberSettings with(NodeLimits newNode) {
     return new MemberSettings(
-        consensus, newNode, log, net, snapshots, store, compaction, scrub, sessions);
+        consensus, newNode, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of the log. */
   public MemberSettings with(LogSettings newLog) {
     return new MemberSettings(
-        consensus, node, newLog, net, snapshots, store, compaction, scrub, sessions);
+        consensus, node, newLog, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of the transport. */
   public MemberSettings with(NetLimits newNet) {
     return new MemberSettings(
-        consensus, node, log, newNet, snapshots, store, compaction, scrub, sessions);
+        consensus, node, log, newNet, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of snapshots. */
   public MemberSettings with(SnapshotLimits newSnapshots) {
     return new MemberSettings(
-        consensus, node, log, net, newSnapshots, store, compaction, scrub, sessions);
+        consensus, node, log, net, newSnapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of the store. */
   public MemberSettings with(StoreLimits newStore) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, newStore, compaction, scrub, sessions);
+        consensus, node, log, net, snapshots, newStore, compaction, scrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of compaction. */
   public MemberSettings with(AutoCompaction newCompaction) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, store, newCompaction, scrub, sessions);
+        consensus, node, log, net, snapshots, store, newCompaction, scrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of reading again. */
   public MemberSettings with(ScrubLimits newScrub) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, store, compaction, newScrub, sessions);
+        consensus, node, log, net, snapshots, store, compaction, newScrub, sessions, leaseSeconds);
   }
 
   /** The same settings with others of sessions. */
   public MemberSettings with(SessionLimits newSessions) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, store, compaction, scrub, newSessions);
+        consensus, node, log, net, snapshots, store, compaction, scrub, newSessions, leaseSeconds);
   }
 
   /**
@@ -268,7 +282,14 @@ public record MemberSettings(
         store.withCommandBytes(bytes),
         compaction,
         scrub,
-        sessions);
+        sessions,
+        leaseSeconds);
+  }
+
+  /** The same settings with another length of the lease. */
+  public MemberSettings withLeaseSeconds(int seconds) {
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, compaction, scrub, sessions, seconds);
   }
 
   private static void atMost(String name, int value, String bound, int boundValue) {

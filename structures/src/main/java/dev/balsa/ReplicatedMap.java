@@ -1,10 +1,15 @@
 package dev.balsa;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
+import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.member.ProgramThreads;
+import dev.balsa.requests.ChangeCursor;
+import dev.balsa.requests.DecodedValues;
 import dev.balsa.requests.KeyHandle;
 import dev.balsa.requests.NearRequests;
 import dev.balsa.requests.PendingResult;
@@ -15,8 +20,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +44,17 @@ public final class ReplicatedMap<K, V> {
   private final Bytes prefix;
   private final Codec<K> keys;
   private final Codec<V> values;
+  private final Function<KeyValue, V> decoder;
 
   ReplicatedMap(StoreRequests requests, Bytes prefix, Codec<K> keys, Codec<V> values) {
     this.requests = requests;
     this.prefix = prefix;
     this.keys = keys;
     this.values = values;
+    this.decoder =
+        requests instanceof NearRequests
+            ? new DecodedValues<>(values)::of
+            : pair -> KeyHandle.decode(values, pair);
   }
 
   private KeyHandle<V> cell(K key) {
@@ -55,20 +68,31 @@ public final class ReplicatedMap<K, V> {
 
   /** The value of a key, or null if there is none. */
   public @Nullable V get(K key) {
-    return cell(key).get().await();
+    return reading(key).await();
   }
 
   /** As {@link #get}. */
   public CompletableFuture<@Nullable V> getAsync(K key) {
-    return cell(key).get().later();
+    return reading(key).later();
   }
 
-  /** Puts a value, replacing the one that is there. */
+  /** Puts a value, replacing the one that is there, and its time to live. */
   public void put(K key, V value) {
     cell(key).put(value).await();
   }
 
-  /** As {@link #put}. */
+  /**
+   * Puts a value that the cluster removes after a time: no earlier than that after this call began,
+   * and normally up to 2 s later. Time without a leader does not count. Any other write of the key
+   * ends the limit.
+   *
+   * @param timeToLive above zero, at most 100 years
+   */
+  public void put(K key, V value, Duration timeToLive) {
+    cell(key).put(value, timeToLive);
+  }
+
+  /** As {@link #put(Object, Object)}. */
   public CompletableFuture<@Nullable Void> putAsync(K key, V value) {
     return cell(key).put(value).<@Nullable Void>as(done -> null).later();
   }
@@ -173,7 +197,8 @@ public final class ReplicatedMap<K, V> {
   /**
    * This map with reads from this member's own memory, as long as that is fresh enough; else the
    * cluster is asked. Reads see every write that was answered here before, and never go back.
-   * Writes are as usual.
+   * Writes are as usual. The returned map keeps up to 10,000 decoded values and gives all readers
+   * the same objects, so values must be immutable.
    *
    * @param staleAtMost how old an answer may be; 1 ms to 1 hour
    * @throws IllegalStateException within a transaction
@@ -186,6 +211,62 @@ public final class ReplicatedMap<K, V> {
         new NearRequests(cluster, staleAtMost.toMillis()), prefix, keys, values);
   }
 
+  /**
+   * Calls back with every change from now on: each once, in order, one call at a time, on a virtual
+   * thread. A slow listener costs no memory, because it reads the store's history. Its exceptions
+   * are logged.
+   *
+   * @throws IllegalStateException within a transaction
+   */
+  public Subscription listen(Consumer<MapChange<K, V>> listener) {
+    return listen(cluster().state().await().revision(), listener);
+  }
+
+  /**
+   * As {@link #listen(Consumer)}, with every change after a revision. Sends no request.
+   *
+   * @param afterRevision from 0; the last revision of which the program has handled all changes
+   */
+  public Subscription listen(long afterRevision, Consumer<MapChange<K, V>> listener) {
+    if (afterRevision < 0) {
+      throw new IllegalArgumentException("a revision is 0 or more, not " + afterRevision);
+    }
+    cluster().refuseIfWitness();
+    KeyRange range = RangeRequest.prefix(prefix).keys();
+    var subscription =
+        new Subscription(new ChangeCursor(cluster().watches(), range, afterRevision));
+    ProgramThreads threads = requests.threads();
+    threads.callbacks().execute(() -> subscription.run(threads, this::decoded, listener));
+    return subscription;
+  }
+
+  private Requests cluster() {
+    return switch (requests) {
+      case Requests cluster -> cluster;
+      case NearRequests near -> near.cluster();
+      default -> throw new IllegalStateException("a transaction cannot listen");
+    };
+  }
+
+  private MapChange<K, V> decoded(Change change) {
+    KeyValue after = change.after();
+    if (after != null) {
+      return new MapChange.Put<>(
+          change.revision(), key(after), decoder.apply(after), value(change.before()));
+    }
+    KeyValue before = Objects.requireNonNull(change.before());
+    return new MapChange.Remove<>(change.revision(), key(before), decoder.apply(before));
+  }
+
+  private PendingResult<?, @Nullable V> reading(K key) {
+    KeyHandle<V> cell = cell(key);
+    return requests.<@Nullable V>read(view -> value(cell.pair(view)));
+  }
+
+  private @Nullable V value(@Nullable KeyValue pair) {
+    return pair == null ? null : decoder.apply(pair);
+  }
+
   private PendingResult<?, Long> deletion() {
     return requests
         .write(DeleteRangeRequest.prefix(prefix), DeleteRangeResponse.class)
@@ -195,7 +276,7 @@ public final class ReplicatedMap<K, V> {
   private Map<K, V> entries(StoreRequests.Reader view) {
     Map<K, V> entries = new LinkedHashMap<>();
     for (KeyValue pair : view.range(RangeRequest.prefix(prefix)).kvs()) {
-      entries.put(key(pair), KeyHandle.decode(values, pair));
+      entries.put(key(pair), decoder.apply(pair));
     }
     return Collections.unmodifiableMap(entries);
   }

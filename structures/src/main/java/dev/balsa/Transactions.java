@@ -17,8 +17,8 @@ record Transactions(Requests requests) {
   <R extends @Nullable Object> R run(Function<Transaction, R> body) {
     long deadlineNanos = requests.deadlineNanos();
     for (int lost = 0; ; lost++) {
-      TransactionRequests own = new TransactionRequests(requests, requests.state().await());
-      R result = body.apply(new Transaction(own));
+      var own = new Transaction(new TransactionRequests(requests, requests.state().await()));
+      R result = body.apply(own);
       if (own.commit()) {
         return result;
       }

@@ -33,12 +33,12 @@ class LeadershipTest {
 
   @AfterEach
   void close() {
-    leadership.close(1000);
+    leadership.callbacks().close(1000);
   }
 
   private void listen() {
-    leadership.onLeader(term -> calls.add("leader " + term));
-    leadership.onFollower(term -> calls.add("follower " + term));
+    leadership.callbacks().onLeader(term -> calls.add("leader " + term));
+    leadership.callbacks().onFollower(term -> calls.add("follower " + term));
   }
 
   private void becomes(RoleName role, long term) {
@@ -62,21 +62,21 @@ class LeadershipTest {
   @Test
   void aLeaderIsToldOnlyOnceAnEntryOfItsTermIsApplied() throws Exception {
     listen();
-    leadership.start();
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 3);
     applies(2);
-    assertThat(leadership.term()).isZero();
-    assertThat(leadership.await(Duration.ofMillis(1))).isEmpty();
+    assertThat(leadership.callbacks().term()).isZero();
+    assertThat(leadership.callbacks().await(Duration.ofMillis(1))).isEmpty();
     applies(3);
     assertThat(next()).isEqualTo("leader 3");
-    assertThat(leadership.term()).isEqualTo(3);
-    assertThat(leadership.await(Duration.ZERO)).hasValue(3);
+    assertThat(leadership.callbacks().term()).isEqualTo(3);
+    assertThat(leadership.callbacks().await(Duration.ZERO)).hasValue(3);
   }
 
   @Test
   void eachTermIsEndedBeforeTheNextBegins() throws Exception {
     listen();
-    leadership.start();
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 3);
     applies(3);
     assertThat(next()).isEqualTo("leader 3");
@@ -93,12 +93,14 @@ class LeadershipTest {
   void aTermThatIsOverBeforeItsTurnIsLeftOut() throws Exception {
     CountDownLatch blocked = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
-    leadership.onLeader(term -> {
-      blocked.countDown();
-      await(release);
-    });
+    leadership
+        .callbacks()
+        .onLeader(term -> {
+          blocked.countDown();
+          await(release);
+        });
     listen();
-    leadership.start();
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     await(blocked);
@@ -111,7 +113,7 @@ class LeadershipTest {
     release.countDown();
     assertThat(next()).isEqualTo("follower 1");
     assertThat(next()).isEqualTo("leader 5");
-    leadership.close(1000);
+    leadership.callbacks().close(1000);
     assertThat(next()).isEqualTo("follower 5");
     assertThat(calls).isEmpty();
   }
@@ -119,15 +121,17 @@ class LeadershipTest {
   /** The first one has taken the time of the whole term. */
   @Test
   void theNextCallbackIsNotToldOfATermThatHasEndedMeanwhile() throws Exception {
-    leadership.onLeader(term -> {
-      if (term == 1) {
-        becomes(RoleName.FOLLOWER, 2);
-        becomes(RoleName.LEADER, 3);
-        applies(3);
-      }
-    });
+    leadership
+        .callbacks()
+        .onLeader(term -> {
+          if (term == 1) {
+            becomes(RoleName.FOLLOWER, 2);
+            becomes(RoleName.LEADER, 3);
+            applies(3);
+          }
+        });
     listen();
-    leadership.start();
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     assertThat(next()).isEqualTo("follower 1");
@@ -136,32 +140,34 @@ class LeadershipTest {
 
   @Test
   void theLongestTimeIsATimeToWait() throws Exception {
-    leadership.start();
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
-    assertThat(leadership.await(ChronoUnit.FOREVER.getDuration())).hasValue(1);
+    assertThat(leadership.callbacks().await(ChronoUnit.FOREVER.getDuration())).hasValue(1);
   }
 
   @Test
   void whoComesLateIsToldOnce() throws Exception {
-    leadership.start();
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
-    assertThat(leadership.await(Duration.ofSeconds(20))).hasValue(1);
+    assertThat(leadership.callbacks().await(Duration.ofSeconds(20))).hasValue(1);
     listen();
     assertThat(next()).isEqualTo("leader 1");
-    leadership.close(1000);
+    leadership.callbacks().close(1000);
     assertThat(next()).isEqualTo("follower 1");
     assertThat(calls).isEmpty();
   }
 
   @Test
   void aCallbackThatThrowsStopsNothing() throws Exception {
-    leadership.onLeader(term -> {
-      throw new IllegalStateException("a clumsy callback");
-    });
+    leadership
+        .callbacks()
+        .onLeader(term -> {
+          throw new IllegalStateException("a clumsy callback");
+        });
     listen();
-    leadership.start();
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     assertThat(next()).isEqualTo("leader 1");
@@ -173,19 +179,21 @@ class LeadershipTest {
   void closingDoesNotWaitForACallbackForEver() throws Exception {
     CountDownLatch interrupted = new CountDownLatch(1);
     CountDownLatch entered = new CountDownLatch(1);
-    leadership.onLeader(term -> {
-      entered.countDown();
-      try {
-        new CountDownLatch(1).await();
-      } catch (InterruptedException e) {
-        interrupted.countDown();
-      }
-    });
-    leadership.start();
+    leadership
+        .callbacks()
+        .onLeader(term -> {
+          entered.countDown();
+          try {
+            new CountDownLatch(1).await();
+          } catch (InterruptedException e) {
+            interrupted.countDown();
+          }
+        });
+    leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
     await(entered);
-    leadership.close(10);
+    leadership.callbacks().close(10);
     assertThat(interrupted.await(20, TimeUnit.SECONDS)).isTrue();
   }
 

@@ -2,6 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.node.NodeLimits;
@@ -45,5 +46,15 @@ class MemberSettingsTest {
     Cluster cluster = Balsa.cluster("127.0.0.1:8000");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> cluster.settings(MemberSettings.STANDARD.with(large)));
+  }
+
+  @Test
+  void aLeaseLastsTwoSecondsToTenMinutes() {
+    assertThat(MemberSettings.STANDARD.withLeaseSeconds(2).withLeaseSeconds(600).leaseSeconds())
+        .isEqualTo(600);
+    for (int seconds : new int[] {1, 601}) {
+      assertThatThrownBy(() -> MemberSettings.STANDARD.withLeaseSeconds(seconds))
+          .hasMessageContaining("from 2 to 600");
+    }
   }
 }

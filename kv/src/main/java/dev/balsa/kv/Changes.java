@@ -25,10 +25,12 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.kv.requests.ResponseOp;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The changes of one command to a store: invisible to readers until it is complete, dropped if it
@@ -75,6 +77,7 @@ final class Changes {
       new Access(before, caller).check(request);
       return switch (request) {
         case PutSequentialRequest put -> putSequential(put);
+        case TakeRequest take -> take(take);
         case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
         case ControlRequest control -> new ControlChanges(before, draft).run(control);
@@ -135,6 +138,33 @@ final class Changes {
     Bytes key = PutSequentialRequest.key(prefix, number);
     put(PutRequest.of(key, request.value()));
     return new PutSequentialResponse(draft.revision(), key);
+  }
+
+  private RangeResponse take(TakeRequest request) {
+    List<KeyValue> free = new ArrayList<>(1);
+    before.scan(
+        RangeRequest.prefix(request.prefix()).keys(),
+        pair -> {
+          budget.visit();
+          if (before.get(request.marker(pair.key())) == null) {
+            free.add(pair);
+          }
+          return free.isEmpty();
+        });
+    if (!free.isEmpty()) {
+      KeyValue element = free.getFirst();
+      budget.answer(element);
+      if (request.lease() == 0) {
+        draft.delete(element);
+      } else {
+        put(
+            PutRequest.of(request.marker(element.key()), request.holder())
+                .withLease(request.lease()));
+        draft.put(element, element.key(), element.value(), element.lease());
+        free.set(0, Objects.requireNonNull(draft.tree().find(element.key())));
+      }
+    }
+    return new RangeResponse(draft.revision(), free, false, free.size());
   }
 
   private AddResponse add(AddRequest request) {

@@ -11,6 +11,7 @@ import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ record LimitCheck(StoreLimits limits) {
     return switch (request) {
       case PutRequest put -> pair(put.key(), put.value());
       case PutSequentialRequest put -> pair(put.prefix(), put.value());
+      case TakeRequest take -> keys(take.prefix(), take.markerPrefix());
       case AddRequest add -> pair(add.key(), Bytes.EMPTY);
       case RangeRequest range -> keys(range.key(), range.rangeEnd());
       case DeleteRangeRequest delete -> keys(delete.key(), delete.rangeEnd());

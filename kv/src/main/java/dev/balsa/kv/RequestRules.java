@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +40,7 @@ final class RequestRules {
     return switch (request) {
       case PutRequest put -> put(put);
       case PutSequentialRequest put -> key(put.prefix());
+      case TakeRequest take -> key(take.prefix().isEmpty() ? take.prefix() : take.markerPrefix());
       case AddRequest add -> key(add.key());
       case RangeRequest range -> key(range.key());
       case DeleteRangeRequest delete -> key(delete.key());

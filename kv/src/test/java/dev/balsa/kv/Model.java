@@ -29,6 +29,7 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.kv.requests.ResponseOp;
 import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
@@ -96,6 +97,7 @@ final class Model {
       case RangeRequest range -> range(range);
       case DeleteRangeRequest delete -> delete(delete);
       case PutSequentialRequest put -> sequential(put);
+      case TakeRequest take -> throw new IllegalArgumentException("TakeTest judges " + take);
       case AddRequest add -> add(add);
       case ControlRequest control -> control(control);
       case TxnRequest txn -> {

@@ -34,6 +34,12 @@ public interface ProgramThreads extends NanoClock {
    */
   boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
 
+  /** The wall clock, in milliseconds. It may jump, and goes on while the machine is suspended. */
+  long wallMillis();
+
+  /** A random number of 63 bits, above 0. */
+  long randomId();
+
   /** Runs each task on a thread of its own, which may block. */
   Executor callbacks();
 

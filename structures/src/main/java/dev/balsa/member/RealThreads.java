@@ -2,6 +2,7 @@ package dev.balsa.member;
 
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionTicker;
+import java.security.SecureRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,12 +20,23 @@ public final class RealThreads implements ProgramThreads {
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("balsa-answer-", 0).factory());
 
   private final NanoClock clock = NanoClock.system();
+  private final SecureRandom random = new SecureRandom();
 
   private RealThreads() {}
 
   @Override
   public long nanos() {
     return clock.nanos();
+  }
+
+  @Override
+  public long wallMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public long randomId() {
+    return random.nextLong(1, Long.MAX_VALUE);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.balsa.requests;
 
 import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.Uninterruptibly;
 import dev.balsa.node.RequestException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,8 +15,21 @@ import java.util.concurrent.TimeUnit;
 public record BlockingCall(ProgramThreads threads, long longestMillis) {
   /** The answer, or the exception the request ended with. */
   public <A> A join(CompletableFuture<A> answer) {
+    return result(answer, () -> hasEnded(answer));
+  }
+
+  /** The same, but an interrupt only leaves the thread's flag set. */
+  <A> A joinUninterruptibly(CompletableFuture<A> answer) {
+    return result(answer, () -> Uninterruptibly.await(() -> hasEnded(answer)));
+  }
+
+  private boolean hasEnded(CompletableFuture<?> answer) throws InterruptedException {
+    return threads.await(answer, TimeUnit.MILLISECONDS.toNanos(longestMillis));
+  }
+
+  private <A> A result(CompletableFuture<A> answer, Uninterruptibly.Wait wait) {
     try {
-      if (!threads.await(answer, TimeUnit.MILLISECONDS.toNanos(longestMillis))) {
+      if (!wait.run()) {
         throw new RequestException.Unknown(
             "no answer within "
                 + longestMillis

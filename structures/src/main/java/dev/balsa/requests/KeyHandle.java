@@ -10,6 +10,8 @@ import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutResponse;
 import dev.balsa.kv.requests.RangeRequest;
@@ -18,6 +20,7 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
 import dev.balsa.node.RequestException.NotDone;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +42,19 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
 
   public PendingResult<?, PutResponse> put(T value) {
     return requests.write(PutRequest.of(key, codec.encode(value)), PutResponse.class);
+  }
+
+  /** Puts a value that the cluster removes after a time. */
+  public void put(T value, Duration timeToLive) {
+    PutRequest put = PutRequest.of(key, codec.encode(value));
+    try {
+      requests.write(put.withLease(requests.expiryLease(timeToLive)), PutResponse.class).await();
+    } catch (KvException refused) {
+      refused.throwUnless(KvError.LEASE_NOT_FOUND);
+      throw new NotDone(
+          NotDone.Reason.LOST,
+          "the time to live of " + key + " ended before the put arrived; it is safe to try again");
+    }
   }
 
   /** Puts a value if there is none; answers with the one that is there, or null if it was put. */
@@ -125,7 +141,8 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     }
   }
 
-  private @Nullable KeyValue pair(StoreRequests.Reader view) {
+  /** The pair of the key in a state, or null. */
+  public @Nullable KeyValue pair(StoreRequests.Reader view) {
     return first(view.range(RangeRequest.of(key)));
   }
 

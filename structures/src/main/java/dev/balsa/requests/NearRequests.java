@@ -5,6 +5,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.member.ProgramThreads;
+import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,5 +48,10 @@ public record NearRequests(Requests cluster, long staleMillisMax) implements Sto
   @Override
   public boolean isOver(long deadlineNanos) {
     return cluster.isOver(deadlineNanos);
+  }
+
+  @Override
+  public long expiryLease(Duration timeToLive) {
+    return cluster.expiryLease(timeToLive);
   }
 }

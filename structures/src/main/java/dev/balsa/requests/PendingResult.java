@@ -35,6 +35,16 @@ public final class PendingResult<A, T extends @Nullable Object> {
     return meaning.apply(blockingCall.join(request.get()));
   }
 
+  /** As {@link #await}, for an answer that an interrupt must not lose. */
+  public T awaitUninterruptibly() {
+    return meaning.apply(blockingCall.joinUninterruptibly(request.get()));
+  }
+
+  /** Sends the request. The future ends on a thread of the node, so programs never get it. */
+  public CompletableFuture<T> send() {
+    return request.get().thenApply(meaning);
+  }
+
   /**
    * Sends the request; the meaning and the caller's callbacks run on {@link
    * ProgramThreads#callbacks}.

@@ -17,11 +17,12 @@ import dev.balsa.node.Consistency;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
-import dev.balsa.node.ReadResult;
 import dev.balsa.node.sessions.ClientSession;
 import dev.balsa.node.sessions.SessionCommand;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ public final class Requests implements StoreRequests {
   private final ClientSession session;
   private final Turns turns;
   private final RequestObservers observers;
+  private final KeyWatches watches;
+  private final ExpiryLeases expiryLeases = new ExpiryLeases(this);
+
+  /** The store has every write that was answered before this time; saves asking the applier. */
+  private final AtomicLong freshNanos = new AtomicLong(Long.MIN_VALUE);
 
   public Requests(RunningMember member, MemberSettings memberSettings, RequestObservers observers) {
     int timeoutMillis = memberSettings.node().timeouts().requestTimeoutMillis();
@@ -67,6 +73,7 @@ public final class Requests implements StoreRequests {
     this.blockingCall = new BlockingCall(threads, 2L * timeoutMillis + 1000);
     this.turns = new Turns(threads);
     this.observers = observers;
+    this.watches = new KeyWatches(store);
   }
 
   /** The longest command that leaves room for the bytes of a session. */
@@ -80,6 +87,15 @@ public final class Requests implements StoreRequests {
   public <R extends Response> PendingResult<Bytes, R> write(Request request, Class<R> kind) {
     return new PendingResult<>(
         () -> observers.write(session, request, Commands.encode(request, limits)),
+        result -> Commands.decodeResponse(result).as(kind),
+        blockingCall);
+  }
+
+  /** A request that may be applied twice. It bypasses the session, so it waits behind no write. */
+  public <R extends Response> PendingResult<Bytes, R> writeIdempotent(
+      Request request, Class<R> kind) {
+    return new PendingResult<>(
+        () -> node.propose(Commands.encode(request, limits)),
         result -> Commands.decodeResponse(result).as(kind),
         blockingCall);
   }
@@ -130,21 +146,44 @@ public final class Requests implements StoreRequests {
   }
 
   /** The state as it was at most so long ago; without a message, if this member is as fresh. */
-  public PendingResult<ReadResult<StoreView>, StoreView> state(long staleMillisMax) {
-    return new PendingResult<>(
-        () -> node.read(Consistency.bounded(staleMillisMax), store::view),
-        ReadResult::value,
-        blockingCall);
+  public PendingResult<?, StoreView> state(long staleMillisMax) {
+    Consistency bounded = Consistency.bounded(staleMillisMax);
+    return result(() -> {
+      long nowNanos = threads.nanos();
+      if (freshNanos.get() >= nowNanos - TimeUnit.MILLISECONDS.toNanos(staleMillisMax)) {
+        watches.requireOpen();
+        return CompletableFuture.completedFuture(store.view());
+      }
+      return node.read(bounded, store::view)
+          .thenApply(read -> {
+            long asOfNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(read.staleMillis());
+            freshNanos.accumulateAndGet(asOfNanos, Math::max);
+            return read.value();
+          });
+    });
+  }
+
+  /** A witness has an empty store, which would look like an empty cluster. Its node refuses. */
+  public void refuseIfWitness() {
+    if (node.status().witness()) {
+      blockingCall.join(node.read(Consistency.LOCAL, store::view));
+    }
+  }
+
+  public KeyWatches watches() {
+    return watches;
+  }
+
+  @Override
+  public long expiryLease(Duration timeToLive) {
+    return expiryLeases.outliving(timeToLive);
   }
 
   /** A read of this member's own memory. */
   @Override
   public <T extends @Nullable Object> LocalRead<T> local(Function<Reader, T> question) {
     NodeStatus status = node.status();
-    if (status.witness()) {
-      // A witness has an empty store, which would look like an empty cluster. Its node refuses.
-      blockingCall.join(node.read(Consistency.LOCAL, store::view));
-    }
+    refuseIfWitness();
     T value = question.apply(store.view()::range);
     return new LocalRead<>(
         value,

@@ -7,6 +7,7 @@ import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.member.ProgramThreads;
+import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ public interface StoreRequests {
 
   /** A read of this member's own memory. */
   <T extends @Nullable Object> LocalRead<T> local(Function<Reader, T> question);
+
+  /** The id of a lease that lives at least so long from now, and is not renewed. */
+  long expiryLease(Duration timeToLive);
 
   /** Waits until a call may read a key and then change it. */
   Turns.Turn turn(Bytes key);

@@ -9,6 +9,9 @@ import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.PutSequentialResponse;
@@ -17,9 +20,11 @@ import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
 import dev.balsa.member.ProgramThreads;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,6 +84,8 @@ public final class TransactionRequests implements StoreRequests {
         }
         written.add(put.key());
       }
+      case TakeRequest take ->
+          throw new IllegalArgumentException("a transaction cannot hold " + take);
       case AddRequest add -> {
         noteRead(RangeRequest.of(add.key()));
         written.add(add.key());
@@ -151,11 +158,29 @@ public final class TransactionRequests implements StoreRequests {
 
   private <T extends @Nullable Object> PendingResult<?, T> result(Supplier<T> work) {
     return cluster.result(() -> {
-      if (isOver) {
-        throw new IllegalStateException("the transaction is over");
-      }
+      requireOpen();
       return CompletableFuture.completedFuture(work.get());
     });
+  }
+
+  private void requireOpen() {
+    if (isOver) {
+      throw new IllegalStateException("the transaction is over");
+    }
+  }
+
+  /** Adds a condition for the commit. */
+  public void require(Compare condition) {
+    requireOpen();
+    conditions.add(condition);
+  }
+
+  @Override
+  public long expiryLease(Duration timeToLive) {
+    long id = cluster.expiryLease(timeToLive);
+    // The copy may be older than the lease, and would refuse the put.
+    now = now.attempt(new LeaseGrantRequest(id, 1)).after();
+    return id;
   }
 
   /** Does all of it, or nothing; returns whether it is done. */
@@ -165,16 +190,22 @@ public final class TransactionRequests implements StoreRequests {
     for (Bytes key : written) {
       List<KeyValue> pair = now.range(RangeRequest.of(key)).kvs();
       if (!pair.isEmpty()) {
-        writes.add(PutRequest.of(key, pair.getFirst().value()));
+        writes.add(PutRequest.of(key, pair.getFirst().value()).withLease(pair.getFirst().lease()));
       } else if (!before.range(RangeRequest.of(key)).kvs().isEmpty()) {
         writes.add(DeleteRangeRequest.of(key));
       }
     }
-    return writes.isEmpty()
-        || cluster
-            .write(new TxnRequest(List.copyOf(conditions), writes, List.of()), TxnResponse.class)
-            .await()
-            .succeeded();
+    try {
+      return writes.isEmpty()
+          || cluster
+              .write(new TxnRequest(List.copyOf(conditions), writes, List.of()), TxnResponse.class)
+              .await()
+              .succeeded();
+    } catch (KvException refused) {
+      // A time to live has ended while the body ran. The next run gets a new lease.
+      refused.throwUnless(KvError.LEASE_NOT_FOUND);
+      return false;
+    }
   }
 
   @Override

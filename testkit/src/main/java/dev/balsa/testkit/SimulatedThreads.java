@@ -29,6 +29,16 @@ final class SimulatedThreads implements ProgramThreads {
   }
 
   @Override
+  public long wallMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(nanos());
+  }
+
+  @Override
+  public long randomId() {
+    return scheduler.randomId();
+  }
+
+  @Override
   public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
     member.checkRuns(ThreadScheduler.isOwn());
     return scheduler.await(member, future, nanos);

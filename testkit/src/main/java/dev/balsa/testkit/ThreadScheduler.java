@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -49,6 +50,7 @@ final class ThreadScheduler {
   private static final ThreadLocal<@Nullable SimulatedMember> OWNER = new ThreadLocal<>();
 
   private final World world;
+  private final SplittableRandom ids = new SplittableRandom(1);
 
   private final ArrayDeque<ProgramThread> ready = new ArrayDeque<>();
   private final Set<ProgramThread> waiting = new LinkedHashSet<>();
@@ -111,6 +113,11 @@ final class ThreadScheduler {
   /** Whether the calling thread belongs to a member, and not to the test. */
   static boolean isOwn() {
     return OWNER.get() != null;
+  }
+
+  /** The next of a sequence that is the same in each run. */
+  synchronized long randomId() {
+    return ids.nextLong(1, Long.MAX_VALUE);
   }
 
   /** The simulated time. */

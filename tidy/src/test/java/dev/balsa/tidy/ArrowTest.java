@@ -57,6 +57,8 @@ final class ArrowTest {
           "structures",
           "telemetry",
           "structures",
+          "recipes",
+          "structures",
           "requests",
           "structures",
           "etcd",

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class RequestCodec {
   private static final int PUT_SEQUENTIAL = 5;
   private static final int ADD = 6;
   private static final int CONTROL = 7;
+  private static final int TAKE = 8;
 
   private RequestCodec() {}
 
@@ -38,6 +40,8 @@ public final class RequestCodec {
     return switch (request) {
       case PutRequest put -> 48 + put.key().length() + put.value().length();
       case PutSequentialRequest put -> 48 + put.prefix().length() + put.value().length();
+      case TakeRequest take ->
+          48 + take.prefix().length() + take.markerPrefix().length() + take.holder().length();
       case AddRequest add -> 32 + add.key().length();
       case RangeRequest range -> 64 + range.key().length() + range.rangeEnd().length();
       case DeleteRangeRequest delete -> 32 + delete.key().length() + delete.rangeEnd().length();
@@ -59,6 +63,13 @@ public final class RequestCodec {
         out.octet(PUT_SEQUENTIAL);
         out.bytes(put.prefix());
         out.bytes(put.value());
+      }
+      case TakeRequest take -> {
+        out.octet(TAKE);
+        out.bytes(take.prefix());
+        out.bytes(take.markerPrefix());
+        out.anyLong(take.lease());
+        out.bytes(take.holder());
       }
       case AddRequest add -> {
         out.octet(ADD);
@@ -89,6 +100,12 @@ public final class RequestCodec {
     int type = in.octet("type");
     return switch (type) {
       case PUT_SEQUENTIAL -> new PutSequentialRequest(in.bytes("prefix"), in.bytes("value"));
+      case TAKE ->
+          new TakeRequest(
+              in.bytes("prefix"),
+              in.bytes("marker prefix"),
+              in.anyLong("lease"),
+              in.bytes("holder"));
       case ADD -> new AddRequest(in.bytes("key"), in.anyLong("delta"));
       case CONTROL -> ControlCodec.readRequest(in);
       default -> readOp(type, in, 1);

@@ -16,4 +16,11 @@ public final class KvException extends RuntimeException {
   public KvError error() {
     return error;
   }
+
+  /** Throws this exception again unless it has the error that the caller can handle. */
+  public void throwUnless(KvError expected) {
+    if (error != expected) {
+      throw this;
+    }
+  }
 }

@@ -26,4 +26,9 @@ public record PutRequest(
   public PutRequest withPrevKv() {
     return new PutRequest(key, value, lease, true, ignoreValue, ignoreLease);
   }
+
+  /** The same request with the key on a lease, or on none if it is 0. */
+  public PutRequest withLease(long newLease) {
+    return new PutRequest(key, value, newLease, prevKv, ignoreValue, ignoreLease);
+  }
 }

@@ -2,4 +2,4 @@ package dev.balsa.kv.requests;
 
 /** A client's request to the store. */
 public sealed interface Request
-    permits RequestOp, PutSequentialRequest, AddRequest, ControlRequest {}
+    permits RequestOp, PutSequentialRequest, AddRequest, TakeRequest, ControlRequest {}

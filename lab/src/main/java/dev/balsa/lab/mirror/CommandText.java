@@ -8,13 +8,16 @@ import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.PutSequentialResponse;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
 import dev.balsa.machine.MachineCommand;
@@ -127,6 +130,7 @@ public final class CommandText {
     switch (request) {
       case PutRequest put -> fields.put(key(put.key()), value(put.value()));
       case PutSequentialRequest put -> fields.put(key(put.prefix()) + "+", value(put.value()));
+      case TakeRequest take -> fields.put(key(take.prefix()) + "-", "null");
       case AddRequest add -> fields.put(key(add.key()), (add.delta() < 0 ? "" : "+") + add.delta());
       case DeleteRangeRequest delete -> fields.put(range(delete), "null");
       case TxnRequest txn -> {
@@ -167,6 +171,15 @@ public final class CommandText {
       }
       case PutSequentialRequest put ->
           fields.put(response.as(PutSequentialResponse.class).key(), value(put.value()));
+      case TakeRequest take -> {
+        for (KeyValue element : response.as(RangeResponse.class).kvs()) {
+          if (take.lease() == 0) {
+            fields.remove(element.key());
+          } else {
+            fields.put(take.marker(element.key()), value(take.holder()));
+          }
+        }
+      }
       case AddRequest add ->
           fields.put(add.key(), Long.toString(response.as(AddResponse.class).sum()));
       case DeleteRangeRequest delete -> {

@@ -10,6 +10,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import java.util.stream.Stream;
 
@@ -41,6 +42,7 @@ public final class AnswerRoom {
     return switch (request) {
       case PutRequest put -> put.prevKv() ? bytes(put.key(), Bytes.EMPTY, now) : 0;
       case PutSequentialRequest put -> 0;
+      case TakeRequest take -> 0;
       case AddRequest add -> 0;
       case ControlRequest control -> 0;
       case DeleteRangeRequest delete ->

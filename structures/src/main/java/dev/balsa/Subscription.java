@@ -1,0 +1,72 @@
+package dev.balsa;
+
+import dev.balsa.kv.Change;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.member.Deadline;
+import dev.balsa.member.ProgramThreads;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.requests.ChangeCursor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A listener of a {@link ReplicatedMap}, until it is closed or its member stops. Safe for use by
+ * many threads.
+ */
+public final class Subscription implements AutoCloseable {
+  private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
+
+  private final ChangeCursor cursor;
+  private volatile boolean isClosed;
+
+  Subscription(ChangeCursor cursor) {
+    this.cursor = cursor;
+  }
+
+  /** Calls the listener until the end, on this thread. */
+  <K, V> void run(
+      ProgramThreads threads,
+      Function<Change, MapChange<K, V>> decoder,
+      Consumer<MapChange<K, V>> listener) {
+    try (cursor) {
+      while (!isClosed) {
+        ChangeCursor.Batch batch = cursor.next(Deadline.never(threads));
+        if (batch.gapRevision() != 0) {
+          tell(listener, new MapChange.Gap<>(batch.gapRevision()));
+        }
+        batch.changes().forEach(change -> tell(listener, decoded(change, decoder)));
+      }
+    } catch (InterruptedException | NotDone stopped) {
+      // A listener ends with its member.
+    }
+  }
+
+  private static <K, V> MapChange<K, V> decoded(
+      Change change, Function<Change, MapChange<K, V>> decoder) {
+    try {
+      return decoder.apply(change);
+    } catch (RuntimeException unreadable) {
+      LOGGER.log(System.Logger.Level.WARNING, "a listener gets a gap: " + unreadable.getMessage());
+      return new MapChange.Gap<>(change.revision());
+    }
+  }
+
+  private <C> void tell(Consumer<C> listener, C change) {
+    try {
+      if (!isClosed) {
+        listener.accept(change);
+      }
+    } catch (RuntimeException thrown) {
+      LOGGER.log(System.Logger.Level.WARNING, "a listener threw; it gets the next change", thrown);
+    }
+    // A flag that the listener has left set would end the subscription without a word.
+    Thread.interrupted();
+  }
+
+  /** Ends the calls. Does not wait for one that has begun. Idempotent. */
+  @Override
+  public void close() {
+    isClosed = true;
+    cursor.close();
+  }
+}

@@ -1,0 +1,140 @@
+package dev.balsa.recipes.holds;
+
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRenewResponse;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.Response;
+import dev.balsa.member.Deadline;
+import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.Signal;
+import dev.balsa.node.RequestException;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.requests.Requests;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** One lease of a member, from its grant until it is lost. Safe for use by many threads. */
+final class GrantedLease {
+  private static final String NOT_FOUND = "the lease of the member was revoked or has expired";
+  private static final int RENEWALS_PER_TTL = 3;
+
+  /** A renewal without an answer is repeated so often within one time to live. */
+  private static final int REPEATS_PER_TTL = 20;
+
+  private final Requests requests;
+  private final ProgramThreads threads;
+  private final long id;
+  private final AtomicLong names = new AtomicLong();
+  private final Signal lost = new Signal();
+  private final Set<LeasedKey> keys = new LinkedHashSet<>();
+  private volatile Renewal answered;
+  private volatile @Nullable String lossReason;
+
+  GrantedLease(Requests requests, long id, Renewal grant) {
+    this.requests = requests;
+    this.threads = requests.threads();
+    this.id = id;
+    this.answered = grant;
+  }
+
+  long id() {
+    return id;
+  }
+
+  /** A name that no other attempt of any member gets: {@code LEASE.17}. */
+  String nextName() {
+    return Long.toHexString(id) + "." + names.incrementAndGet();
+  }
+
+  /** Whether the lease certainly exists. Once false, it stays false. */
+  boolean isValid() {
+    if (lossReason == null && !answered.covers(threads.wallMillis(), threads.nanos())) {
+      lose("the member could not renew its lease in time");
+    }
+    return lossReason == null;
+  }
+
+  @Nullable String lossReason() {
+    return lossReason;
+  }
+
+  /** Ends all holds on the lease. Never blocks. */
+  void lose(String reason) {
+    List<LeasedKey> ended;
+    synchronized (this) {
+      if (lossReason != null) {
+        return;
+      }
+      lossReason = reason;
+      ended = List.copyOf(keys);
+    }
+    ended.forEach(key -> key.lose(reason));
+    lost.raise();
+  }
+
+  /**
+   * Sends a request that names this lease, and waits for the answer.
+   *
+   * @throws RequestException as every request, and if the cluster does not know the lease
+   */
+  <R extends Response> R write(Request request, Class<R> kind) {
+    try {
+      return requests.write(request, kind).await();
+    } catch (KvException refused) {
+      refused.throwUnless(KvError.LEASE_NOT_FOUND);
+      lose(NOT_FOUND);
+      throw new NotDone(NotDone.Reason.SESSION_EXPIRED, NOT_FOUND + "; it is safe to try again");
+    }
+  }
+
+  synchronized void attach(LeasedKey key) {
+    keys.add(key);
+  }
+
+  synchronized void detach(LeasedKey key) {
+    keys.remove(key);
+  }
+
+  /** Renews the lease until it is lost. */
+  void keepAlive() throws InterruptedException {
+    long ttlNanos = TimeUnit.SECONDS.toNanos(answered.ttlSeconds());
+    while (isValid()) {
+      Renewal last = answered;
+      long nowNanos = threads.nanos();
+      long ageNanos = nowNanos - last.sentNanos();
+      long restNanos = ttlNanos / RENEWALS_PER_TTL - ageNanos;
+      if (restNanos <= 0) {
+        renew();
+        restNanos = Math.min(ttlNanos / REPEATS_PER_TTL, last.certainNanos() - ageNanos);
+      }
+      lost.await(new Deadline(threads, nowNanos, restNanos));
+    }
+  }
+
+  private void renew() {
+    Renewal sent = Renewal.sentNow(threads, answered.ttlSeconds());
+    var unused =
+        requests
+            .writeIdempotent(new LeaseRenewRequest(List.of(id)), LeaseRenewResponse.class)
+            .send()
+            .thenAccept(response -> {
+              if (response.ttlSeconds().getFirst() <= 0) {
+                lose(NOT_FOUND);
+              } else if (isValid()) {
+                extend(sent);
+              }
+            });
+  }
+
+  private synchronized void extend(Renewal renewal) {
+    if (renewal.sentNanos() - answered.sentNanos() > 0) {
+      answered = renewal;
+    }
+  }
+}

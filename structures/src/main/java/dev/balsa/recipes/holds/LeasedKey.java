@@ -1,0 +1,276 @@
+package dev.balsa.recipes.holds;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.DeleteRangeResponse;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutResponse;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.member.Deadline;
+import dev.balsa.member.Signal;
+import dev.balsa.node.RequestException;
+import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LockLostException;
+import dev.balsa.requests.KeyWatches;
+import dev.balsa.requests.PendingResult;
+import dev.balsa.requests.Requests;
+import dev.balsa.requests.TransactionRequests;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key on the member's lease: a waiter at first, and a hold once its turn has come. Its create
+ * revision is the token. Safe for use by many threads.
+ */
+public sealed class LeasedKey implements Hold permits ReceivedElement {
+  private static final System.Logger LOGGER = AsyncLogger.of(LeasedKey.class);
+  private static final String DELETED = "its key was deleted";
+
+  final Requests requests;
+  private final GrantedLease lease;
+  private final Bytes key;
+  private final long token;
+  private final Signal changed;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /** Ends with the reason of the loss, and never if the key is closed first. */
+  private final CompletableFuture<String> loss = new CompletableFuture<>();
+
+  private volatile KeyWatches.@Nullable Watch watch;
+
+  /** While this program deletes the key together with other writes, its absence is no loss. */
+  private volatile boolean isDeleting;
+
+  LeasedKey(Requests requests, GrantedLease lease, Bytes key, long token, Signal changed) {
+    this.requests = requests;
+    this.lease = lease;
+    this.key = key;
+    this.token = token;
+    this.changed = changed;
+  }
+
+  /**
+   * Writes a new key below a prefix. Tries again until the deadline, but at least once; a failed
+   * attempt leaves no key behind.
+   *
+   * @param changed is raised when the key changes or is lost
+   * @throws RequestException if the cluster does not answer in time
+   */
+  public static LeasedKey create(
+      RecipeContext context, Bytes prefix, String value, Deadline deadline, Signal changed)
+      throws InterruptedException {
+    return Retries.until(
+        deadline,
+        () -> {
+          GrantedLease lease = context.lease().get();
+          Bytes key = Bytes.utf8(prefix.utf8() + lease.nextName());
+          long revision = put(context.requests(), lease, key, value);
+          LeasedKey created = new LeasedKey(context.requests(), lease, key, revision, changed);
+          created.watch();
+          return created;
+        });
+  }
+
+  private static long put(Requests requests, GrantedLease lease, Bytes key, String value) {
+    PutRequest put = PutRequest.of(key, Bytes.utf8(value)).withLease(lease.id());
+    try {
+      return lease.write(put, PutResponse.class).revision();
+    } catch (Unknown unknown) {
+      // The session applies the put before this deletion, or never.
+      Retries.inBackground(
+          requests.threads(),
+          lease::isValid,
+          requests.write(DeleteRangeRequest.of(key), DeleteRangeResponse.class)::await);
+      throw unknown;
+    }
+  }
+
+  /** From now on the end of the lease, or a deletion of the key, is a loss. */
+  final void watch() {
+    watch = requests.watches().watch(KeyRange.of(key, Bytes.EMPTY), this::check);
+    lease.attach(this);
+    check();
+    if (!isHeld()) {
+      unwatch();
+    }
+  }
+
+  private void unwatch() {
+    lease.detach(this);
+    KeyWatches.Watch open = watch;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  private void check() {
+    if (!existsIn(requests.watches().view()) && !isDeleting) {
+      lose(DELETED);
+    }
+    changed.raise();
+  }
+
+  final boolean existsIn(StoreView view) {
+    KeyValue pair = view.get(key);
+    return pair != null && pair.createRevision() == token;
+  }
+
+  final void lose(String reason) {
+    if (!isClosed.get() && loss.complete(reason)) {
+      unwatch();
+      changed.raise();
+    }
+  }
+
+  public final Bytes key() {
+    return key;
+  }
+
+  /** The condition that this very key exists, and not a later one with its name. */
+  final Compare exists() {
+    return Compare.of(key, Compare.Target.CREATE, Compare.Relation.EQUAL, token);
+  }
+
+  @Override
+  public final long token() {
+    return token;
+  }
+
+  @Override
+  public final boolean isHeld() {
+    if (!lease.isValid()) {
+      lose(Objects.requireNonNull(lease.lossReason()));
+    }
+    return !loss.isDone() && !isClosed.get();
+  }
+
+  /**
+   * Checks that this is held.
+   *
+   * @throws LockLostException if not
+   */
+  public final void requireHeld() {
+    if (!isHeld()) {
+      throw ended(loss.getNow("the program has released it"));
+    }
+  }
+
+  /**
+   * Lets a transaction commit only while this key exists.
+   *
+   * @throws LockLostException if it has ended already
+   */
+  public final void requireIn(TransactionRequests transaction) {
+    check();
+    requireHeld();
+    transaction.require(exists());
+  }
+
+  final LockLostException ended(String reason) {
+    return new LockLostException(this + " has ended: " + reason);
+  }
+
+  @Override
+  public final Hold onLost(Runnable action) {
+    whenLost(() ->
+        requests
+            .threads()
+            .callbacks()
+            .execute(() -> {
+              try {
+                action.run();
+              } catch (RuntimeException thrown) {
+                LOGGER.log(System.Logger.Level.WARNING, "onLost of " + this + " threw", thrown);
+              }
+            }));
+    return this;
+  }
+
+  /** As {@link #onLost}, but on the thread that notices the loss; the action must not block. */
+  public final void whenLost(Runnable action) {
+    var unused = loss.thenRun(action);
+  }
+
+  /**
+   * Runs a request that deletes the key if it succeeds, and then closes this without a request.
+   *
+   * @return whether it succeeded
+   */
+  public final boolean closeBy(BooleanSupplier request) {
+    isDeleting = true;
+    try {
+      boolean isDeleted = request.getAsBoolean();
+      if (isDeleted) {
+        isClosed.set(true);
+        unwatch();
+      }
+      return isDeleted;
+    } finally {
+      isDeleting = false;
+      check();
+    }
+  }
+
+  @Override
+  public final void close() {
+    if (!release()) {
+      throw ended(loss.getNow(DELETED));
+    }
+  }
+
+  /** As {@link #close}, but returns false in place of the exception. */
+  private boolean release() {
+    boolean wasHeld = isHeld();
+    if (isClosed.getAndSet(true)) {
+      return true;
+    }
+    unwatch();
+    if (!wasHeld) {
+      return false;
+    }
+    try {
+      return deletion().await().succeeded();
+    } catch (RequestException unanswered) {
+      Retries.inBackground(requests.threads(), lease::isValid, deletion()::await);
+      return true;
+    }
+  }
+
+  /** Deletes the key in the background, unless it was closed or lost before. */
+  public final void abandon() {
+    if (isHeld() && !isClosed.getAndSet(true)) {
+      unwatch();
+      // Sent by this thread, so that its next attempt does not find the key.
+      var unused =
+          deletion()
+              .send()
+              .whenComplete((response, failure) -> {
+                if (failure != null) {
+                  Retries.inBackground(requests.threads(), lease::isValid, deletion()::await);
+                }
+              });
+    }
+  }
+
+  final PendingResult<?, TxnResponse> deletion() {
+    return requests.write(
+        new TxnRequest(List.of(exists()), List.of(DeleteRangeRequest.of(key)), List.of()),
+        TxnResponse.class);
+  }
+
+  @Override
+  public final String toString() {
+    return "the hold " + key.utf8() + " with token " + token;
+  }
+}

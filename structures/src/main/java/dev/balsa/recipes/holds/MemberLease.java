@@ -1,0 +1,197 @@
+package dev.balsa.recipes.holds;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseGrantResponse;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutResponse;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.member.ProgramThreads;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RaftNode;
+import dev.balsa.node.RequestException;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.requests.PendingResult;
+import dev.balsa.requests.Requests;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one lease for all holds of a member. It is granted when a recipe first needs it, and again
+ * after it was lost. Safe for use by many threads.
+ */
+public final class MemberLease {
+  /*
+   * Each lease carries the key /lease/MEMBER/LEASE, so that the member's next process finds it. That
+   * process has the lock on the data directory, which proves that the one before it has ended. So it
+   * revokes the old lease, and waiters need not wait until it expires.
+   */
+
+  private static final System.Logger LOGGER = AsyncLogger.of(MemberLease.class);
+  private static final long REVOKE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long REPLAY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final String STOPPED = "the member has stopped";
+
+  private final Requests requests;
+  private final ProgramThreads threads;
+  private final Bytes prefix;
+  private final int ttlSeconds;
+  private @Nullable CompletableFuture<GrantedLease> granting;
+  private volatile @Nullable GrantedLease granted;
+  private volatile long newestId;
+  private volatile boolean isStopped;
+
+  /** Sends nothing yet. The prefix is that of the keys that name this member's leases. */
+  public MemberLease(Requests requests, Bytes prefix, int ttlSeconds) {
+    this.requests = requests;
+    this.threads = requests.threads();
+    this.prefix = prefix;
+    this.ttlSeconds = ttlSeconds;
+  }
+
+  /**
+   * The lease, after a grant if there is no valid one.
+   *
+   * @throws RequestException if the cluster does not answer
+   */
+  GrantedLease get() {
+    GrantedLease present = granted;
+    return present != null && present.isValid()
+        ? present
+        : requests.result(() -> successor(present)).await();
+  }
+
+  private synchronized CompletableFuture<GrantedLease> successor(@Nullable GrantedLease lost) {
+    if (isStopped) {
+      throw new NotDone(NotDone.Reason.STOPPED, STOPPED);
+    }
+    if (granting == null || (granting.isDone() && Objects.equals(granted, lost))) {
+      CompletableFuture<GrantedLease> next = new CompletableFuture<>();
+      granting = next;
+      // A virtual thread would not renew while those of the program keep all carriers busy.
+      threads.start("balsa-lease", () -> run(next));
+    }
+    return granting;
+  }
+
+  private void run(CompletableFuture<GrantedLease> result) {
+    GrantedLease lease;
+    try {
+      lease = grant();
+    } catch (RuntimeException failure) {
+      result.completeExceptionally(failure);
+      return;
+    }
+    granted = lease;
+    if (isStopped) {
+      lease.lose(STOPPED);
+    }
+    result.complete(lease);
+    try {
+      lease.keepAlive();
+    } catch (InterruptedException e) {
+      lease.lose("the thread that renews the lease was interrupted");
+    }
+    if (!isStopped) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "all holds on lease %x are lost: %s".formatted(lease.id(), lease.lossReason()));
+      revokeInBackground(lease.id());
+    }
+  }
+
+  private GrantedLease grant() {
+    while (true) {
+      long id = threads.randomId();
+      newestId = id;
+      Renewal sent = Renewal.sentNow(threads, ttlSeconds);
+      requests.write(new LeaseGrantRequest(id, ttlSeconds), LeaseGrantResponse.class).await();
+      Bytes key = Bytes.utf8(prefix.utf8() + Long.toHexString(id));
+      try {
+        requests.write(PutRequest.of(key, Bytes.EMPTY).withLease(id), PutResponse.class).await();
+        return new GrantedLease(requests, id, sent);
+      } catch (KvException refused) {
+        refused.throwUnless(KvError.LEASE_NOT_FOUND);
+      }
+    }
+  }
+
+  private PendingResult<?, RevisionResponse> revocation(long id) {
+    return requests.writeIdempotent(new LeaseRevokeRequest(id), RevisionResponse.class);
+  }
+
+  private void revokeInBackground(long id) {
+    Retries.inBackground(
+        threads,
+        () -> !isStopped,
+        () -> {
+          try {
+            revocation(id).await();
+          } catch (KvException refused) {
+            refused.throwUnless(KvError.LEASE_NOT_FOUND);
+          }
+        });
+  }
+
+  /**
+   * Revokes the leases of this member's earlier processes, in the background. Sends nothing if
+   * there are none: a process used a lease only after it had applied the lease's key, so the
+   * member's own log has that key.
+   */
+  public void revokeEarlier(RaftNode node) {
+    long lastIndex = node.status().core().lastIndex();
+    if (lastIndex == 0) {
+      return;
+    }
+    threads
+        .callbacks()
+        .execute(() -> {
+          try {
+            while (!isStopped && isReplaying(node.status(), lastIndex)) {
+              threads.await(new CompletableFuture<>(), REPLAY_POLL_NANOS);
+            }
+          } catch (InterruptedException leftToExpire) {
+            return;
+          }
+          for (KeyValue pair : requests.watches().view().range(RangeRequest.prefix(prefix)).kvs()) {
+            if (pair.lease() != newestId) {
+              revokeInBackground(pair.lease());
+            }
+          }
+        });
+  }
+
+  private static boolean isReplaying(NodeStatus status, long lastIndex) {
+    return status.appliedIndex() < Math.min(lastIndex, status.core().lastIndex());
+  }
+
+  /** Ends all holds, and grants no further lease. Never blocks. */
+  public void stop() {
+    isStopped = true;
+    GrantedLease last = granted;
+    if (last != null) {
+      last.lose(STOPPED);
+    }
+  }
+
+  /** Stops, and gives the cluster half a second to revoke the lease. Else it expires. */
+  public void close() {
+    boolean wasRunning = !isStopped;
+    stop();
+    if (wasRunning && newestId != 0) {
+      try {
+        threads.await(revocation(newestId).send(), REVOKE_NANOS_MAX);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.balsa.recipes.holds;
+
+import dev.balsa.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.member.Deadline;
+import dev.balsa.member.Signal;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.recipes.Delivery;
+import dev.balsa.requests.KeyWatches;
+import dev.balsa.requests.Requests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes elements from a queue.
+ *
+ * @param prefix of the elements
+ * @param takenPrefix of the keys that mark elements as handed out
+ */
+public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPrefix) {
+  /** Removes the first free element; null if the time is over. */
+  public @Nullable KeyValue take(Deadline deadline) throws InterruptedException {
+    return await(
+        () ->
+            element(
+                context.requests().write(removal(), RangeResponse.class).awaitUninterruptibly()),
+        deadline);
+  }
+
+  /** Marks the first free element as handed out; null if the time is over. */
+  public <T> @Nullable Delivery<T> receive(Codec<T> codec, Deadline deadline)
+      throws InterruptedException {
+    while (true) {
+      try {
+        return await(() -> mark(codec), deadline);
+      } catch (Unknown unknown) {
+        Retries.pauseOrThrow(unknown, deadline);
+      }
+    }
+  }
+
+  private TakeRequest removal() {
+    return new TakeRequest(prefix, takenPrefix, 0, Bytes.EMPTY);
+  }
+
+  private static @Nullable KeyValue element(RangeResponse response) {
+    return response.kvs().isEmpty() ? null : response.kvs().getFirst();
+  }
+
+  private <T> @Nullable Delivery<T> mark(Codec<T> codec) {
+    Requests requests = context.requests();
+    GrantedLease lease = context.lease().get();
+    TakeRequest take =
+        new TakeRequest(prefix, takenPrefix, lease.id(), Bytes.utf8(lease.nextName()));
+    KeyValue element;
+    try {
+      element = element(lease.write(take, RangeResponse.class));
+    } catch (Unknown unknown) {
+      Retries.inBackground(requests.threads(), lease::isValid, () -> unmark(lease, take.holder()));
+      throw unknown;
+    }
+    if (element == null) {
+      return null;
+    }
+    var delivery =
+        new ReceivedElement<>(requests, lease, take.marker(element.key()), element, codec);
+    delivery.watch();
+    return delivery.isHeld() ? delivery : null;
+  }
+
+  /** Gives back the element that an unanswered request may have marked. */
+  private void unmark(GrantedLease lease, Bytes holder) {
+    Requests requests = context.requests();
+    // The session applies the unanswered request before this empty one, or never.
+    requests.write(new TxnRequest(List.of(), List.of(), List.of()), TxnResponse.class).await();
+    for (KeyValue marker : context.view().range(RangeRequest.prefix(takenPrefix)).kvs()) {
+      if (marker.value().equals(holder)) {
+        new LeasedKey(requests, lease, marker.key(), marker.createRevision(), new Signal())
+            .deletion()
+            .await();
+      }
+    }
+  }
+
+  private <R> @Nullable R await(Supplier<@Nullable R> attempt, Deadline deadline)
+      throws InterruptedException {
+    while (true) {
+      Retries.throwIfInterrupted();
+      try {
+        // Only the cluster can tell that the queue is empty.
+        boolean mayHave =
+            hasFree(context.view()) || hasFree(context.requests().state().awaitUninterruptibly());
+        R result = mayHave ? attempt.get() : null;
+        return result != null || deadline.isOver() ? result : awaitIdle(attempt, deadline);
+      } catch (NotDone failure) {
+        Retries.pauseOrThrow(failure, deadline);
+      }
+    }
+  }
+
+  private <R> @Nullable R awaitIdle(Supplier<@Nullable R> attempt, Deadline deadline)
+      throws InterruptedException {
+    Signal changed = new Signal();
+    IdleConsumers idle = context.idleConsumers();
+    KeyWatches watches = context.requests().watches();
+    List<KeyWatches.Watch> open = new ArrayList<>();
+    idle.add(prefix, changed);
+    try {
+      while (!idle.isFirst(prefix, changed) && !deadline.isOver()) {
+        changed.await(deadline);
+      }
+      open.add(watches.watch(RangeRequest.prefix(prefix).keys(), changed::raise));
+      open.add(watches.watch(RangeRequest.prefix(takenPrefix).keys(), changed::raise));
+      R result = null;
+      while (result == null && !deadline.isOver()) {
+        Retries.throwIfInterrupted();
+        watches.requireOpen();
+        if (hasFree(watches.view())) {
+          result = attempt.get();
+        } else {
+          changed.await(deadline);
+        }
+      }
+      return result;
+    } finally {
+      open.forEach(KeyWatches.Watch::close);
+      idle.remove(prefix, changed);
+    }
+  }
+
+  private boolean hasFree(StoreView view) {
+    // Counting is quick, but a marker outlives an element that a client has deleted by hand.
+    return view.count(prefix, KeyRange.prefixEnd(prefix))
+            > view.count(takenPrefix, KeyRange.prefixEnd(takenPrefix))
+        || view.range(RangeRequest.prefix(prefix)).kvs().stream()
+            .anyMatch(pair -> view.get(removal().marker(pair.key())) == null);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.balsa.recipes.holds;
+
+import dev.balsa.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.member.Signal;
+import dev.balsa.recipes.Delivery;
+import dev.balsa.recipes.LockLostException;
+import dev.balsa.requests.KeyHandle;
+import dev.balsa.requests.Requests;
+import dev.balsa.requests.StoreRequests;
+import dev.balsa.requests.TransactionRequests;
+import java.util.List;
+
+/** An element of a queue, and the key that marks it as handed out to this program. */
+public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
+  private static final String CHANGED = "a client has changed or deleted its keys";
+
+  private final KeyValue element;
+  private final Codec<T> codec;
+
+  ReceivedElement(
+      Requests requests, GrantedLease lease, Bytes marker, KeyValue element, Codec<T> codec) {
+    super(requests, lease, marker, element.modRevision(), new Signal());
+    this.element = element;
+    this.codec = codec;
+  }
+
+  @Override
+  public T value() {
+    return KeyHandle.decode(codec, element);
+  }
+
+  @Override
+  public int attempt() {
+    return (int) Math.min(element.version() - 1, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public void done() {
+    requireHeld();
+    if (!closeBy(() -> remove(requests))) {
+      throw refused();
+    }
+  }
+
+  /**
+   * Lets a transaction remove the element.
+   *
+   * @throws LockLostException if the delivery has ended
+   */
+  public void doneIn(TransactionRequests transaction) {
+    requireIn(transaction);
+    if (!remove(transaction)) {
+      throw refused();
+    }
+  }
+
+  private LockLostException refused() {
+    requireHeld();
+    abandon();
+    return ended(CHANGED);
+  }
+
+  private boolean remove(StoreRequests target) {
+    List<Compare> isOwn = List.of(exists(), Compare.unchanged(element.key(), token()));
+    List<RequestOp> deletions =
+        List.of(DeleteRangeRequest.of(element.key()), DeleteRangeRequest.of(key()));
+    return target
+        .write(new TxnRequest(isOwn, deletions, List.of()), TxnResponse.class)
+        .await()
+        .succeeded();
+  }
+}

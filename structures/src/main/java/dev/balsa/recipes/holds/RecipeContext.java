@@ -1,0 +1,61 @@
+package dev.balsa.recipes.holds;
+
+import dev.balsa.kv.StoreView;
+import dev.balsa.member.Deadline;
+import dev.balsa.recipes.Election;
+import dev.balsa.requests.Requests;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The state that all recipes of one member share. So two objects for one name behave as one.
+ *
+ * @param address of the member; keys carry it, so that people see who holds or waits
+ * @param elections those in which the member stands, oldest first
+ */
+public record RecipeContext(
+    Requests requests,
+    MemberLease lease,
+    String address,
+    ThreadHolds threadHolds,
+    IdleConsumers idleConsumers,
+    Set<Election> elections) {
+  public RecipeContext(Requests requests, MemberLease lease, String address) {
+    this(
+        requests,
+        lease,
+        address,
+        new ThreadHolds(),
+        new IdleConsumers(),
+        Collections.synchronizedSet(new LinkedHashSet<>()));
+  }
+
+  /** The state of this member, which has every write that was answered here. */
+  public StoreView view() {
+    return requests.watches().view();
+  }
+
+  public Deadline deadline(Duration time) {
+    return Deadline.after(requests.threads(), time);
+  }
+
+  public Deadline noDeadline() {
+    return Deadline.never(requests.threads());
+  }
+
+  /** Ends all holds, waits and listeners, because the node has stopped. Never blocks. */
+  public void stop() {
+    lease.stop();
+    requests.watches().close();
+  }
+
+  /** Tells leaders that they lead no more, and then gives up all holds. */
+  public void close() {
+    List.copyOf(elections).forEach(Election::close);
+    lease.close();
+    stop();
+  }
+}

@@ -1,0 +1,72 @@
+package dev.balsa.recipes.holds;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.recipes.Hold;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+
+/** The locks that threads have taken as {@link Lock}s. Each method is about the calling thread. */
+public final class ThreadHolds {
+  private record Owner(Bytes prefix, Thread thread) {}
+
+  private static final class Entered {
+    private final LeasedKey hold;
+    private final String mode;
+    private long count = 1;
+
+    Entered(LeasedKey hold, String mode) {
+      this.hold = hold;
+      this.mode = mode;
+    }
+  }
+
+  private final Map<Owner, Entered> entered = new ConcurrentHashMap<>();
+
+  private static Owner owner(Bytes prefix) {
+    return new Owner(prefix, Thread.currentThread());
+  }
+
+  /** Notes the first entry. The mode tells the two sides of a read-write lock apart. */
+  public void enter(Bytes prefix, String mode, LeasedKey hold) {
+    entered.put(owner(prefix), new Entered(hold, mode));
+  }
+
+  /** Enters once more; false if the thread does not have the lock. */
+  public boolean reenter(Bytes prefix, String mode) {
+    Entered found = entered.get(owner(prefix));
+    if (found == null) {
+      return false;
+    }
+    if (!found.mode.equals(mode)) {
+      throw new IllegalStateException(
+          "this thread has the other side of "
+              + prefix.utf8()
+              + " and would wait for itself; unlock that first");
+    }
+    found.hold.requireHeld();
+    found.count++;
+    return true;
+  }
+
+  /** Leaves once, and closes the hold with the last time. */
+  public void leave(Bytes prefix, String mode) {
+    Entered found = find(prefix, mode);
+    if (--found.count == 0) {
+      entered.remove(owner(prefix));
+      found.hold.close();
+    }
+  }
+
+  public Hold current(Bytes prefix, String mode) {
+    return find(prefix, mode).hold;
+  }
+
+  private Entered find(Bytes prefix, String mode) {
+    Entered found = entered.get(owner(prefix));
+    if (found == null || !found.mode.equals(mode)) {
+      throw new IllegalMonitorStateException("this thread has not locked " + prefix.utf8());
+    }
+    return found;
+  }
+}

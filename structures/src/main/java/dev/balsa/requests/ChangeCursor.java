@@ -1,0 +1,97 @@
+package dev.balsa.requests;
+
+import dev.balsa.kv.Change;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.watch.WatchRequest;
+import dev.balsa.kv.watch.WatchResponse;
+import dev.balsa.kv.watch.WatchSink;
+import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.member.Deadline;
+import dev.balsa.member.Signal;
+import dev.balsa.node.RequestException.NotDone;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the changes of some keys from the history, batch by batch. For one thread; any thread may
+ * close it.
+ */
+public final class ChangeCursor implements AutoCloseable {
+  /**
+   * The changes of whole revisions, or a gap.
+   *
+   * @param gapRevision changes up to this revision are left out, because some are compacted; or 0
+   */
+  public record Batch(List<Change> changes, long gapRevision) {
+    private static final Batch EMPTY = new Batch(List.of(), 0);
+  }
+
+  private final KeyWatches watches;
+  private final KeyRange keys;
+  private final Signal arrived = new Signal();
+  private final WatchStream stream;
+
+  /** The hub sends no further batch while one is here. Guarded by the watches. */
+  private @Nullable Batch unread;
+
+  public ChangeCursor(KeyWatches watches, KeyRange keys, long afterRevision) {
+    this.watches = watches;
+    this.keys = keys;
+    synchronized (watches) {
+      this.stream = watches.open(new Sink(), arrived::raise);
+      stream.create(WatchRequest.of(keys, afterRevision + 1));
+      watches.drain();
+    }
+  }
+
+  /**
+   * Waits for the next batch. It is empty at the deadline, after a close, and sometimes before.
+   *
+   * @throws NotDone if the member has stopped
+   */
+  public Batch next(Deadline deadline) throws InterruptedException {
+    watches.requireOpen();
+    arrived.await(deadline);
+    synchronized (watches) {
+      Batch batch = unread;
+      if (batch == null) {
+        return Batch.EMPTY;
+      }
+      unread = null;
+      stream.onReady();
+      watches.drain();
+      return batch;
+    }
+  }
+
+  @Override
+  public void close() {
+    watches.end(stream);
+    arrived.raise();
+  }
+
+  private final class Sink implements WatchSink {
+    @Override
+    public boolean isReady() {
+      return unread == null;
+    }
+
+    @Override
+    public void send(WatchResponse response) {
+      StoreView view = watches.hub().view();
+      // The changes of the compacted revision itself have lost the values that they replaced.
+      if (response instanceof WatchResponse.Events events
+          && events.changes().getFirst().revision() > view.compactRevision()) {
+        unread = new Batch(events.changes(), 0);
+        arrived.raise();
+      } else if (response instanceof WatchResponse.Events
+          || response instanceof WatchResponse.Compacted) {
+        unread = new Batch(List.of(), view.revision());
+        stream.cancel(response.watchId());
+        stream.create(WatchRequest.of(keys, view.revision() + 1));
+        arrived.raise();
+      }
+    }
+  }
+}

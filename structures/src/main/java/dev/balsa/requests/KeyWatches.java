@@ -1,0 +1,130 @@
+package dev.balsa.requests;
+
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.watch.WatchHub;
+import dev.balsa.kv.watch.WatchLimits;
+import dev.balsa.kv.watch.WatchRequest;
+import dev.balsa.kv.watch.WatchResponse;
+import dev.balsa.kv.watch.WatchSink;
+import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.node.RequestException.NotDone;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link WatchHub} for the structures of a member. The applier turns it, and only wakes
+ * threads; a member that has never watched a key pays nothing. Safe for use by many threads: this
+ * object is the lock of the hub and its streams.
+ */
+public final class KeyWatches {
+  /** Only the member's own program makes these watchers, so the hub refuses none. */
+  private static final WatchLimits LIMITS = WatchLimits.DEFAULT.withWatcherBytesMax(Long.MAX_VALUE);
+
+  /** Runs an action after changes of some keys, until it is closed. */
+  public final class Watch implements AutoCloseable {
+    private final KeyRange keys;
+    private final Runnable action;
+    private final WatchStream stream;
+
+    private Watch(KeyRange keys, Runnable action) {
+      this.keys = keys;
+      this.action = action;
+      this.stream = open(this::on, action);
+    }
+
+    private void on(WatchResponse response) {
+      if (response instanceof WatchResponse.Compacted) {
+        stream.create(WatchRequest.of(keys, 0));
+      }
+      if (!(response instanceof WatchResponse.Created)) {
+        action.run();
+      }
+    }
+
+    @Override
+    public void close() {
+      end(stream);
+    }
+  }
+
+  private final Store store;
+  private final Map<WatchStream, Runnable> closeActions = new LinkedHashMap<>();
+  private @Nullable WatchHub hub;
+  private volatile boolean isClosed;
+
+  KeyWatches(Store store) {
+    this.store = store;
+  }
+
+  /**
+   * The present state of this member. A caller that watches first and then reads misses nothing.
+   */
+  public StoreView view() {
+    return store.view();
+  }
+
+  /**
+   * Watches keys from now on.
+   *
+   * @param action also runs if they only may have changed, and when the member stops; must not
+   *     block
+   */
+  public synchronized Watch watch(KeyRange keys, Runnable action) {
+    Watch watch = new Watch(keys, action);
+    watch.stream.create(WatchRequest.of(keys, 0));
+    return watch;
+  }
+
+  synchronized WatchStream open(WatchSink sink, Runnable onClose) {
+    WatchStream stream = hub().open(sink);
+    closeActions.put(stream, onClose);
+    return stream;
+  }
+
+  synchronized void end(WatchStream stream) {
+    if (closeActions.remove(stream) != null) {
+      stream.close();
+    }
+  }
+
+  synchronized WatchHub hub() {
+    if (hub == null) {
+      store.addListener(this::advance);
+      hub = new WatchHub(store.view(), LIMITS);
+    }
+    return hub;
+  }
+
+  private synchronized void advance(StoreView view) {
+    hub().advance(view, 0);
+    drain();
+  }
+
+  synchronized void drain() {
+    WatchHub open = hub();
+    while (open.hasWork()) {
+      open.turn();
+    }
+  }
+
+  /**
+   * Checks that changes can still come.
+   *
+   * @throws NotDone if the member has stopped
+   */
+  public void requireOpen() {
+    if (isClosed) {
+      throw new NotDone(NotDone.Reason.STOPPED, "the member has stopped");
+    }
+  }
+
+  /** Wakes all threads that wait for changes. */
+  public synchronized void close() {
+    isClosed = true;
+    List.copyOf(closeActions.values()).forEach(Runnable::run);
+  }
+}

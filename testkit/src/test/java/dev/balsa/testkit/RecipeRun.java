@@ -1,0 +1,239 @@
+package dev.balsa.testkit;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.node.RaftNode;
+import dev.balsa.node.RequestException;
+import dev.balsa.recipes.LockLostException;
+import dev.balsa.simulator.CalmPlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * One seed: three programs on each of three members repeat a step, while clocks run unevenly and
+ * members are killed, paused and cut off, often for longer than their lease.
+ */
+public final class RecipeRun implements AutoCloseable {
+  /** For {@code MethodSource}. */
+  public static final String SEEDS = "dev.balsa.testkit.RecipeRun#seeds";
+
+  private static final int MEMBERS = 3;
+  private static final int PROGRAMS = 3;
+  private static final int FAULTS = 5;
+  private static final int CHECK_MILLIS = 100;
+
+  /** The work that each program repeats. */
+  @FunctionalInterface
+  public interface Step {
+    void run(Program program) throws Exception;
+  }
+
+  /** One thread on one process of a member. */
+  public final class Program {
+    public final Balsa balsa;
+    private final int member;
+    private boolean isAlive = true;
+    private boolean isFinished;
+
+    private Program(int member) {
+      this.member = member;
+      this.balsa = cluster.member(member);
+    }
+
+    public boolean isAlive() {
+      return isAlive;
+    }
+
+    /** Sleeps for a random time below a bound. */
+    public void sleep(int millisMax) {
+      try {
+        processes
+            .get(balsa.raftNode())
+            .threads()
+            .await(new CompletableFuture<>(), ofMillis(random.nextInt(millisMax)).toNanos());
+      } catch (InterruptedException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    /** Works for a while. Faults prefer a member that works, and the work outlasts them. */
+    public void work() {
+      worker = member;
+      do {
+        sleep(500);
+      } while (victim == member);
+    }
+  }
+
+  public final TestCluster cluster;
+  public final SplittableRandom random;
+  private final Map<RaftNode, SimulatedMember> processes = new HashMap<>();
+  private final List<Program> programs = new ArrayList<>();
+  private final List<Throwable> failures = new ArrayList<>();
+  private Runnable invariant = () -> {};
+  private int worker = 1;
+  private int victim;
+  private int steps;
+  private boolean isOver;
+
+  public RecipeRun(long seed) {
+    random = new SplittableRandom(seed);
+    cluster =
+        new TestCluster(MEMBERS, program -> program, CalmPlan.withSnapshots(seed, MEMBERS), null);
+    cluster.onStart(process -> processes.put(process.node(), process));
+    for (int member = 1; member <= MEMBERS; member++) {
+      cluster.clock(member, random.nextDouble(0.995, 1.005));
+    }
+  }
+
+  static LongStream seeds() {
+    Long one = Long.getLong("balsa.seed");
+    return one != null
+        ? LongStream.of(one)
+        : LongStream.rangeClosed(1, Long.getLong("balsa.seeds", 4));
+  }
+
+  /** Checks something ten times in each simulated second. */
+  public void always(Runnable check) {
+    invariant = check;
+  }
+
+  /** Fails the run from a callback, whose exceptions the library would only log. */
+  public void check(boolean holds, String property) {
+    if (!holds) {
+      failures.add(new AssertionError(property));
+    }
+  }
+
+  /** Plays the faults. Afterwards every step must end, and no waiter or hold may be left. */
+  public void play(Step step) {
+    for (int member = 1; member <= MEMBERS; member++) {
+      startPrograms(member, step);
+    }
+    for (int i = 0; i < FAULTS; i++) {
+      pass(random.nextInt(2000, 5000));
+      victim = random.nextBoolean() ? worker : 1 + random.nextInt(MEMBERS);
+      strike(step);
+      victim = 0;
+    }
+    isOver = true;
+    eventually(
+        "every waiter is served",
+        () -> programs.stream().allMatch(each -> each.isFinished || !each.isAlive));
+    eventually("no key is left behind", this::hasOnlyLeaseNames);
+    assertThat(steps).as("completed steps").isGreaterThan(10);
+    cluster.settle();
+    pass(CHECK_MILLIS);
+  }
+
+  private boolean hasOnlyLeaseNames() {
+    return cluster
+        .member(1)
+        .store()
+        .range(RangeRequest.range(Bytes.utf8("/"), KeyRange.NO_END))
+        .kvs()
+        .stream()
+        .allMatch(pair -> pair.lease() == 0 || pair.key().utf8().startsWith("/lease/"));
+  }
+
+  private void strike(Step step) {
+    int millis = random.nextBoolean() ? random.nextInt(3000) : random.nextInt(9000, 16_000);
+    switch (random.nextInt(6)) {
+      case 0 -> restart(cluster::kill, millis, step);
+      case 1 -> restart(cluster::powerOff, millis, step);
+      case 2 -> {
+        cluster.pause(victim);
+        pass(millis);
+        cluster.resume(victim);
+      }
+      case 3 -> cutOff(millis);
+      case 4 -> {
+        cluster.cut(victim % MEMBERS + 1);
+        cutOff(millis);
+      }
+      default -> {
+        // The others commit its requests at once, and it learns of that seconds later.
+        cluster.slowDisk(victim, ofSeconds(2));
+        pass(5000);
+        cutOff(millis);
+        cluster.slowDisk(victim, Duration.ZERO);
+      }
+    }
+  }
+
+  private void cutOff(int millis) {
+    cluster.cut(victim);
+    pass(millis);
+    cluster.heal();
+  }
+
+  private void restart(Consumer<Integer> end, int millis, Step step) {
+    programs.stream().filter(each -> each.member == victim).forEach(each -> each.isAlive = false);
+    end.accept(victim);
+    pass(millis);
+    cluster.start(victim);
+    startPrograms(victim, step);
+  }
+
+  private void startPrograms(int member, Step step) {
+    for (int i = 0; i < PROGRAMS; i++) {
+      Program program = new Program(member);
+      programs.add(program);
+      var unused = program.balsa.async(() -> repeat(program, step));
+    }
+  }
+
+  private Program repeat(Program program, Step step) {
+    while (!isOver) {
+      program.sleep(2000);
+      try {
+        step.run(program);
+        steps++;
+      } catch (RequestException | LockLostException | TimeoutException allowed) {
+        // Each model judges the effects of such a step by itself.
+      } catch (Exception | AssertionError wrong) {
+        failures.add(wrong);
+      }
+    }
+    program.isFinished = true;
+    return program;
+  }
+
+  private void eventually(String property, BooleanSupplier holds) {
+    for (int seconds = 0; !holds.getAsBoolean(); seconds++) {
+      check(seconds < 60, property);
+      pass(1000);
+    }
+  }
+
+  private void pass(int millis) {
+    for (int left = millis; left > 0; left -= CHECK_MILLIS) {
+      cluster.advance(ofMillis(Math.min(left, CHECK_MILLIS)));
+      invariant.run();
+      if (!failures.isEmpty()) {
+        throw new AssertionError(
+            failures.getFirst().getMessage() + " at " + cluster.elapsed(), failures.getFirst());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

@@ -1,0 +1,239 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.MapChange;
+import dev.balsa.ReplicatedMap;
+import dev.balsa.ReplicatedSet;
+import dev.balsa.kv.Change;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.testkit.RecipeRun;
+import dev.balsa.testkit.RecipeRun.Program;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The models of the recipes that need no hold. */
+class DataSeedsTest {
+  /** Calls that each get the next place in one order: 1, 2, 3. */
+  private static final class Places {
+    private final TreeSet<Long> answered = new TreeSet<>(Set.of(0L));
+    private long begun;
+
+    void take(Supplier<Long> call) {
+      long before = answered.last();
+      begun++;
+      try {
+        long place = call.get();
+        assertThat(place)
+            .as("each call counts once, in real-time order")
+            .isBetween(before + 1, begun);
+        assertThat(answered.add(place)).as("no two calls have one place").isTrue();
+      } catch (NotDone nothingHappened) {
+        begun--;
+        throw nothingHappened;
+      }
+    }
+  }
+
+  static Stream<Change> history(RecipeRun run, String prefix) {
+    return run.cluster.member(1).store().view().history().from(1).stream()
+        .filter(change -> change.key().utf8().startsWith(prefix));
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void counterLatchAndIds(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Places sums = new Places();
+      Places counts = new Places();
+      Set<Long> ids = new HashSet<>();
+      run.play(program -> {
+        switch (run.random.nextInt(3)) {
+          case 0 -> sums.take(() -> program.balsa.counter("c").add(1));
+          case 1 -> counts.take(() -> 9999 - program.balsa.latch("l", 9999).countDown());
+          default -> assertThat(ids.add(program.balsa.ids("i").next())).as("no id twice").isTrue();
+        }
+      });
+    }
+  }
+
+  /** Each transaction claims the first free number. It depends only on a key that is absent. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void transactions(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Places places = new Places();
+      AtomicLong names = new AtomicLong();
+      run.play(program ->
+          places.take(() -> {
+            long known = places.answered.last();
+            return program.balsa.transaction(tx -> {
+              ReplicatedSet<Long> claimed = program.balsa.set("s", Long.class).in(tx);
+              assertThat(known == 0 || claimed.contains(known))
+                  .as("answered writes are seen")
+                  .isTrue();
+              long number = known + 1;
+              while (!claimed.add(number)) {
+                number++;
+              }
+              program
+                  .balsa
+                  .multimap("m", Long.class)
+                  .in(tx)
+                  .put("" + number, names.incrementAndGet());
+              program.sleep(50);
+              return number;
+            });
+          }));
+      assertThat(history(run, "m/").map(Change::revision))
+          .as("all or nothing")
+          .isEqualTo(history(run, "s/").map(Change::revision).toList());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void takes(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      AtomicLong next = new AtomicLong();
+      AtomicInteger unanswered = new AtomicInteger();
+      List<Long> taken = new ArrayList<>();
+      run.play(program -> {
+        ReplicatedQueue<Long> queue = program.balsa.queue("q", Long.class);
+        if (run.random.nextBoolean()) {
+          queue.put(next.incrementAndGet());
+        } else {
+          unanswered.incrementAndGet();
+          Optional.ofNullable(queue.poll(ofSeconds(2))).ifPresent(taken::add);
+          unanswered.decrementAndGet();
+        }
+      });
+      List<Long> removed = values(history(run, "q:").map(Change::before));
+      assertThat(values(history(run, "q:").map(Change::after)))
+          .as("first in, first out")
+          .startsWith(removed.toArray(Long[]::new));
+      assertThat(taken)
+          .as("at most once")
+          .doesNotHaveDuplicates()
+          .isSubsetOf(removed)
+          .hasSizeGreaterThanOrEqualTo(removed.size() - unanswered.get());
+    }
+  }
+
+  private static List<Long> values(Stream<@Nullable KeyValue> pairs) {
+    return pairs.filter(Objects::nonNull).map(pair -> Long.valueOf(pair.value().utf8())).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void timeToLive(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      AtomicLong names = new AtomicLong();
+      run.play(program -> {
+        ReplicatedMap<String, Long> map = program.balsa.map("m", Long.class);
+        String key = "" + names.incrementAndGet();
+        Duration timeToLive = ofMillis(run.random.nextInt(1, 6000));
+        Duration earliest = run.cluster.elapsed().plus(timeToLive);
+        map.put(key, 1L, timeToLive);
+        while (map.local(key).value() != null) {
+          program.sleep(300);
+        }
+        assertThat(run.cluster.elapsed())
+            .as("no entry ends early")
+            .isGreaterThanOrEqualTo(earliest);
+      });
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void listeners(long seed) {
+    record Heard(long after, List<String> changes) {}
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Map<Program, Heard> heard = new LinkedHashMap<>();
+      run.play(program -> {
+        ReplicatedMap<String, Integer> map = program.balsa.map("m", Integer.class);
+        if (!heard.containsKey(program)) {
+          long after = Math.max(0, program.balsa.store().revision() - run.random.nextInt(3));
+          Heard own = new Heard(after, new ArrayList<>());
+          heard.put(program, own);
+          map.listen(after, change -> own.changes.add(change.toString()));
+        }
+        if (run.random.nextInt(10) == 0) {
+          map.clear();
+        } else {
+          map.put("" + run.random.nextInt(5), run.random.nextInt(1000));
+        }
+      });
+      heard.forEach((program, own) ->
+          assertThat(own.changes)
+              .as("a listener hears the history")
+              .isEqualTo(
+                  history(run, "m/")
+                      .filter(change -> change.revision() > own.after)
+                      .limit(program.isAlive() ? Long.MAX_VALUE : own.changes.size())
+                      .map(DataSeedsTest::text)
+                      .toList()));
+    }
+  }
+
+  private static String text(Change change) {
+    String key = change.key().utf8().substring(2);
+    String before = change.before() == null ? null : change.before().value().utf8();
+    return change.after() == null
+        ? new MapChange.Remove<>(change.revision(), key, before).toString()
+        : new MapChange.Put<>(change.revision(), key, change.after().value().utf8(), before)
+            .toString();
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void nearCache(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Map<Balsa, ReplicatedMap<String, Long>> caches = new HashMap<>();
+      Map<Balsa, Long> seen = new HashMap<>();
+      TreeMap<Duration, Long> answered = new TreeMap<>(Map.of(ofSeconds(-9), 0L));
+      run.cluster.member(1).map("m", Long.class).put("x", 0L);
+      run.play(program -> {
+        var near =
+            caches.computeIfAbsent(
+                program.balsa, balsa -> balsa.map("m", Long.class).near(ofSeconds(1)));
+        if (run.random.nextBoolean()) {
+          long written = near.compute("x", number -> number + 1);
+          seen.merge(program.balsa, written, Math::max);
+          answered.put(run.cluster.elapsed(), written);
+        }
+        long known = seen.getOrDefault(program.balsa, 0L);
+        long old = answered.floorEntry(run.cluster.elapsed().minusMillis(1010)).getValue();
+        long read = near.get("x");
+        assertThat(read)
+            .as("reads show own writes and never go back")
+            .isGreaterThanOrEqualTo(known);
+        assertThat(read).as("reads are at most a second old").isGreaterThanOrEqualTo(old);
+        seen.merge(program.balsa, read, Math::max);
+      });
+    }
+  }
+}

@@ -1,0 +1,240 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.recipes.Delivery;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedReadWriteLock;
+import dev.balsa.recipes.Election;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.testkit.RecipeRun;
+import dev.balsa.testkit.RecipeRun.Program;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The invariants of the recipes that stand on the member's lease. */
+class HoldSeedsTest {
+  /**
+   * All holds of one name. A hold never comes back, so a check at each grant finds every overlap.
+   */
+  private static final class Holders {
+    private record Held(Program program, Hold hold, int permits) {}
+
+    private final List<Held> all = new ArrayList<>();
+    private final int capacity;
+
+    Holders(int capacity) {
+      this.capacity = capacity;
+    }
+
+    void add(Program program, Hold hold, int permits) {
+      List<Held> held =
+          all.stream().filter(each -> each.program.isAlive() && each.hold.isHeld()).toList();
+      assertThat(permits + held.stream().mapToInt(Held::permits).sum())
+          .as("holders exclude each other")
+          .isLessThanOrEqualTo(capacity);
+      assertThat(all)
+          .as("tokens rise")
+          .allMatch(each -> each.permits + permits <= capacity || each.hold.token() < hold.token());
+      all.add(new Held(program, hold, permits));
+    }
+
+    void work(Program program, @Nullable Hold hold, int permits) {
+      if (hold != null) {
+        try (hold) {
+          add(program, hold, permits);
+          program.work();
+        }
+      }
+    }
+  }
+
+  private static @Nullable Hold acquire(RecipeRun run, DistributedLock lock)
+      throws InterruptedException {
+    return run.random.nextBoolean()
+        ? lock.acquire()
+        : lock.tryAcquire(ofSeconds(run.random.nextInt(3)));
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void lock(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Holders holders = new Holders(1);
+      run.play(program -> holders.work(program, acquire(run, program.balsa.lock("l")), 1));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void readWriteLock(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Holders holders = new Holders(100);
+      run.play(program -> {
+        DistributedReadWriteLock lock = program.balsa.readWriteLock("l");
+        boolean writes = run.random.nextInt(3) == 0;
+        holders.work(
+            program, acquire(run, writes ? lock.writeLock() : lock.readLock()), writes ? 100 : 1);
+      });
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void semaphore(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Holders holders = new Holders(4);
+      run.play(program -> {
+        int permits = 1 + run.random.nextInt(3);
+        holders.work(program, program.balsa.semaphore("s", 4).acquire(permits), permits);
+      });
+      assertThat(run.cluster.member(1).semaphore("s", 4).available()).isEqualTo(4);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void guardedWrites(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      run.play(program -> {
+        try (Hold hold = program.balsa.lock("l").acquire()) {
+          program.balsa.transaction(tx -> {
+            tx.require(hold);
+            program.work();
+            program.balsa.counter("token").in(tx).set(hold.token());
+            return true;
+          });
+        }
+      });
+      assertThat(
+              DataSeedsTest.history(run, "token")
+                  .map(change -> Long.valueOf(change.after().value().utf8())))
+          .as("no holder writes after the next one")
+          .isNotEmpty()
+          .isSorted();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void election(long seed) {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      Map<Program, Election> standing = new LinkedHashMap<>();
+      AtomicInteger terms = new AtomicInteger();
+      run.always(() ->
+          run.check(
+              standing.keySet().stream()
+                      .filter(each -> each.isAlive() && standing.get(each).isLeader())
+                      .count()
+                  <= 1,
+              "one leader at a time"));
+      run.play(program -> {
+        AtomicLong told = new AtomicLong();
+        try (Election election = program.balsa.election("e")) {
+          standing.put(program, election);
+          election.onFollower(
+              token -> run.check(told.getAndSet(0) == token, "callbacks alternate"));
+          election.onLeader(token -> {
+            run.check(told.getAndSet(token) == 0, "callbacks alternate");
+            terms.incrementAndGet();
+            program.work();
+          });
+          for (int i = 0; i < 2 && election.waitUntilLeader(ofSeconds(4)).isPresent(); i++) {
+            program.work();
+            election.resign();
+          }
+          // Closing would interrupt a long callback, and an interrupt takes real time.
+          program.work();
+        }
+        run.check(told.get() == 0, "onFollower follows each onLeader");
+      });
+      assertThat(terms).hasValueGreaterThan(10);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void barrier(long seed) {
+    int parties = 7;
+    try (RecipeRun run = new RecipeRun(seed)) {
+      // For each party that waits: the most living parties that have waited at one moment with it.
+      Map<Program, Long> most = new LinkedHashMap<>();
+      Map<Long, Integer> passed = new HashMap<>();
+      run.play(program -> {
+        most.put(program, 0L);
+        long present = most.keySet().stream().filter(Program::isAlive).count();
+        most.replaceAll((party, before) -> Math.max(before, present));
+        try {
+          long round = program.balsa.barrier("b", parties).await(ofSeconds(4));
+          assertThat(most.get(program))
+              .as("all parties waited at one moment")
+              .isGreaterThanOrEqualTo(parties);
+          assertThat(passed.merge(round, 1, Integer::sum))
+              .as("parties of a round")
+              .isLessThanOrEqualTo(parties);
+        } finally {
+          most.remove(program);
+        }
+      });
+      assertThat(passed).containsValue(parties);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void deliveries(long seed) throws InterruptedException {
+    try (RecipeRun run = new RecipeRun(seed)) {
+      AtomicLong next = new AtomicLong();
+      List<Long> answered = new ArrayList<>();
+      Map<Long, Holders> holders = new HashMap<>();
+      run.play(program -> {
+        ReplicatedQueue<Long> queue = program.balsa.queue("q", Long.class);
+        if (run.random.nextInt(5) < 2) {
+          long element = next.incrementAndGet();
+          queue.put(element);
+          answered.add(element);
+          return;
+        }
+        try (Delivery<Long> job = queue.receive(ofSeconds(2))) {
+          if (job != null) {
+            holders.computeIfAbsent(job.value(), first -> new Holders(1)).add(program, job, 1);
+            program.sleep(500);
+            if (run.random.nextInt(4) > 0) {
+              ship(program, job);
+            }
+          }
+        }
+      });
+      Balsa member = run.cluster.member(1);
+      List<Long> found = new ArrayList<>(member.map("shipped", Long.class).entries().values());
+      for (Long left; (left = member.queue("q", Long.class).poll(Duration.ZERO)) != null; ) {
+        found.add(left);
+      }
+      assertThat(found)
+          .as("each element has its effect once")
+          .doesNotHaveDuplicates()
+          .containsAll(answered);
+    }
+  }
+
+  private static void ship(Program program, Delivery<Long> job) {
+    program.balsa.transaction(tx -> {
+      program.balsa.map("shipped", Long.class).in(tx).put("" + job.token(), job.value());
+      tx.done(job);
+      program.work();
+      return true;
+    });
+  }
+}

@@ -1,0 +1,251 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.MemberSettings;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.ErrorResponse;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.node.RequestException;
+import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LockLostException;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** The rows of the table of faults in docs/recipes/README.md. */
+@BalsaTest
+class LockFaultsTest {
+  static int follower(TestCluster cluster) {
+    return cluster.leader() % 3 + 1;
+  }
+
+  private static CompletableFuture<Hold> waiter(TestCluster cluster, int member) {
+    Balsa balsa = cluster.member(member);
+    CompletableFuture<Hold> hold = balsa.async(balsa.lock("l")::acquire);
+    cluster.advance(ofMillis(100));
+    return hold;
+  }
+
+  static List<KeyValue> keys(Balsa member, String prefix) {
+    return member.store().range(RangeRequest.prefix(Bytes.utf8(prefix))).kvs();
+  }
+
+  /** Writes as a client of the store does. */
+  static void write(TestCluster cluster, Request request) {
+    var answer =
+        cluster
+            .member(cluster.leader())
+            .raftNode()
+            .propose(Commands.encode(request, StoreLimits.STANDARD));
+    cluster.advance(ofMillis(200));
+    assertThat(Commands.decodeResponse(answer.resultNow())).isNotInstanceOf(ErrorResponse.class);
+  }
+
+  @Test
+  void theLockOfADeadHolderPassesOnAfterItsLease() throws Exception {
+    for (int heldMillis = 0; heldMillis < 4000; heldMillis += 800) {
+      try (TestCluster cluster = new TestCluster(3, heldMillis)) {
+        int holder = follower(cluster);
+        Hold first = cluster.member(holder).lock("l").acquire();
+        CompletableFuture<Hold> next = waiter(cluster, cluster.leader());
+        cluster.advance(ofMillis(heldMillis));
+        cluster.kill(holder);
+        Duration killed = cluster.elapsed();
+        assertThat(next.get().token()).isGreaterThan(first.token());
+        assertThat(cluster.elapsed().minus(killed)).isBetween(ofSeconds(7), ofSeconds(12));
+      }
+    }
+  }
+
+  @Test
+  void aRestartFreesTheLocksOfTheMemberAtOnce(TestCluster cluster) throws Exception {
+    int holder = follower(cluster);
+    cluster.member(holder).lock("l").acquire();
+    CompletableFuture<Hold> next = waiter(cluster, cluster.leader());
+    cluster.powerOff(holder);
+    cluster.start(holder);
+    Hold fresh = cluster.member(holder).lock("other").acquire();
+    assertThat(next).succeedsWithin(ofSeconds(1));
+    cluster.advance(ofSeconds(5));
+    assertThat(fresh.isHeld()).isTrue();
+  }
+
+  @Test
+  void closingAMemberFreesItsLocksAtOnce(TestCluster cluster) throws Exception {
+    Balsa holder = cluster.member(follower(cluster));
+    Hold first = holder.lock("l").acquire();
+    CompletableFuture<Hold> next = waiter(cluster, cluster.leader());
+    holder.close();
+    assertThat(first.isHeld()).isFalse();
+    assertThat(next).succeedsWithin(ofMillis(100));
+  }
+
+  @Test
+  void aPausedHolderKnowsOfItsLossAndItsLateWriteIsRefused(TestCluster cluster) throws Exception {
+    Balsa holder = cluster.member(1);
+    AtomicInteger losses = new AtomicInteger();
+    Hold first = holder.lock("l").acquire().onLost(losses::incrementAndGet);
+    CompletableFuture<Hold> next = waiter(cluster, 2);
+    assertThatThrownBy(() ->
+            holder.transaction(tx -> {
+              tx.require(first);
+              holder.counter("c").in(tx).set(1);
+              cluster.pause(1);
+              cluster.advance(ofSeconds(30));
+              assertThat(losses).hasValue(0);
+              assertThat(first.isHeld()).as("before any thread of the member has run").isFalse();
+              cluster.resume(1);
+              return true;
+            }))
+        .isInstanceOf(LockLostException.class);
+    assertThat(holder.counter("c").get()).isZero();
+    assertThat(losses).hasValue(1);
+    assertThatThrownBy(first::close)
+        .isInstanceOf(LockLostException.class)
+        .hasMessageContaining("could not renew");
+    assertThat(next.resultNow().isHeld()).isTrue();
+    first.onLost(losses::incrementAndGet);
+    cluster.advance(ofMillis(1));
+    assertThat(losses).hasValue(2);
+  }
+
+  @Test
+  void aHolderThatIsCutOffIsToldBeforeTheNextOneBegins(TestCluster cluster) throws Exception {
+    int holder = follower(cluster);
+    Balsa other = cluster.member(cluster.leader());
+    AtomicInteger losses = new AtomicInteger();
+    Hold first = cluster.member(holder).lock("l").acquire().onLost(losses::incrementAndGet);
+    CompletableFuture<Hold> next = other.async(other.lock("l")::acquire);
+    cluster.cut(holder);
+    var call = cluster.member(holder).counter("c").addAsync(1);
+    cluster.advance(ofMillis(9900));
+    assertThat(losses).hasValue(1);
+    assertThat(first.isHeld()).isFalse();
+    assertThat(next).isNotDone().succeedsWithin(ofSeconds(2));
+    assertThat(call.exceptionNow().toString()).containsAnyOf("NotDone", "Unknown");
+  }
+
+  @Test
+  void aNewLeaderChangesNeitherHoldsNorTheOrderOfWaiters(TestCluster cluster) throws Exception {
+    int holder = follower(cluster);
+    Hold first = cluster.member(holder).lock("l").acquire();
+    CompletableFuture<Hold> second = waiter(cluster, holder % 3 + 1);
+    cluster.advance(ofSeconds(3));
+    cluster.kill(cluster.leader());
+    CompletableFuture<Hold> third = waiter(cluster, holder);
+    cluster.advance(ofSeconds(30));
+    assertThat(keys(cluster.member(holder), "/lock/l/")).hasSize(3);
+    assertThat(first.isHeld()).isTrue();
+    first.close();
+    assertThat(second).succeedsWithin(ofSeconds(1));
+    assertThat(third).isNotDone();
+    second.get().close();
+    assertThat(List.of(first.token(), second.get().token(), third.get().token())).isSorted();
+  }
+
+  @Test
+  void withoutAMajorityHoldsAreLostAndWaitersWaitOn(TestCluster cluster) throws Exception {
+    Hold first = cluster.member(1).lock("l").acquire();
+    CompletableFuture<Hold> next = waiter(cluster, 2);
+    cluster.cut(1);
+    cluster.cut(2);
+    cluster.advance(ofSeconds(30));
+    assertThat(first.isHeld()).isFalse();
+    assertThatThrownBy(() -> cluster.member(3).lock("l").tryAcquire(ofSeconds(1)))
+        .isInstanceOf(RequestException.class);
+    assertThat(next).isNotDone();
+    assertThat(keys(cluster.member(2), "/lock/l/")).as("no lease has expired").hasSize(2);
+    cluster.heal();
+    assertThat(next).succeedsWithin(ofSeconds(5));
+    assertThat(first.isHeld()).isFalse();
+  }
+
+  @Test
+  void aWaiterThatGivesUpOrIsInterruptedLeaves(TestCluster cluster) throws Exception {
+    cluster.member(1).lock("l").acquire();
+    Balsa member = cluster.member(2);
+    assertThat(member.lock("l").tryAcquire(Duration.ZERO)).isNull();
+    assertThat(member.lock("l").tryAcquire(ofSeconds(2))).isNull();
+    Thread waiter = Thread.currentThread();
+    var unused =
+        member.async(() -> {
+          cluster.advance(ofSeconds(1));
+          waiter.interrupt();
+          return true;
+        });
+    assertThatThrownBy(member.lock("l")::acquire).isInstanceOf(InterruptedException.class);
+    cluster.advance(ofSeconds(1));
+    assertThat(keys(member, "/lock/l/")).hasSize(1);
+  }
+
+  /** The lease outlives the outages of a test, so it cannot be the lease that cleans up. */
+  static TestCluster withLongLeases() {
+    return new TestCluster(
+        3, 1, cluster -> cluster.settings(MemberSettings.STANDARD.withLeaseSeconds(600)));
+  }
+
+  @Test
+  void aWaiterWithoutAnAnswerNeverGetsTheLockLater() throws Exception {
+    try (TestCluster cluster = withLongLeases()) {
+      int slow = follower(cluster);
+      Balsa other = cluster.member(cluster.leader());
+      cluster.member(slow).lock("l").acquire().close();
+      cluster.slowDisk(slow, ofSeconds(15));
+      assertThatThrownBy(() -> cluster.member(slow).lock("l").tryAcquire(Duration.ZERO))
+          .isInstanceOf(Unknown.class);
+      assertThat(keys(other, "/lock/l/")).hasSize(1);
+      cluster.slowDisk(slow, Duration.ZERO);
+      assertThat(other.lock("l").tryAcquire(ofSeconds(20))).isNotNull();
+    }
+  }
+
+  @Test
+  void aReleaseWithoutAnAnswerGoesOnInTheBackground() throws Exception {
+    try (TestCluster cluster = withLongLeases()) {
+      Hold first = cluster.member(1).lock("l").acquire();
+      CompletableFuture<Hold> next = waiter(cluster, 2);
+      cluster.cut(1);
+      cluster.advance(ofSeconds(5));
+      first.close();
+      cluster.advance(ofSeconds(20));
+      assertThat(next).isNotDone();
+      cluster.heal();
+      assertThat(next).succeedsWithin(ofSeconds(5));
+    }
+  }
+
+  @Test
+  void aWaiterWhoseLeaseIsRevokedQueuesAgain(TestCluster cluster) throws Exception {
+    Hold first = cluster.member(1).lock("l").acquire();
+    CompletableFuture<Hold> next = waiter(cluster, 2);
+    write(cluster, new LeaseRevokeRequest(keys(cluster.member(2), "/lease/2/").getFirst().lease()));
+    assertThat(next).isNotDone();
+    first.close();
+    assertThat(next).succeedsWithin(ofSeconds(1));
+  }
+
+  @Test
+  void aHoldWhoseKeyAClientDeletesIsLost(TestCluster cluster) throws Exception {
+    AtomicInteger losses = new AtomicInteger();
+    Hold hold = cluster.member(1).lock("l").acquire().onLost(losses::incrementAndGet);
+    write(cluster, DeleteRangeRequest.prefix(Bytes.utf8("/lock/l/")));
+    assertThat(losses).hasValue(1);
+    assertThatThrownBy(hold::close).hasMessageContaining("its key was deleted");
+  }
+}

@@ -1,0 +1,149 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.MapChange;
+import dev.balsa.ReplicatedMap;
+import dev.balsa.Subscription;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Time to live, listeners and the near cache. */
+@BalsaTest
+class MapTest {
+  private final List<MapChange<String, Integer>> heard = new ArrayList<>();
+
+  private static ReplicatedMap<String, Integer> map(TestCluster cluster, int member) {
+    return cluster.member(member).map("m", Integer.class);
+  }
+
+  private static void compact(TestCluster cluster, long revision) {
+    LockFaultsTest.write(cluster, new CompactionRequest(revision));
+  }
+
+  @Test
+  void anEntryEndsAfterItsTimeUnlessAPlainPutFollows(TestCluster cluster) {
+    ReplicatedMap<String, Integer> map = map(cluster, cluster.leader());
+    cluster
+        .member(1)
+        .transaction(tx -> {
+          map(cluster, 1).in(tx).put("a", 1, ofSeconds(5));
+          return true;
+        });
+    map.put("b", 2, ofSeconds(5));
+    map.put("c", 3, ofSeconds(5));
+    map.put("c", 4);
+    map.listen(heard::add);
+    cluster.advance(ofSeconds(5));
+    assertThat(map.size()).isEqualTo(3);
+    cluster.advance(ofSeconds(2));
+    assertThat(map.entries()).isEqualTo(Map.of("c", 4));
+    assertThat(heard).hasSize(2).hasOnlyElementsOfType(MapChange.Remove.class);
+    assertThatThrownBy(() -> map.put("a", 1, Duration.ZERO))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void putsOfOneSecondShareALease(TestCluster cluster) {
+    int member = cluster.leader();
+    for (int i = 0; i < 50; i++) {
+      map(cluster, member).put("hot", i, ofMinutes(60));
+    }
+    assertThat(cluster.member(member).store().view().leases().size()).isEqualTo(1);
+  }
+
+  @Test
+  void aListenerResumesAfterARestart(TestCluster cluster) {
+    map(cluster, 2).put("a", 1);
+    map(cluster, 1).listen(heard::add);
+    map(cluster, 2).put("a", 2);
+    cluster.advance(ofSeconds(1));
+    cluster.kill(1);
+    map(cluster, 2).remove("a");
+    cluster.start(1);
+    Subscription resumed = map(cluster, 1).listen(heard.getLast().revision(), heard::add);
+    cluster.advance(ofSeconds(3));
+    resumed.close();
+    map(cluster, 1).put("late", 3);
+    cluster.advance(ofSeconds(1));
+    assertThat(heard)
+        .containsExactly(new MapChange.Put<>(3, "a", 2, 1), new MapChange.Remove<>(4, "a", 2));
+  }
+
+  @Test
+  void compactedChangesArriveAsAGap(TestCluster cluster) {
+    map(cluster, 1).put("a", 1);
+    map(cluster, 1).remove("a");
+    compact(cluster, 3);
+    for (long after = 1; after <= 3; after++) {
+      map(cluster, 1).listen(after, heard::add);
+    }
+    map(cluster, 1).put("b", 2);
+    cluster.advance(ofSeconds(1));
+    var gap = new MapChange.Gap<String, Integer>(3);
+    var put = new MapChange.Put<>(4, "b", 2, null);
+    assertThat(heard).containsExactly(gap, gap, put, put, put);
+  }
+
+  @Test
+  void aQuietMapHasNoGap(TestCluster cluster) {
+    map(cluster, 1).listen(heard::add);
+    cluster.member(1).counter("other").add(1);
+    cluster.member(1).counter("other").add(1);
+    compact(cluster, 3);
+    map(cluster, 1).put("a", 1);
+    cluster.advance(ofSeconds(1));
+    assertThat(heard).containsExactly(new MapChange.Put<>(4, "a", 1, null));
+  }
+
+  @Test
+  void aSlowListenerReadsOnUntilCompactionPassesIt(TestCluster cluster) {
+    map(cluster, 1)
+        .listen(change -> {
+          heard.add(change);
+          cluster.advance(ofSeconds(1));
+        });
+    IntStream.range(0, 5).forEach(i -> map(cluster, 1).put("a", i));
+    cluster.advance(ofSeconds(6));
+    assertThat(heard).hasSize(5).hasOnlyElementsOfType(MapChange.Put.class);
+    IntStream.range(0, 5).forEach(i -> map(cluster, 1).put("a", i));
+    compact(cluster, 11);
+    cluster.advance(ofSeconds(6));
+    assertThat(heard.getLast()).isEqualTo(new MapChange.Gap<>(11));
+  }
+
+  @Test
+  void aListenerSurvivesItsExceptionsAndUnreadableValues(TestCluster cluster) {
+    map(cluster, 1)
+        .listen(change -> {
+          heard.add(change);
+          throw new ArithmeticException("thrown by the test");
+        });
+    cluster.member(1).map("m", String.class).put("a", "no number");
+    map(cluster, 1).put("b", 1);
+    cluster.advance(ofSeconds(1));
+    assertThat(heard).containsExactly(new MapChange.Gap<>(2), new MapChange.Put<>(3, "b", 1, null));
+  }
+
+  @Test
+  void aNearMapDecodesEachRevisionOnceAndWaitsForNoThread(TestCluster cluster) {
+    var near = cluster.member(1).map("m", String.class).near(ofSeconds(1));
+    near.put("a", "one");
+    String first = near.get("a");
+    Duration before = cluster.elapsed();
+    assertThat(near.get("a")).isSameAs(first);
+    assertThat(cluster.elapsed()).isEqualTo(before);
+    near.put("a", "two");
+    assertThat(near.get("a")).isEqualTo("two");
+  }
+}

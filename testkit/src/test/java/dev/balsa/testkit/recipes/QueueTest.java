@@ -1,0 +1,151 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.CodecException;
+import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.recipes.Delivery;
+import dev.balsa.recipes.LockLostException;
+import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+@BalsaTest
+class QueueTest {
+  private static ReplicatedQueue<String> queue(TestCluster cluster, int member) {
+    return cluster.member(member).queue("q", String.class);
+  }
+
+  @Test
+  void anElementThatIsGivenBackReturnsToItsPlace(TestCluster cluster) throws Exception {
+    List.of("a", "b", "c").forEach(queue(cluster, 1)::put);
+    Delivery<String> first = queue(cluster, 2).receive(Duration.ZERO);
+    assertThat(queue(cluster, 3).take()).isEqualTo("b");
+    first.close();
+    AtomicInteger losses = new AtomicInteger();
+    try (Delivery<String> again = queue(cluster, 3).receive(Duration.ZERO)) {
+      again.onLost(losses::incrementAndGet);
+      assertThat(again.value() + again.attempt()).isEqualTo("a2");
+      assertThatThrownBy(first::done).isInstanceOf(LockLostException.class);
+      again.done();
+    }
+    assertThat(queue(cluster, 1).poll(Duration.ZERO)).isEqualTo("c");
+    assertThat(queue(cluster, 1).poll(ofSeconds(1))).isNull();
+    assertThat(losses).hasValue(0);
+  }
+
+  private static boolean ship(Balsa member) throws InterruptedException {
+    try (Delivery<String> job = member.queue("q", String.class).receive(ofSeconds(3))) {
+      return job != null
+          && member.transaction(tx -> {
+            member.queue("shipped", String.class).in(tx).put(job.value());
+            tx.done(job);
+            return true;
+          });
+    }
+  }
+
+  @Test
+  void anElementHasItsEffectOnceWheneverItsConsumerIsKilled(TestCluster cluster) throws Exception {
+    int victim = LockFaultsTest.follower(cluster);
+    Balsa other = cluster.member(cluster.leader());
+    List<String> all = new ArrayList<>();
+    for (boolean isDone = false; !isDone; ) {
+      all.add("job " + all.size());
+      queue(cluster, victim).put(all.getLast());
+      var work = cluster.member(victim).async(() -> ship(cluster.member(victim)));
+      cluster.advance(ofMillis(all.size()));
+      isDone = work.isDone();
+      cluster.kill(victim);
+      cluster.start(victim);
+      ship(other);
+      assertThat(other.list("shipped", String.class).all()).isEqualTo(all);
+    }
+    assertThat(all).hasSizeGreaterThan(8);
+  }
+
+  @Test
+  void aLateCloseLeavesTheNextDeliveryAlone(TestCluster cluster) throws Exception {
+    arrivesLate(cluster, Delivery::close);
+  }
+
+  @Test
+  void aLateDoneLeavesTheNextDeliveryAlone(TestCluster cluster) throws Exception {
+    arrivesLate(cluster, Delivery::done);
+  }
+
+  private static void arrivesLate(TestCluster cluster, Consumer<Delivery<String>> end)
+      throws Exception {
+    int late = LockFaultsTest.follower(cluster);
+    ReplicatedQueue<String> other = queue(cluster, cluster.leader());
+    other.put("a");
+    Delivery<String> first = queue(cluster, late).receive(Duration.ZERO);
+    cluster.cut(late);
+    cluster.advance(ofMillis(9500));
+    var ending = cluster.member(late).async(Executors.callable(() -> end.accept(first)));
+    Delivery<String> second = other.receive(ofSeconds(5));
+    cluster.heal();
+    cluster.advance(ofSeconds(5));
+    assertThat(second.isHeld()).as("the next delivery stays").isTrue();
+    assertThat(ending.exceptionNow()).isInstanceOf(LockLostException.class);
+  }
+
+  @Test
+  void aReceiveWithoutAnAnswerGivesItsElementBack() throws Exception {
+    try (TestCluster cluster = LockFaultsTest.withLongLeases()) {
+      int slow = LockFaultsTest.follower(cluster);
+      queue(cluster, slow).put("a");
+      queue(cluster, slow).receive(Duration.ZERO).close();
+      cluster.slowDisk(slow, ofSeconds(15));
+      assertThatThrownBy(() -> queue(cluster, slow).receive(Duration.ZERO))
+          .isInstanceOf(Unknown.class);
+      cluster.slowDisk(slow, Duration.ZERO);
+      assertThat(queue(cluster, cluster.leader()).receive(ofSeconds(30)).attempt()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void aPutCostsOneRequestHoweverManyThreadsWait(TestCluster cluster) {
+    Balsa member = cluster.member(cluster.leader());
+    ReplicatedQueue<String> queue = member.queue("q", String.class);
+    var takers = Stream.generate(() -> member.async(queue::take)).limit(20).toList();
+    cluster.advance(ofSeconds(1));
+    long before = member.status().appliedIndex();
+    for (int i = 0; i < 20; i++) {
+      queue.put("" + i);
+      cluster.advance(ofMillis(50));
+    }
+    assertThat(takers.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
+    assertThat(member.status().appliedIndex() - before).isLessThan(45);
+  }
+
+  @Test
+  void anUnreadableElementCanBeRemoved(TestCluster cluster) throws Exception {
+    queue(cluster, 1).put("no number");
+    Delivery<Long> job = cluster.member(1).queue("q", Long.class).receive(Duration.ZERO);
+    assertThatThrownBy(job::value).isInstanceOf(CodecException.class);
+    job.done();
+    assertThat(queue(cluster, 1).size()).isZero();
+  }
+
+  @Test
+  void aTransactionCannotWait(TestCluster cluster) {
+    cluster
+        .member(1)
+        .transaction(tx ->
+            assertThatThrownBy(queue(cluster, 1).in(tx)::take).hasMessageContaining("cannot wait"));
+  }
+}
