@@ -63,6 +63,7 @@
     <surefire.jvm.args />
 
     <version.assertj>3.27.7</version.assertj>
+    <version.bcrypt>0.10.2</version.bcrypt>
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.83.0</version.grpc>

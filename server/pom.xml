@@ -48,6 +48,11 @@
       <artifactId>grpc-netty</artifactId>
       <version>${version.grpc}</version>
     </dependency>
+    <dependency>
+      <groupId>at.favre.lib</groupId>
+      <artifactId>bcrypt</artifactId>
+      <version>${version.bcrypt}</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -65,7 +65,8 @@ public final class BalsaServer implements AutoCloseable {
             line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
     this.workers = new WorkerPool(id, clientLimits);
     this.services = new EtcdServices(member, settings, workers, clientLimits);
-    this.router = new Router(member, settings, workers, clientLimits, services.methods());
+    this.router =
+        new Router(member, settings, workers, clientLimits, services.methods(), services.authGate);
     this.bodies = bodies(settings);
     this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
     this.port =

@@ -1,5 +1,7 @@
 package dev.balsa.server;
 
+import dev.balsa.server.auth.AuthGate;
+import dev.balsa.server.auth.AuthService;
 import dev.balsa.server.cluster.ClusterService;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.WorkerPool;
@@ -20,6 +22,7 @@ import java.util.List;
 final class EtcdServices implements AutoCloseable {
   private final MethodTable methods = new MethodTable();
   private final List<Runnable> closers = new ArrayList<>();
+  final AuthGate authGate;
 
   EtcdServices(
       ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
@@ -36,6 +39,12 @@ final class EtcdServices implements AutoCloseable {
     new LeaseService(member, store, workers).addTo(methods);
     new LockService(store, watches, workers).addTo(methods);
     new ElectionService(store, watches, workers).addTo(methods);
+    authGate = new AuthGate(member, store, settings.auth(), workers);
+    methods.intercept(authGate);
+    AuthService auth =
+        new AuthService(member.identity().memberId(), store, settings.auth(), clientLimits);
+    auth.addTo(methods);
+    closers.add(auth::close);
   }
 
   MethodTable methods() {

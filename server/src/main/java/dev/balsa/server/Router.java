@@ -1,5 +1,7 @@
 package dev.balsa.server;
 
+import dev.balsa.kv.auth.Access;
+import dev.balsa.server.auth.AuthGate;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.gateway.GatewayPaths;
 import dev.balsa.server.gateway.JsonCall;
@@ -59,7 +61,8 @@ public final class Router {
       ServerSettings settings,
       WorkerPool workers,
       ClientLimits clientLimits,
-      MethodTable methods) {
+      MethodTable methods,
+      AuthGate auth) {
     this(member, settings, clientLimits);
 
     StatusService status = new StatusService(member);
@@ -83,6 +86,28 @@ public final class Router {
     pages.put("/version", new Page("GET, HEAD", status::version));
     pages.put("/balsa/status", new Page("GET, HEAD", status::balsa));
     pages.put("/events", new Page("GET", this::stream));
+    pages.replaceAll((path, page) ->
+        path.startsWith("/balsa/") || path.equals("/events") ? guarded(path, page, auth) : page);
+  }
+
+  /** Balsa's own paths need the role root, except those that describe the member. */
+  private static Page guarded(String path, Page page, AuthGate auth) {
+    boolean describes = List.of("/balsa/status", "/balsa/explain", "/balsa/members").contains(path);
+    boolean changesCluster = path.startsWith("/balsa/members/") || path.equals("/balsa/transfer");
+    return new Page(
+        page.methods(),
+        exchange -> {
+          // A login needs a leader, and an operator must be able to ask why there is none.
+          if (describes && isLocal(exchange)) {
+            page.answering().answer(exchange);
+          } else {
+            auth.guard(
+                exchange,
+                describes ? Access::checkLogin : Access::checkRoot,
+                changesCluster,
+                () -> page.answering().answer(exchange));
+          }
+        });
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.balsa.server;
 
 import dev.balsa.core.Check;
+import dev.balsa.server.auth.AuthSettings;
 import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.RateLimits;
 import dev.balsa.server.watch.WatchSettings;
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param rates how much one client may ask
  * @param grpc the settings of gRPC connections
  * @param watches the memory and the progress notices of watches
+ * @param auth how clients prove who they are
  * @param hosts names under which clients may ask this port, besides {@code localhost} and
  *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
  *     speaks TLS, and none where it is not; see docs/security.md
@@ -29,6 +31,7 @@ public record ServerSettings(
     ConnectionLimits connections,
     Timeouts timeouts,
     RateLimits rates,
+    AuthSettings auth,
     GrpcSettings grpc,
     WatchSettings watches,
     Set<String> hosts) {
@@ -149,6 +152,7 @@ public record ServerSettings(
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.STANDARD,
+        AuthSettings.STANDARD,
         GrpcSettings.STANDARD,
         WatchSettings.forHeap(heapBytes),
         Set.of());
@@ -157,30 +161,36 @@ public record ServerSettings(
   /** The same settings with other limits on requests. */
   ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads, newRequests, replies, connections, timeouts, rates, grpc, watches, hosts);
+        threads, newRequests, replies, connections, timeouts, rates, auth, grpc, watches, hosts);
+  }
+
+  /** The same with other settings for tokens and passwords. */
+  public ServerSettings with(AuthSettings newAuth) {
+    return new ServerSettings(
+        threads, requests, replies, connections, timeouts, rates, newAuth, grpc, watches, hosts);
   }
 
   /** The same settings with other rates for one client. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, newRates, grpc, watches, hosts);
+        threads, requests, replies, connections, timeouts, newRates, auth, grpc, watches, hosts);
   }
 
   /** The same settings with others for gRPC. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, newGrpc, watches, hosts);
+        threads, requests, replies, connections, timeouts, rates, auth, newGrpc, watches, hosts);
   }
 
   /** The same settings with others for watches. */
   public ServerSettings with(WatchSettings newWatches) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, grpc, newWatches, hosts);
+        threads, requests, replies, connections, timeouts, rates, auth, grpc, newWatches, hosts);
   }
 
   /** The same settings with names under which clients may ask. */
   public ServerSettings withHosts(Set<String> newHosts) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, grpc, watches, newHosts);
+        threads, requests, replies, connections, timeouts, rates, auth, grpc, watches, newHosts);
   }
 }

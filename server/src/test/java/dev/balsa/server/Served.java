@@ -154,6 +154,7 @@ public final class Served implements AutoCloseable {
         connections,
         timeouts,
         STANDARD.rates(),
+        STANDARD.auth(),
         STANDARD.grpc(),
         STANDARD.watches(),
         STANDARD.hosts());

@@ -94,6 +94,7 @@ final class FlagSettings {
     RateLimits unlimited = RateLimits.STANDARD.withRequests(0, 1).withBytes(0, 1);
     return ServerSettings.STANDARD
         .with(unlimited)
+        .with(AuthFlags.settings(flags))
         .with(grpc(flags))
         .with(watches(flags))
         .withHosts(Set.copyOf(flags.list(Flag.HOST_WHITELIST)));

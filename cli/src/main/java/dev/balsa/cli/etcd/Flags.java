@@ -188,7 +188,11 @@ final class Flags {
 
   /** A time as Go writes it, such as {@code 1h30m}. */
   Duration duration(Flag flag) {
-    String text = text(flag);
+    return duration(flag, text(flag));
+  }
+
+  /** The same for a part of a flag's value. */
+  Duration duration(Flag flag, String text) {
     Matcher part = DURATION_PART.matcher(text);
     double nanos = 0;
     int end = 0;
@@ -229,7 +233,7 @@ final class Flags {
     return Path.of(has(Flag.DATA_DIR) ? text(Flag.DATA_DIR) : text(Flag.NAME) + ".etcd");
   }
 
-  private IllegalArgumentException wrong(Flag flag, String expected) {
+  IllegalArgumentException wrong(Flag flag, String expected) {
     return new IllegalArgumentException(flag + " is " + text(flag) + "; it must be " + expected);
   }
 }

@@ -19,6 +19,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,16 @@ public record Access(StoreView view, Caller caller) {
   /** Whether every check passes: authentication is off, or the caller is trusted. */
   public boolean isUnchecked() {
     return !view.auth().enabled() || caller instanceof Caller.Trusted;
+  }
+
+  /** The error of some checks, or null if they pass. */
+  public @Nullable KvError refusal(Consumer<Access> checks) {
+    try {
+      checks.accept(this);
+      return null;
+    } catch (KvException refused) {
+      return refused.error();
+    }
   }
 
   /** Checks a request. Both branches of a transaction count, and a compare is a read. */
@@ -83,6 +94,14 @@ public record Access(StoreView view, Caller caller) {
   /** The caller, for a check that is not {@linkplain #isUnchecked skipped}. */
   public User user() {
     return user(KvError.USER_NOT_FOUND);
+  }
+
+  /**
+   * The caller by name, for a call that has been admitted and may outlive its token. Only
+   * permissions end such a call.
+   */
+  public Caller admitted() {
+    return isUnchecked() ? caller : new Caller.Named(user().name());
   }
 
   private User user(KvError ifUnknown) {

@@ -13,6 +13,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -139,6 +140,21 @@ final class Pem {
         Der.integer(BigInteger.ZERO),
         Der.firstElement(own.getEncoded()),
         Der.of(Der.OCTET_STRING, bare));
+  }
+
+  static PublicKey publicKey(Path file, byte[] text, String algorithm)
+      throws CertificateFilesException {
+    for (Block block : blocks(file, text)) {
+      if (block.label.equals("PUBLIC KEY")) {
+        try {
+          return KeyFactory.getInstance(algorithm)
+              .generatePublic(new X509EncodedKeySpec(block.bytes));
+        } catch (GeneralSecurityException e) {
+          throw new CertificateFilesException(file + " has no public " + algorithm + " key", e);
+        }
+      }
+    }
+    return certificates(file, text).getFirst().getPublicKey();
   }
 
   static String certificate(byte[] bytes) {

@@ -1,9 +1,15 @@
 package dev.balsa.server.http;
 
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
 import io.netty.util.concurrent.EventExecutor;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * the write ({@link RequestLifecycle}), not on the kind of error.
  */
 public abstract class Exchange {
+  private static final System.Logger LOG = AsyncLogger.of(Exchange.class);
+
   protected final RequestLifecycle lifecycle;
   private final ClientAccount client;
   private final EventExecutor executor;
@@ -78,6 +86,42 @@ public abstract class Exchange {
   /** Ends the request because the node failed to do it. */
   public final void fail(Throwable failure) {
     end(errorOf(failure), lifecycle.fail(failure));
+  }
+
+  /**
+   * Runs a step here and now, unless the request is over. An exception ends the request: a {@link
+   * KvException} or an {@link ApiException} with its error.
+   */
+  public final void run(Runnable step) {
+    if (!isOpen()) {
+      return;
+    }
+    try {
+      step.run();
+    } catch (KvException | ApiException refused) {
+      fail(refused);
+    } catch (RuntimeException failure) {
+      if (isOpen()) {
+        LOG.log(Level.ERROR, "a request of a client failed", failure);
+        fail(failure);
+      }
+    }
+  }
+
+  /**
+   * Goes on with the result of a future, on the event loop and as by {@link #run}. If the future
+   * fails, so does the request.
+   */
+  public final <T> void when(CompletableFuture<T> future, Consumer<T> then) {
+    future.whenCompleteAsync(
+        (result, failure) -> {
+          if (failure == null) {
+            run(() -> then.accept(result));
+          } else {
+            fail(failure);
+          }
+        },
+        executor());
   }
 
   protected ApiError errorOf(Throwable failure) {

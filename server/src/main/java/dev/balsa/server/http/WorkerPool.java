@@ -50,15 +50,20 @@ public final class WorkerPool implements AutoCloseable {
   private int running;
 
   public WorkerPool(long member, ClientLimits clientLimits) {
+    this("balsa-" + member + "-client-worker", THREADS, clientLimits);
+  }
+
+  /** A pool for one kind of work, with a name for its threads. */
+  public WorkerPool(String name, int threads, ClientLimits clientLimits) {
     this.clientLimits = clientLimits;
     executor =
         new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
+            threads,
+            threads,
             10,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("balsa-" + member + "-client-worker", true));
+            new DefaultThreadFactory(name, true));
     executor.allowCoreThreadTimeOut(true);
   }
 
@@ -133,7 +138,7 @@ public final class WorkerPool implements AutoCloseable {
 
   /** The next work, or null if there is none, or no thread for it. */
   private synchronized @Nullable Work take() {
-    if (running == THREADS) {
+    if (running == executor.getMaximumPoolSize()) {
       return null;
     }
     Iterator<Map.Entry<ClientAccount, Line>> turns = lines.entrySet().iterator();

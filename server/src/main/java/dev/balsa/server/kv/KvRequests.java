@@ -17,7 +17,7 @@ import dev.balsa.server.rpc.Protos;
 import java.util.List;
 
 /** Requests of etcd's API as the store's own. */
-final class KvRequests {
+public final class KvRequests {
   private KvRequests() {}
 
   static PutRequest put(dev.balsa.etcd.rpc.PutRequest put) {
@@ -30,7 +30,7 @@ final class KvRequests {
         put.getIgnoreLease());
   }
 
-  static RangeRequest range(dev.balsa.etcd.rpc.RangeRequest range) {
+  public static RangeRequest range(dev.balsa.etcd.rpc.RangeRequest range) {
     return new RangeRequest(
         Protos.bytes(range.getKey()),
         Protos.bytes(range.getRangeEnd()),
@@ -64,7 +64,7 @@ final class KvRequests {
         Protos.bytes(delete.getKey()), Protos.bytes(delete.getRangeEnd()), delete.getPrevKv());
   }
 
-  static TxnRequest txn(dev.balsa.etcd.rpc.TxnRequest txn) {
+  public static TxnRequest txn(dev.balsa.etcd.rpc.TxnRequest txn) {
     return new TxnRequest(
         txn.getCompareList().stream().map(KvRequests::compare).toList(),
         ops(txn.getSuccessList()),

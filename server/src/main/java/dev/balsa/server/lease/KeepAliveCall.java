@@ -2,9 +2,12 @@ package dev.balsa.server.lease;
 
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
+import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.requests.Permission;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RequestListener;
 import dev.balsa.server.rpc.StoreAccess;
+import java.util.function.Consumer;
 
 /** One call of {@code LeaseKeepAlive}. */
 final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, RenewalQueue.Listener {
@@ -17,6 +20,9 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   private int unanswered;
   private boolean halfClosed;
 
+  /** Whether a request waits for its permission; later ones must not overtake it. */
+  private boolean authorizing;
+
   KeepAliveCall(Call call, StoreAccess store, RenewalQueue renewals) {
     this.call = call;
     this.store = store;
@@ -26,8 +32,18 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   @Override
   public void onRequest(LeaseKeepAliveRequest request) {
     unanswered++;
-    renewals.add(request.getID(), this);
-    if (unanswered >= UNANSWERED_MAX || renewals.isFull()) {
+    authorizing = true;
+    // The renewals of many users share one entry, so the store cannot check them.
+    Consumer<Access> rule = access -> access.checkLease(Permission.Type.WRITE, request.getID());
+    store.access(
+        call,
+        call.caller(),
+        rule,
+        rule.andThen(permitted -> {
+          authorizing = false;
+          renewals.add(request.getID(), this);
+        }));
+    if (authorizing || unanswered >= UNANSWERED_MAX || renewals.isFull()) {
       call.pauseRequests();
     }
   }
@@ -60,7 +76,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   private void proceed() {
     if (halfClosed && unanswered == 0) {
       call.finish();
-    } else {
+    } else if (!authorizing) {
       call.resumeRequests();
     }
   }

@@ -51,6 +51,7 @@ final class ObserveCall {
 
   private void announce(@Nullable KeyValue next, long revision) {
     if (next != null && !next.equals(leader)) {
+      store.checkAccess(call);
       call.send(message(store, next, revision));
     }
     leader = next;

@@ -2,18 +2,17 @@ package dev.balsa.server.rpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvException;
-import dev.balsa.log.AsyncLogger;
-import dev.balsa.server.ApiException;
 import dev.balsa.server.http.ClientAccount;
 import dev.balsa.server.http.Exchange;
 import io.netty.util.concurrent.EventExecutor;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +29,15 @@ public abstract class Call extends Exchange {
   /** A stream with this many bytes on their way is not ready. */
   public static final int UNSENT_BYTES_MAX = 64 << 10;
 
-  private static final System.Logger LOG = AsyncLogger.of(Call.class);
   private static final String BEARER = "Bearer ";
 
   private final RpcMethod method;
   private final List<Runnable> endActions = new ArrayList<>(2);
   private Runnable readyAction = () -> {};
   private @Nullable RequestListener<Message> listener;
+  private Supplier<Caller> caller = () -> Caller.ANONYMOUS;
+  private Consumer<Access> rule = Access::checkRoot;
+  private @Nullable Caller admitted;
   private boolean requested;
   private boolean paused;
   private boolean halfClosed;
@@ -64,7 +65,11 @@ public abstract class Call extends Exchange {
   /** The auth token of the client, or null. */
   public final @Nullable String token() {
     String token = metadata("token");
-    token = token == null ? metadata("authorization") : token;
+    return withoutScheme(token == null ? metadata("authorization") : token);
+  }
+
+  /** The token in the value of a header. */
+  public static @Nullable String withoutScheme(@Nullable String token) {
     return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
   }
 
@@ -75,6 +80,29 @@ public abstract class Call extends Exchange {
 
   /** Whether the call came through the JSON gateway. */
   public abstract boolean isJson();
+
+  /** Sets who calls, and the checks that each view must pass before the call may read it. */
+  public final void identified(Supplier<Caller> newCaller, Consumer<Access> newRule) {
+    caller = newCaller;
+    rule = newRule;
+  }
+
+  /** The client's credentials as of now. Asking counts as a use of its token. */
+  public final Caller caller() {
+    return caller.get();
+  }
+
+  /**
+   * Throws a {@link KvException} if the call may not read this view. A lock may wait for longer
+   * than its token lives, so only the first view checks the token.
+   */
+  public final void checkAccess(StoreView view) {
+    Access access = new Access(view, admitted == null ? caller() : admitted);
+    rule.accept(access);
+    if (access.refusal(Access::checkLogin) == null) {
+      admitted = access.admitted();
+    }
+  }
 
   /** Gives a JSON answer further headers of HTTP. */
   public void httpHeaders(Supplier<Map<String, String>> headers) {}
@@ -136,42 +164,6 @@ public abstract class Call extends Exchange {
   public final void resumeRequests() {
     paused = false;
     requestIfReady();
-  }
-
-  /**
-   * Runs a step here and now, unless the call is over. An exception ends the call: a {@link
-   * KvException} or an {@link ApiException} with its error.
-   */
-  public final void run(Runnable step) {
-    if (!isOpen()) {
-      return;
-    }
-    try {
-      step.run();
-    } catch (KvException | ApiException refused) {
-      fail(refused);
-    } catch (RuntimeException failure) {
-      if (isOpen()) {
-        LOG.log(Level.ERROR, "a call of " + method.name() + " failed", failure);
-        fail(failure);
-      }
-    }
-  }
-
-  /**
-   * Goes on with the result of a future, on the event loop and as by {@link #run}. If the future
-   * fails, so does the call.
-   */
-  public final <T> void when(CompletableFuture<T> future, Consumer<T> then) {
-    future.whenCompleteAsync(
-        (result, failure) -> {
-          if (failure == null) {
-            run(() -> then.accept(result));
-          } else {
-            fail(failure);
-          }
-        },
-        executor());
   }
 
   final void listen(RequestListener<Message> newListener) {

@@ -4,10 +4,32 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Permission;
 
 /** Converts bytes and pairs between the store and protobuf. */
 public final class Protos {
   private Protos() {}
+
+  /** Throws a {@link KvException} if the type is unknown. */
+  public static Permission permission(dev.balsa.etcd.auth.Permission permission) {
+    if (permission.getPermType() == dev.balsa.etcd.auth.Permission.Type.UNRECOGNIZED) {
+      throw new KvException(KvError.INVALID_AUTH_MANAGEMENT);
+    }
+    return new Permission(
+        Permission.Type.valueOf(permission.getPermType().name()),
+        bytes(permission.getKey()),
+        bytes(permission.getRangeEnd()));
+  }
+
+  public static dev.balsa.etcd.auth.Permission permission(Permission permission) {
+    return dev.balsa.etcd.auth.Permission.newBuilder()
+        .setPermType(dev.balsa.etcd.auth.Permission.Type.valueOf(permission.type().name()))
+        .setKey(bytes(permission.key()))
+        .setRangeEnd(bytes(permission.rangeEnd()))
+        .build();
+  }
 
   public static Bytes bytes(ByteString bytes) {
     return bytes.isEmpty() ? Bytes.EMPTY : Bytes.wrap(bytes.toByteArray());

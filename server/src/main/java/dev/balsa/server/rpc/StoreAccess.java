@@ -4,6 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
@@ -12,6 +14,7 @@ import dev.balsa.server.ApiError;
 import dev.balsa.server.ApiException;
 import dev.balsa.server.Replica;
 import dev.balsa.server.ServedMember;
+import dev.balsa.server.http.Exchange;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -34,7 +37,7 @@ public final class StoreAccess {
    */
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
-    Bytes command = Commands.encode(request, member.limits());
+    Bytes command = Commands.encode(request, member.limits(), call.caller());
     boolean first = call.propose();
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
@@ -59,7 +62,8 @@ public final class StoreAccess {
   }
 
   /**
-   * Proposes a request in the server's own name, such as the renewals of many calls.
+   * Proposes a request in the server's own name, such as the renewals of many calls. No permission
+   * is checked.
    *
    * @return completes on a thread of the node, perhaps with an {@link ErrorResponse}
    * @throws KvException if the request breaks a rule of the API or a limit
@@ -80,7 +84,44 @@ public final class StoreAccess {
   public void view(Call call, boolean serializable, Consumer<StoreView> then) {
     Replica replica = member.replica();
     Supplier<StoreView> query = member.store()::view;
-    call.when(serializable ? replica.readLocal(query) : replica.read(query), then);
+    call.when(
+        serializable ? replica.readLocal(query) : replica.read(query),
+        view -> {
+          call.checkAccess(view);
+          then.accept(view);
+        });
+  }
+
+  /**
+   * Goes on with the state that decides about a rule: at once with this member's if the rule holds
+   * there, else with the cluster's latest. A login or a grant may just have gone through another
+   * member.
+   *
+   * @param rule throws a {@link KvException} to refuse; {@code then} has to check it again
+   */
+  public void access(
+      Exchange exchange, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
+    Access local = access(caller);
+    if (local.refusal(rule) == null) {
+      then.accept(local);
+    } else {
+      latestAccess(exchange, caller, then);
+    }
+  }
+
+  /** Throws a {@link KvException} if a long call has lost its permission. */
+  public void checkAccess(Call call) {
+    call.checkAccess(member.store().view());
+  }
+
+  /** A caller's permissions as this member knows them. */
+  public Access access(Caller caller) {
+    return new Access(member.store().view(), caller);
+  }
+
+  /** Goes on with a caller's permissions after a linearizable read. */
+  public void latestAccess(Exchange exchange, Caller caller, Consumer<Access> then) {
+    exchange.when(member.replica().read(() -> access(caller)), then);
   }
 
   /** The header of an answer at this member's latest revision. */

@@ -4,7 +4,11 @@ import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest.FilterType;
+import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.WatchResponse;
@@ -19,6 +23,7 @@ import java.util.Deque;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /** One call of {@code Watch}: it translates between etcd's messages and a {@link WatchStream}. */
 final class WatchCall
@@ -41,6 +46,12 @@ final class WatchCall
 
   private String cancelReason = "";
 
+  /** The user who created the watchers. They outlive the token, but not the permission. */
+  private Caller reader = Caller.ANONYMOUS;
+
+  /** Whether a request waits for its permission; later ones must not overtake it. */
+  private boolean authorizing;
+
   WatchCall(
       Call call, WatchLoop loop, StoreAccess store, long fragmentBytesMax, LongAdder sentEvents) {
     this.call = call;
@@ -57,13 +68,54 @@ final class WatchCall
   public void onRequest(dev.balsa.etcd.rpc.WatchRequest request) {
     loop.refresh();
     switch (request.getRequestUnionCase()) {
-      case CREATE_REQUEST -> stream.create(translate(request.getCreateRequest()));
+      case CREATE_REQUEST -> create(translate(request.getCreateRequest()));
       case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
       case PROGRESS_REQUEST -> stream.requestProgress();
       case REQUESTUNION_NOT_SET -> {}
     }
-    if (!unsent.isEmpty()) {
+    if (authorizing || !unsent.isEmpty()) {
       call.pauseRequests();
+    }
+  }
+
+  private void create(WatchRequest request) {
+    authorizing = true;
+    store.access(
+        call,
+        call.caller(),
+        mayRead(request),
+        access -> {
+          authorizing = false;
+          loop.refresh();
+          KvError refusal = access.refusal(mayRead(request));
+          if (refusal == null) {
+            reader = access.admitted();
+            stream.create(request);
+          } else {
+            send(new WatchResponse.Refused(access.view().revision(), reason(refusal)));
+          }
+          resumeRequests();
+        });
+  }
+
+  private static Consumer<Access> mayRead(WatchRequest request) {
+    return access -> access.checkRange(Permission.Type.READ, request.keys());
+  }
+
+  /** An error of gRPC as Go prints it. Clients match this text to log in again. */
+  private static String reason(KvError refusal) {
+    String code =
+        switch (refusal.code()) {
+          case PERMISSION_DENIED -> "PermissionDenied";
+          case UNAUTHENTICATED -> "Unauthenticated";
+          default -> "InvalidArgument";
+        };
+    return "rpc error: code = " + code + " desc = " + refusal.text();
+  }
+
+  private void resumeRequests() {
+    if (!authorizing && unsent.isEmpty()) {
+      call.resumeRequests();
     }
   }
 
@@ -113,7 +165,7 @@ final class WatchCall
     call.run(this::flush);
     if (unsent.isEmpty()) {
       stream.onReady();
-      call.resumeRequests();
+      resumeRequests();
     }
     loop.wake();
   }
@@ -136,6 +188,14 @@ final class WatchCall
   }
 
   private void sendPiece(WatchResponse.Events events) {
+    KvError refusal =
+        nextChange > 0 ? null : store.access(reader).refusal(mayRead(events.request()));
+    if (refusal != null) {
+      unsent.remove();
+      cancelReason = reason(refusal);
+      stream.cancel(events.watchId());
+      return;
+    }
     boolean fragments = events.request().has(Option.FRAGMENT);
     long bytesMax = fragments ? fragmentBytesMax : loop.budget.messageBytesMax();
     if (!fragments && !loop.encoder.fit(events, bytesMax)) {

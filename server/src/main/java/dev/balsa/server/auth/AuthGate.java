@@ -1,0 +1,141 @@
+package dev.balsa.server.auth;
+
+import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.auth.Token;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.server.ServedMember;
+import dev.balsa.server.http.Exchange;
+import dev.balsa.server.http.HttpExchange;
+import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.Interceptor;
+import dev.balsa.server.rpc.StoreAccess;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who sends a request, and lets it pass only if that caller may. Safe for use by many
+ * threads.
+ */
+public final class AuthGate implements Interceptor {
+  /** No token has this hash. While authentication is off, its bearer passes as any client does. */
+  private static final Caller INVALID = new Caller.Bearer(Bytes.EMPTY);
+
+  private final ServedMember member;
+  private final StoreAccess store;
+  private final AuthSettings settings;
+  private final WorkerPool workers;
+  private final ExpiringCache<JsonWebTokens.Claims> verified = new ExpiringCache<>();
+  private final Set<Bytes> renewing = ConcurrentHashMap.newKeySet();
+
+  public AuthGate(
+      ServedMember member, StoreAccess store, AuthSettings settings, WorkerPool workers) {
+    this.member = member;
+    this.store = store;
+    this.settings = settings;
+    this.workers = workers;
+  }
+
+  @Override
+  public void intercept(Call call, Message request, Runnable proceed) {
+    String method = call.method().name();
+    Consumer<Access> rule = access -> MethodRules.check(method, request, access, member.limits());
+    identify(
+        call,
+        call.token(),
+        settings.commonNameIsUser() ? call.commonName() : null,
+        caller -> {
+          call.identified(caller, rule);
+          admit(call, caller.get(), rule, MethodRules.bypassesStore(method), proceed);
+        });
+  }
+
+  /**
+   * Lets a request for one of Balsa's own paths pass, or ends it.
+   *
+   * @param rule throws a {@link KvException} to refuse
+   * @param latest whether the rule must hold in the cluster's latest state. This member may be
+   *     behind; after a restart it may not even know yet that authentication is on.
+   */
+  public void guard(
+      HttpExchange exchange, Consumer<Access> rule, boolean latest, Runnable proceed) {
+    identify(
+        exchange,
+        Call.withoutScheme(exchange.header("authorization")),
+        null,
+        caller -> admit(exchange, caller.get(), rule, latest, proceed));
+  }
+
+  private void admit(
+      Exchange exchange, Caller caller, Consumer<Access> rule, boolean latest, Runnable proceed) {
+    Consumer<Access> decide = rule.andThen(permitted -> proceed.run());
+    if (latest) {
+      store.latestAccess(exchange, caller, decide);
+    } else {
+      store.access(exchange, caller, rule, decide);
+    }
+  }
+
+  /** Gives a supplier, because a stream uses its token again with each request. */
+  private void identify(
+      Exchange exchange,
+      @Nullable String token,
+      @Nullable String commonName,
+      Consumer<Supplier<Caller>> then) {
+    if (token == null || token.isEmpty()) {
+      Caller caller =
+          commonName == null || commonName.isEmpty()
+              ? Caller.ANONYMOUS
+              : new Caller.Named(commonName);
+      then.accept(() -> caller);
+      return;
+    }
+    Bytes hash = Secrets.sha256(token);
+    JsonWebTokens jwt = settings.jwt();
+    if (jwt == null) {
+      then.accept(() -> use(hash));
+      return;
+    }
+    JsonWebTokens.Claims known = verified.get(hash, Instant.now().getEpochSecond());
+    if (known != null) {
+      then.accept(() -> use(known));
+      return;
+    }
+    // A signature can take milliseconds, and strangers can send forged ones.
+    workers.run(
+        exchange,
+        () -> {
+          JsonWebTokens.Claims claims = jwt.verify(token, Instant.now());
+          if (claims != null) {
+            verified.put(hash, claims, claims.expirySeconds());
+          }
+          exchange.executor().execute(() -> exchange.run(() -> then.accept(() -> use(claims))));
+        });
+  }
+
+  private static Caller use(JsonWebTokens.@Nullable Claims claims) {
+    return claims != null && Instant.now().getEpochSecond() < claims.expirySeconds()
+        ? claims.caller()
+        : INVALID;
+  }
+
+  /** If a renewal fails, the next use proposes another. */
+  private Caller use(Bytes tokenHash) {
+    StoreView view = member.store().view();
+    Token token = view.auth().token(tokenHash);
+    if (token != null && token.needsRenewal(view.logTimeMillis()) && renewing.add(tokenHash)) {
+      store
+          .propose(new AuthRequest.TokenRenew(tokenHash))
+          .whenComplete((done, failure) -> renewing.remove(tokenHash));
+    }
+    return new Caller.Bearer(tokenHash);
+  }
+}

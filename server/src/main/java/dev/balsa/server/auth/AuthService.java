@@ -1,0 +1,380 @@
+package dev.balsa.server.auth;
+
+import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.etcd.rpc.AuthDisableRequest;
+import dev.balsa.etcd.rpc.AuthDisableResponse;
+import dev.balsa.etcd.rpc.AuthEnableRequest;
+import dev.balsa.etcd.rpc.AuthEnableResponse;
+import dev.balsa.etcd.rpc.AuthRoleAddRequest;
+import dev.balsa.etcd.rpc.AuthRoleAddResponse;
+import dev.balsa.etcd.rpc.AuthRoleDeleteRequest;
+import dev.balsa.etcd.rpc.AuthRoleDeleteResponse;
+import dev.balsa.etcd.rpc.AuthRoleGetRequest;
+import dev.balsa.etcd.rpc.AuthRoleGetResponse;
+import dev.balsa.etcd.rpc.AuthRoleGrantPermissionRequest;
+import dev.balsa.etcd.rpc.AuthRoleGrantPermissionResponse;
+import dev.balsa.etcd.rpc.AuthRoleListRequest;
+import dev.balsa.etcd.rpc.AuthRoleListResponse;
+import dev.balsa.etcd.rpc.AuthRoleRevokePermissionRequest;
+import dev.balsa.etcd.rpc.AuthRoleRevokePermissionResponse;
+import dev.balsa.etcd.rpc.AuthStatusRequest;
+import dev.balsa.etcd.rpc.AuthStatusResponse;
+import dev.balsa.etcd.rpc.AuthUserAddRequest;
+import dev.balsa.etcd.rpc.AuthUserAddResponse;
+import dev.balsa.etcd.rpc.AuthUserChangePasswordRequest;
+import dev.balsa.etcd.rpc.AuthUserChangePasswordResponse;
+import dev.balsa.etcd.rpc.AuthUserDeleteRequest;
+import dev.balsa.etcd.rpc.AuthUserDeleteResponse;
+import dev.balsa.etcd.rpc.AuthUserGetRequest;
+import dev.balsa.etcd.rpc.AuthUserGetResponse;
+import dev.balsa.etcd.rpc.AuthUserGrantRoleRequest;
+import dev.balsa.etcd.rpc.AuthUserGrantRoleResponse;
+import dev.balsa.etcd.rpc.AuthUserListRequest;
+import dev.balsa.etcd.rpc.AuthUserListResponse;
+import dev.balsa.etcd.rpc.AuthUserRevokeRoleRequest;
+import dev.balsa.etcd.rpc.AuthUserRevokeRoleResponse;
+import dev.balsa.etcd.rpc.AuthenticateRequest;
+import dev.balsa.etcd.rpc.AuthenticateResponse;
+import dev.balsa.etcd.rpc.ResponseHeader;
+import dev.balsa.kv.auth.AuthState;
+import dev.balsa.kv.auth.Role;
+import dev.balsa.kv.auth.User;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.LineRate;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
+import dev.balsa.server.http.ClientLimits;
+import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.StoreAccess;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Etcd's Auth service. {@link MethodRules} says who may call which method. */
+public final class AuthService implements AutoCloseable {
+  private static final System.Logger LOG = AsyncLogger.of(AuthService.class);
+  private static final ApiError NO_PASSWORD =
+      ApiError.of(
+          ApiError.UNKNOWN, "auth: authentication failed, password was given for no password user");
+  private static final Permission EVERYTHING =
+      new Permission(Permission.Type.READWRITE, Bytes.EMPTY, KeyRange.NO_END);
+
+  private final StoreAccess store;
+  private final AuthSettings settings;
+  private final Passwords passwords;
+  private final WorkerPool hashers;
+  private final LineRate lines = new LineRate();
+
+  /**
+   * Passwords get threads of their own, a quarter of the cores, so that a flood of logins delays no
+   * other request.
+   */
+  public AuthService(
+      long member, StoreAccess store, AuthSettings settings, ClientLimits clientLimits) {
+    this.store = store;
+    this.settings = settings;
+    this.passwords = new Passwords(settings.bcryptCost());
+    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+    this.hashers = new WorkerPool("balsa-" + member + "-passwords", threads, clientLimits);
+  }
+
+  public void addTo(MethodTable methods) {
+    methods.add(
+        "Auth/AuthEnable",
+        AuthEnableRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(call, new AuthRequest.Enable(), AuthEnableResponse.newBuilder()::setHeader));
+    methods.add(
+        "Auth/AuthDisable",
+        AuthDisableRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(call, new AuthRequest.Disable(), AuthDisableResponse.newBuilder()::setHeader));
+    methods.add("Auth/AuthStatus", AuthStatusRequest.getDefaultInstance(), this::status);
+    methods.add("Auth/Authenticate", AuthenticateRequest.getDefaultInstance(), this::authenticate);
+    addUserMethods(methods);
+    addRoleMethods(methods);
+  }
+
+  private void addUserMethods(MethodTable methods) {
+    methods.add("Auth/UserAdd", AuthUserAddRequest.getDefaultInstance(), this::addUser);
+    methods.add("Auth/UserGet", AuthUserGetRequest.getDefaultInstance(), this::getUser);
+    methods.add("Auth/UserList", AuthUserListRequest.getDefaultInstance(), this::listUsers);
+    methods.add(
+        "Auth/UserChangePassword",
+        AuthUserChangePasswordRequest.getDefaultInstance(),
+        this::changePassword);
+    methods.add(
+        "Auth/UserDelete",
+        AuthUserDeleteRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(
+                call,
+                new AuthRequest.UserDelete(asked.getName()),
+                AuthUserDeleteResponse.newBuilder()::setHeader));
+    methods.add(
+        "Auth/UserGrantRole",
+        AuthUserGrantRoleRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(
+                call,
+                new AuthRequest.UserGrantRole(asked.getUser(), asked.getRole()),
+                AuthUserGrantRoleResponse.newBuilder()::setHeader));
+    methods.add(
+        "Auth/UserRevokeRole",
+        AuthUserRevokeRoleRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(
+                call,
+                new AuthRequest.UserRevokeRole(asked.getName(), asked.getRole()),
+                AuthUserRevokeRoleResponse.newBuilder()::setHeader));
+  }
+
+  private void addRoleMethods(MethodTable methods) {
+    methods.add("Auth/RoleGet", AuthRoleGetRequest.getDefaultInstance(), this::getRole);
+    methods.add("Auth/RoleList", AuthRoleListRequest.getDefaultInstance(), this::listRoles);
+    methods.add(
+        "Auth/RoleGrantPermission",
+        AuthRoleGrantPermissionRequest.getDefaultInstance(),
+        this::grantPermission);
+    methods.add(
+        "Auth/RoleAdd",
+        AuthRoleAddRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(
+                call,
+                new AuthRequest.RoleAdd(asked.getName()),
+                AuthRoleAddResponse.newBuilder()::setHeader));
+    methods.add(
+        "Auth/RoleDelete",
+        AuthRoleDeleteRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(
+                call,
+                new AuthRequest.RoleDelete(asked.getRole()),
+                AuthRoleDeleteResponse.newBuilder()::setHeader));
+    methods.add(
+        "Auth/RoleRevokePermission",
+        AuthRoleRevokePermissionRequest.getDefaultInstance(),
+        (call, asked) ->
+            change(
+                call,
+                new AuthRequest.RoleRevokePermission(
+                    asked.getRole(),
+                    Protos.bytes(asked.getKey()),
+                    Protos.bytes(asked.getRangeEnd())),
+                AuthRoleRevokePermissionResponse.newBuilder()::setHeader));
+  }
+
+  private void authenticate(Call call, AuthenticateRequest asked) {
+    store.view(
+        call,
+        false,
+        view -> {
+          if (!view.auth().enabled()) {
+            throw new KvException(KvError.AUTH_NOT_ENABLED);
+          }
+          User user = view.auth().user(asked.getName());
+          if (user == null) {
+            throw failedLogin("an unknown user");
+          }
+          if (user.noPassword()) {
+            throw new ApiException(NO_PASSWORD);
+          }
+          long authRevision = view.auth().revision();
+          String password = Passwords.significant(asked.getPassword());
+          hashers.run(
+              call,
+              () ->
+                  call.run(() -> {
+                    if (!passwords.matches(password, user.passwordHash(), System.nanoTime())) {
+                      throw failedLogin(JsonWriter.quoted(user.name()));
+                    }
+                    issueToken(call, user, authRevision);
+                  }));
+        });
+  }
+
+  private KvException failedLogin(String user) {
+    String line = lines.pass("a client failed to log in as " + user, System.nanoTime());
+    if (line != null) {
+      LOG.log(System.Logger.Level.WARNING, line);
+    }
+    return new KvException(KvError.AUTH_FAILED);
+  }
+
+  /**
+   * The revision is that of the checked password, so a change during the check outdates the token.
+   */
+  private void issueToken(Call call, User user, long authRevision) {
+    JsonWebTokens jwt = settings.jwt();
+    String token =
+        jwt == null
+            ? Secrets.draw()
+            : jwt.sign(new Caller.Signed(user.name(), authRevision), Instant.now());
+    if (token == null) {
+      throw new ApiException(
+          ApiError.of(ApiError.UNKNOWN, "auth: token signing attempted with verify-only key"));
+    }
+    AuthenticateResponse.Builder answer = AuthenticateResponse.newBuilder().setToken(token);
+    if (jwt != null) {
+      call.answer(answer.setHeader(store.header()).build());
+      return;
+    }
+    Request login =
+        new AuthRequest.Authenticate(
+            user.name(),
+            user.passwordRevision(),
+            Secrets.sha256(token),
+            settings.tokenTtlSeconds() * 1000);
+    call.when(
+        store.propose(login),
+        done ->
+            call.answer(
+                answer
+                    .setHeader(store.header(done.as(RevisionResponse.class).revision()))
+                    .build()));
+  }
+
+  /** As in etcd, the field hashedPassword counts for a change only. */
+  private void addUser(Call call, AuthUserAddRequest asked) {
+    boolean noPassword = asked.getOptions().getNoPassword();
+    Consumer<Bytes> add =
+        hash ->
+            change(
+                call,
+                new AuthRequest.UserAdd(asked.getName(), hash, noPassword),
+                AuthUserAddResponse.newBuilder()::setHeader);
+    if (noPassword) {
+      add.accept(Bytes.EMPTY);
+    } else {
+      hash(call, asked.getPassword(), add);
+    }
+  }
+
+  private void changePassword(Call call, AuthUserChangePasswordRequest asked) {
+    Consumer<Bytes> set =
+        hash ->
+            change(
+                call,
+                new AuthRequest.UserChangePassword(asked.getName(), hash),
+                AuthUserChangePasswordResponse.newBuilder()::setHeader);
+    if (asked.getPassword().isEmpty()) {
+      set.accept(decodeHash(asked.getHashedPassword()));
+    } else {
+      hash(call, asked.getPassword(), set);
+    }
+  }
+
+  private static Bytes decodeHash(String base64) {
+    try {
+      return Bytes.wrap(Base64.getDecoder().decode(base64));
+    } catch (IllegalArgumentException malformed) {
+      throw new ApiException(NO_PASSWORD);
+    }
+  }
+
+  private void hash(Call call, String password, Consumer<Bytes> then) {
+    if (Bytes.utf8(password).length() > Passwords.BYTES_MAX) {
+      throw new ApiException(
+          ApiError.of(ApiError.UNKNOWN, "bcrypt: password length exceeds 72 bytes"));
+    }
+    hashers.run(call, () -> call.run(() -> then.accept(passwords.hash(password))));
+  }
+
+  private void grantPermission(Call call, AuthRoleGrantPermissionRequest asked) {
+    if (!asked.hasPerm()) {
+      throw new KvException(KvError.PERMISSION_NOT_GIVEN);
+    }
+    change(
+        call,
+        new AuthRequest.RoleGrantPermission(asked.getName(), Protos.permission(asked.getPerm())),
+        AuthRoleGrantPermissionResponse.newBuilder()::setHeader);
+  }
+
+  private void status(Call call, AuthStatusRequest asked) {
+    read(
+        call,
+        (auth, header) ->
+            AuthStatusResponse.newBuilder()
+                .setHeader(header)
+                .setEnabled(auth.enabled())
+                .setAuthRevision(auth.revision()));
+  }
+
+  private void getUser(Call call, AuthUserGetRequest asked) {
+    read(
+        call,
+        (auth, header) ->
+            AuthUserGetResponse.newBuilder()
+                .setHeader(header)
+                .addAllRoles(auth.requireUser(asked.getName()).roles()));
+  }
+
+  private void listUsers(Call call, AuthUserListRequest asked) {
+    read(
+        call,
+        (auth, header) ->
+            AuthUserListResponse.newBuilder()
+                .setHeader(header)
+                .addAllUsers(auth.users().stream().map(User::name).toList()));
+  }
+
+  private void getRole(Call call, AuthRoleGetRequest asked) {
+    read(
+        call,
+        (auth, header) -> {
+          Role role = auth.requireRole(asked.getRole());
+          List<Permission> permissions =
+              role.name().equals(AuthState.ROOT) ? List.of(EVERYTHING) : role.permissions();
+          return AuthRoleGetResponse.newBuilder()
+              .setHeader(header)
+              .addAllPerm(permissions.stream().map(Protos::permission).toList());
+        });
+  }
+
+  private void listRoles(Call call, AuthRoleListRequest asked) {
+    read(
+        call,
+        (auth, header) ->
+            AuthRoleListResponse.newBuilder()
+                .setHeader(header)
+                .addAllRoles(auth.roles().stream().map(Role::name).toList()));
+  }
+
+  private void read(Call call, BiFunction<AuthState, ResponseHeader, Message.Builder> answer) {
+    store.view(
+        call,
+        false,
+        view -> call.answer(answer.apply(view.auth(), store.header(view.revision())).build()));
+  }
+
+  private void change(
+      Call call, AuthRequest request, Function<ResponseHeader, Message.Builder> answer) {
+    store.propose(
+        call,
+        request,
+        RevisionResponse.class,
+        done -> call.answer(answer.apply(store.header(done.revision())).build()));
+  }
+
+  @Override
+  public void close() {
+    hashers.close();
+  }
+}

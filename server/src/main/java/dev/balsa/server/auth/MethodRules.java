@@ -1,0 +1,116 @@
+package dev.balsa.server.auth;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.election.CampaignRequest;
+import dev.balsa.etcd.election.LeaderRequest;
+import dev.balsa.etcd.lock.LockRequest;
+import dev.balsa.etcd.rpc.AlarmRequest;
+import dev.balsa.etcd.rpc.AuthRoleGetRequest;
+import dev.balsa.etcd.rpc.AuthUserGetRequest;
+import dev.balsa.etcd.rpc.LeaseLeasesRequest;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.TxnRequest;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.auth.AuthState;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.server.kv.KvRequests;
+import dev.balsa.server.rpc.Protos;
+
+/**
+ * Who may call which method while authentication is on. A method that is not named here needs the
+ * role root. A rule is checked before the call starts and on every view that the call reads; the
+ * store checks each write of the call when it applies it.
+ */
+final class MethodRules {
+  private MethodRules() {}
+
+  /**
+   * Whether a method changes the cluster outside of the store, so that no later check protects it.
+   */
+  static boolean bypassesStore(String method) {
+    return (method.startsWith("Cluster/") && !method.equals("Cluster/MemberList"))
+        || method.equals("Maintenance/MoveLeader");
+  }
+
+  /** Throws a {@link KvException} if the call is not permitted. */
+  static void check(String method, Message request, Access access, StoreLimits limits) {
+    if (access.isUnchecked()) {
+      return;
+    }
+    switch (method) {
+      case "Auth/Authenticate", "Auth/AuthStatus", "Health/Check", "Health/Watch" -> {}
+      // Clients expect the refusal of each watch inside the stream.
+      case "Watch/Watch" -> {}
+      case "KV/Put",
+          "KV/DeleteRange",
+          "Lease/LeaseGrant",
+          "Lease/LeaseRevoke",
+          "Lease/LeaseKeepAlive",
+          "Lock/Unlock",
+          "Election/Proclaim",
+          "Election/Resign",
+          "Cluster/MemberList",
+          "Maintenance/Status" ->
+          access.checkLogin();
+      case "KV/Range", "KV/RangeStream" -> {
+        access.checkLogin();
+        checkRead(KvRequests.range((RangeRequest) request), access, limits);
+      }
+      case "KV/Txn" -> {
+        access.checkLogin();
+        var txn = KvRequests.txn((TxnRequest) request);
+        if (txn.isReadOnly()) {
+          checkRead(txn, access, limits);
+        }
+      }
+      default -> checkByRequest(request, access);
+    }
+  }
+
+  private static void checkByRequest(Message request, Access access) {
+    switch (request) {
+      case LeaseTimeToLiveRequest ttl when ttl.getKeys() ->
+          access.checkLease(Permission.Type.READ, ttl.getID());
+      case LeaseTimeToLiveRequest _ -> access.checkLogin();
+      case LeaseLeasesRequest _ -> {
+        if (!access.user().has(AuthState.ROOT)) {
+          access
+              .view()
+              .leases()
+              .all()
+              .forEach(lease -> access.checkLease(Permission.Type.READ, lease.id()));
+        }
+      }
+      case LockRequest lock -> checkWaiters(lock.getName(), access);
+      case CampaignRequest campaign -> checkWaiters(campaign.getName(), access);
+      case LeaderRequest leader -> checkWaiters(leader.getName(), access);
+      case AlarmRequest alarm when alarm.getAction() == AlarmRequest.AlarmAction.GET ->
+          access.checkLogin();
+      case AuthUserGetRequest get when get.getName().equals(access.user().name()) -> {}
+      case AuthRoleGetRequest get when access.user().has(get.getRole()) -> {}
+      default -> access.checkRoot();
+    }
+  }
+
+  /** A request that is both wrong and forbidden is reported as wrong, as in etcd. */
+  private static void checkRead(Request request, Access access, StoreLimits limits) {
+    KvError wrong = limits.check(request);
+    if (wrong != null) {
+      throw new KvException(wrong);
+    }
+    access.check(request);
+  }
+
+  private static void checkWaiters(ByteString name, Access access) {
+    Bytes prefix = Protos.bytes(name.concat(ByteString.copyFromUtf8("/")));
+    access.checkRange(Permission.Type.READ, KeyRange.of(prefix, KeyRange.prefixEnd(prefix)));
+  }
+}
