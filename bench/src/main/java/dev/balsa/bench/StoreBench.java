@@ -77,7 +77,7 @@ public final class StoreBench implements Callable<Integer> {
     report("overwriteMicros", "put of a present key, µs", micros(keys, put, this::apply));
     report("revisionOverheadBytes", "heap beside an old revision, bytes", (heapBytes() - filledBytes) / keys - payload);
     report("readMicros", "read of one key, µs", micros(keys, this::key, key -> store.range(RangeRequest.of(key))));
-    report("oldReadMicros", "the same before all overwrites, µs", micros(keys / 10, number -> key(10 * number), key -> store.range(RangeRequest.of(key).at(filled))));
+    report("oldReadMicros", "the same before all overwrites, µs", micros(keys / 20, number -> key(20 * number), key -> store.range(RangeRequest.of(key).at(filled))));
     if (json) {
       PrintWriter out = spec.commandLine().getOut();
       out.println("{" + new Figures(figures).json() + "}");

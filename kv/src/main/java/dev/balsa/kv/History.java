@@ -133,16 +133,9 @@ public final class History {
     long keyHash = HistoryChunk.keyHash(key);
     int first = position(revision + 1);
     for (int chunk = first / CHUNK; chunk <= full.length; chunk++) {
-      if (chunk == full.length || full[chunk].mayHave(keyHash)) {
-        int to = Math.min(end(), (chunk + 1) * CHUNK);
-        for (int i = Math.max(first, chunk * CHUNK); i < to; i++) {
-          if (at(i).key().equals(key)) {
-            return at(i);
-          }
-        }
-      }
-    }
-    return null;
+      Change found = chunk(chunk).first(key, keyHash, Math.max(0, first - chunk * CHUNK));
+if (found != null) { return found; } }
+return null;
   }
 
   private int end() {
@@ -150,9 +143,9 @@ public final class History {
   }
 
   private Change at(int position) {
-    int chunk = position / CHUNK;
-    return (chunk < full.length ? full[chunk] : last).get(position % CHUNK);
-  }
+    return chunk(position / CHUNK).get(position % CHUNK); }
+
+private HistoryChunk chunk(int number) { return number < full.length ? full[number] : last; }
 
   /**
    * The position of the first change that is not before a revision. Searches from the end, where

@@ -20,19 +20,16 @@ final class HistoryChunk {
 
   private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(Change[].class);
 
-  /**
-   * With 16 bits for a key, of which it sets 4 in one word, the filter errs about once in 200
-   * questions.
-   */
-  private static final int FILTER_WORDS = CHANGES_MAX / 4;
+  private static final int INDEX_CELLS = 2 * CHANGES_MAX;
+private static final int SLOT_BITS = CHANGES_MAX - 1;
 
   private final Change[] changes;
   private final int size;
   private final long sizeBytes;
   private final long hash;
 
-  /** A Bloom filter of the keys. The first reader makes it, so writes do not pay for it. */
-  private volatile long @Nullable [] filter;
+  /** A hash table with linear probing: a cell has a part of the hash of a key above its slot. The first reader makes it, so writes do not pay for it. */
+private volatile int @Nullable [] index;
 
   private HistoryChunk(Change[] changes, int size, long sizeBytes, long hash) {
     this.changes = changes;
@@ -94,30 +91,42 @@ final class HistoryChunk {
     return ContentHash.mixed(ContentHash.add(0, key));
   }
 
-  /** False only if no change has a key with this {@link #keyHash}. */
-  boolean mayHave(long keyHash) {
-    long[] words = filter;
-    if (words == null) {
-      words = new long[FILTER_WORDS];
-      for (int i = 0; i < size; i++) {
-        if (changes[i] != null) {
-          long each = keyHash(changes[i].key());
-          words[word(each)] |= bits(each);
-        }
-      }
-      filter = words;
+  /** The first change of a key from a slot on. */
+@Nullable Change first(Bytes key, long keyHash, int fromSlot) {
+  if (size < CHANGES_MAX) {
+    for (int slot = fromSlot; slot < size; slot++) {
+      if (changes[slot].key().equals(key)) { return changes[slot]; }
     }
-    return (~words[word(keyHash)] & bits(keyHash)) == 0;
+    return null;
   }
+  int[] cells = index();
+  // Probing meets the changes of a key in the order in which they were entered.
+  for (int at = cell(keyHash); cells[at] != 0; at = cell(at + 1L)) {
+    int slot = cells[at] & SLOT_BITS;
+    if (cells[at] - slot == tag(keyHash) && slot >= fromSlot && changes[slot].key().equals(key)) { return changes[slot]; }
+  }
+  return null;
+}
 
-  private static int word(long keyHash) {
-    return (int) (keyHash >>> 32) & (FILTER_WORDS - 1);
+private int[] index() {
+  int[] cells = index;
+  if (cells == null) {
+    cells = new int[INDEX_CELLS];
+    for (int slot = 0; slot < size; slot++) {
+      if (changes[slot] != null) {
+        long keyHash = keyHash(changes[slot].key());
+        int at = cell(keyHash);
+        while (cells[at] != 0) { at = cell(at + 1L); }
+        cells[at] = tag(keyHash) + slot;
+      }
+    }
+    index = cells;
   }
+  return cells;
+}
 
-  private static long bits(long keyHash) {
-    return (1L << keyHash)
-        | (1L << (keyHash >>> 6))
-        | (1L << (keyHash >>> 12))
-        | (1L << (keyHash >>> 18));
-  }
+private static int cell(long number) { return (int) number & (INDEX_CELLS - 1); }
+
+/** Never 0, which marks a free cell. */
+private static int tag(long keyHash) { return ((int) (keyHash >>> 32) & ~SLOT_BITS) | CHANGES_MAX; }
 }

@@ -16,8 +16,8 @@ final class OldRevisions {
   /** Passing over so many changes counts as one visited key. */
   private static final int SCANNED_PER_VISIT = 16;
 
-  /** The same for one key, where filters skip most chunks. */
-  private static final int FILTERED_PER_VISIT = 256;
+  /** The same for one key, which each chunk finds by an index. */
+  private static final int INDEXED_PER_VISIT = 256;
 
   private OldRevisions() {}
 
@@ -47,7 +47,7 @@ final class OldRevisions {
     }
     KeyValue pair = view.tree().find(request.key());
     if (pair == null || pair.modRevision() > request.revision()) {
-      budget.visit(later.size() / FILTERED_PER_VISIT);
+      budget.visit(later.size() / INDEXED_PER_VISIT);
       Change next = view.history().firstAfter(request.revision(), request.key());
       pair = next == null ? null : next.before();
     }

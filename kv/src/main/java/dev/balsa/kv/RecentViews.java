@@ -21,6 +21,7 @@ public final class RecentViews {
 
   static final int VIEWS_MAX = 32;
   static final long KEPT_NANOS = 60_000_000_000L;
+private static final long SWEEP_NANOS = 100_000_000;
 
   /** All kept trees together may be this many changes behind, or as many as the store has keys. */
   private static final long BEHIND_LEAST = 10_000;
@@ -38,7 +39,10 @@ public final class RecentViews {
   /** The most recently used first. */
   private final List<Kept> kept = new ArrayList<>();
 
-  /** Keeps nothing yet. */
+  private volatile long sweptCompactRevision;
+private volatile long sweptNanos;
+
+/** Keeps nothing yet. */
   public RecentViews() {}
 
   /**
@@ -68,11 +72,14 @@ public final class RecentViews {
     return response;
   }
 
-  /**
-   * Drops the revisions that are compacted, unused for a minute, or too costly. To be called about
-   * once a second.
-   */
-  public synchronized void expire(StoreView view, long nowNanos) {
+  /** Drops the revisions that are compacted, unused for a minute, or too costly. Cheap enough to be called with each new view. */
+public void expire(StoreView view, long nowNanos) {
+if (view.compactRevision() != sweptCompactRevision || nowNanos - sweptNanos >= SWEEP_NANOS) { sweep(view, nowNanos); }
+}
+
+private synchronized void sweep(StoreView view, long nowNanos) {
+sweptCompactRevision = view.compactRevision();
+sweptNanos = nowNanos;
     kept.removeIf(
         each -> each.revision < view.compactRevision() || nowNanos - each.usedNanos >= KEPT_NANOS);
     long behind = 0;
@@ -95,6 +102,6 @@ public final class RecentViews {
   private synchronized void keep(Kept used, StoreView view) {
     kept.removeIf(each -> used.covers(each.revision, each.keys));
     kept.addFirst(used);
-    expire(view, used.usedNanos);
+    sweep(view, used.usedNanos);
   }
 }

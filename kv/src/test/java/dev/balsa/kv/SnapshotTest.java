@@ -1,5 +1,13 @@
 package dev.balsa.kv;
 
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.TickRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -91,6 +99,21 @@ class SnapshotTest {
   }
 
   @Test
+void everyPartOfTheStateIsInTheHashAndInTheSnapshot() throws IOException {
+Some.Log log = new Some.Log();
+Store other = new Store();
+List<Long> hashes = new ArrayList<>();
+other.addListener(view -> hashes.add(view.stateHash()));
+List<Request> requests = List.of(Some.put("a", "1"), new CompactionRequest(2), new LeaseGrantRequest(7, 10), new TickRequest(0, 100), new LeaseRenewRequest(List.of(7L)), new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT), new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
+for (Request request : requests) {
+log.apply(request);
+other.restore(new ByteArrayInputStream(written(log.store.freeze())));
+expectSame(other, log.store);
+}
+assertThat(hashes).hasSameSizeAs(requests).doesNotHaveDuplicates();
+}
+
+@Test
   void theFormatStaysAsItIs() throws IOException {
     Some.Log log = new Some.Log();
     log.apply(Some.put("a", "1"));
@@ -248,7 +271,7 @@ class SnapshotTest {
     return bytes.toByteArray();
   }
 
-  private static Store restored(byte[] bytes) throws IOException {
+  static Store restored(byte[] bytes) throws IOException {
     Store store = new Store();
     store.restore(new ByteArrayInputStream(bytes));
     return store;

@@ -45,6 +45,7 @@ public final class Snapshots {
   private final Set<SnapshotMeta> replaced = new HashSet<>();
   private @Nullable SnapshotMeta newest;
   private long drafts;
+private volatile long recentBytes;
 
   Snapshots(Disk disk, LogSettings settings, SpareSegments spares, @Nullable SnapshotMeta newest) {
     this.disk = disk;
@@ -60,7 +61,10 @@ public final class Snapshots {
     }
   }
 
-  /**
+  /** The size of the snapshot that was last installed or opened, 0 before that: an estimate of the next one. */
+public long recentBytes() { return recentBytes; }
+
+/**
    * The free space for snapshots and log, as {@link Disk#freeBytes}.
    *
    * @throws IOException if it is not known
@@ -138,7 +142,8 @@ public final class Snapshots {
     try {
       file = disk.open(name);
       reader = new SnapshotReader(this, SnapshotScan.of(name, file, settings), file);
-      return reader;
+      recentBytes = reader.sizeBytes();
+return reader;
     } finally {
       if (reader == null) {
         if (file != null) {
@@ -171,7 +176,7 @@ public final class Snapshots {
   }
 
   /** Renames a checked and durable file to its valid name, unless a newer snapshot exists. */
-  public void install(String draftName, SnapshotMeta meta) throws IOException {
+  public void install(String draftName, SnapshotMeta meta, long sizeBytes) throws IOException {
     synchronized (committing) {
       SnapshotMeta before = newest();
       if (before != null && before.index() > meta.index()) {
@@ -180,7 +185,8 @@ public final class Snapshots {
       }
       disk.rename(draftName, SnapshotHeader.fileName(meta));
       disk.sync();
-      if (replace(meta)) {
+      recentBytes = sizeBytes;
+if (replace(meta)) {
         disk.delete(SnapshotHeader.fileName(Objects.requireNonNull(before)));
       }
     }

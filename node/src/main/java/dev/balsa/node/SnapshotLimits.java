@@ -8,12 +8,12 @@ import dev.balsa.core.Check;
  * range.
  *
  * @param everyBytes bytes of applied entries after which the next snapshot is taken; 1 KiB to 1
- *     TiB, standard 64 MiB
+ *     TiB, standard 64 MiB. More for a large state, see {@link #everyBytesAfter}
  * @param keptBytes bytes of the log that stay when a snapshot is taken, so that followers slightly
  *     behind need no snapshot; 0 to 1 TiB, standard 16 MiB
  * @param writeBytesPerSecond highest rate at which this member writes a snapshot of its own state,
  *     so that it does not slow down writes and reads. The log grows meanwhile; 64 KiB to 1 TiB,
- *     standard 32 MiB
+ *     standard 32 MiB. More for a large state, see {@link #writeBytesPerSecondAfter}
  * @param space what changes while space is scarce
  * @param sending how snapshots are sent to other members
  */
@@ -26,7 +26,12 @@ public record SnapshotLimits(
   /** Chunks that the slowest allowed rate sends before a transfer counts as stalled. */
   private static final int CHUNKS_PER_STALL = 8;
 
-  /** Good values for most programs. */
+  /** From this size of a snapshot on, the limits grow with it. */
+private static final long LARGE_BYTES = 256L * MIB;
+
+private static final int WRITE_SECONDS_MAX = 120;
+
+/** Good values for most programs. */
   public static final SnapshotLimits STANDARD =
       new SnapshotLimits(
           64 * MIB,
@@ -91,7 +96,13 @@ public record SnapshotLimits(
     }
   }
 
-  /** Limits without a check of the free space and without limited rates. */
+  /** The distance to the next snapshot: after one of 256 MiB or more, at least a quarter of its size. So snapshots write at most about four times as much as the log. */
+public long everyBytesAfter(long snapshotBytes) { return snapshotBytes < LARGE_BYTES ? everyBytes : Math.max(everyBytes, snapshotBytes / 4); }
+
+/** The rate for the next snapshot: after one of 256 MiB or more, high enough to write as much in two minutes. */
+public long writeBytesPerSecondAfter(long snapshotBytes) { return snapshotBytes < LARGE_BYTES ? writeBytesPerSecond : Math.max(writeBytesPerSecond, snapshotBytes / WRITE_SECONDS_MAX); }
+
+/** Limits without a check of the free space and without limited rates. */
   public SnapshotLimits(
       long everyBytes,
       long keptBytes,

@@ -13,18 +13,16 @@ final class Branch extends Node {
   /** Keys below {@code separators[i]} are in a child up to i, the others in a later one. */
   private final Bytes[] separators;
 
-  private final Node[] children;
+  private final long[] heads;
+private final Node[] children;
   private final int size;
 
   private Branch(Bytes[] separators, Node[] children) {
-    this.separators = separators;
-    this.children = children;
-    int sum = 0;
-    for (Node child : children) {
-      sum += child.size();
-    }
-    this.size = sum;
-  }
+    this(separators, Heads.of(separators.length, at -> separators[at]), children, Arrays.stream(children).mapToInt(Node::size).sum());
+}
+
+private Branch(Bytes[] separators, long[] heads, Node[] children, int size) {
+this.separators = separators; this.heads = heads; this.children = children; this.size = size; }
 
   static Branch above(Halves halves) {
     return new Branch(new Bytes[] {halves.separator()}, new Node[] {halves.left(), halves.right()});
@@ -53,7 +51,10 @@ final class Branch extends Node {
   }
 
   @Override
-  @Nullable KeyValue find(Bytes key) {
+  Bytes key(int at) { return separators[at]; }
+
+@Override
+@Nullable KeyValue find(Bytes key) {
     return children[childOf(key)].find(key);
   }
 
@@ -124,10 +125,12 @@ final class Branch extends Node {
 
   /** A copy in which a child has been replaced and brought back to a width it may have. */
   private Branch replaced(int at, Node child) {
-    if (child.width() >= WIDTH_MIN && child.width() <= WIDTH_MAX) {
+    // A sum over the children would miss the cache once for each.
+int newSize = size - children[at].size() + child.size();
+if (child.width() >= WIDTH_MIN && child.width() <= WIDTH_MAX) {
       Node[] nodes = children.clone();
       nodes[at] = child;
-      return new Branch(separators, nodes);
+      return new Branch(separators, heads, nodes, newSize);
     }
     List<Bytes> keys = new ArrayList<>(Arrays.asList(separators));
     List<Node> nodes = new ArrayList<>(Arrays.asList(children));
@@ -142,22 +145,13 @@ final class Branch extends Node {
       Halves halves = nodes.get(wide).halves();
       nodes.set(wide, halves.left());
       keys.add(wide, halves.separator());
-      nodes.add(wide + 1, halves.right());
-    }
-    return of(keys, nodes);
+      nodes.add(wide + 1, halves.right()); }
+long[] moreHeads = child.width() > WIDTH_MAX ? Heads.with(heads, at, keys.get(at)) : null;
+return new Branch(keys.toArray(new Bytes[0]), moreHeads != null ? moreHeads : Heads.of(keys.size(), keys::get), nodes.toArray(new Node[0]), newSize);
   }
 
   private int childOf(Bytes key) {
-    int low = 0;
-    int high = separators.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (separators[middle].compareTo(key) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    int at = Heads.search(heads, this, key);
+return at >= 0 ? at + 1 : ~at;
   }
 }

@@ -12,9 +12,11 @@ final class Leaf extends Node {
 
   private final KeyValue[] pairs;
 
-  private Leaf(KeyValue[] pairs) {
-    this.pairs = pairs;
-  }
+  private final long[] heads;
+
+private Leaf(KeyValue[] pairs) { this(pairs, Heads.of(pairs.length, at -> pairs[at].key())); }
+
+private Leaf(KeyValue[] pairs, long[] heads) { this.pairs = pairs; this.heads = heads; }
 
   /** Takes the array over without a copy. */
   static Leaf of(KeyValue[] pairs) {
@@ -32,24 +34,18 @@ final class Leaf extends Node {
   }
 
   @Override
-  @Nullable KeyValue find(Bytes key) {
-    int at = rank(key);
-    return at < pairs.length && pairs[at].key().equals(key) ? pairs[at] : null;
-  }
+  Bytes key(int at) { return pairs[at].key(); }
 
-  @Override
-  int rank(Bytes key) {
-    int low = 0;
-    int high = pairs.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (pairs[middle].key().compareTo(key) < 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+@Override
+@Nullable KeyValue find(Bytes key) {
+int at = Heads.search(heads, this, key);
+return at >= 0 ? pairs[at] : null;
+}
+
+@Override
+int rank(Bytes key) {
+int at = Heads.search(heads, this, key);
+return at >= 0 ? at : ~at;
   }
 
   @Override
@@ -59,24 +55,25 @@ final class Leaf extends Node {
 
   @Override
   boolean scan(Bytes from, @Nullable Bytes to, Predicate<KeyValue> visitor) {
-    for (int i = rank(from); i < pairs.length; i++) {
-      if ((to != null && pairs[i].key().compareTo(to) >= 0) || !visitor.test(pairs[i])) {
-        return false;
-      }
-    }
-    return true;
+    int end = to == null ? pairs.length : rank(to);
+for (int i = rank(from); i < end; i++) { if (!visitor.test(pairs[i])) { return false; } }
+return end == pairs.length;
   }
 
   @Override
   Node with(KeyValue pair) {
-    int at = rank(pair.key());
-    boolean replaces = at < pairs.length && pairs[at].key().equals(pair.key());
-    KeyValue[] copy = Arrays.copyOf(pairs, pairs.length + (replaces ? 0 : 1));
-    if (!replaces) {
-      System.arraycopy(pairs, at, copy, at + 1, pairs.length - at);
-    }
-    copy[at] = pair;
-    return new Leaf(copy);
+    int found = Heads.search(heads, this, pair.key());
+if (found >= 0) {
+KeyValue[] copy = pairs.clone();
+copy[found] = pair;
+return new Leaf(copy, heads);
+}
+int at = ~found;
+KeyValue[] copy = Arrays.copyOf(pairs, pairs.length + 1);
+System.arraycopy(pairs, at, copy, at + 1, pairs.length - at);
+copy[at] = pair;
+long[] moreHeads = Heads.with(heads, at, pair.key());
+return moreHeads == null ? new Leaf(copy) : new Leaf(copy, moreHeads);
   }
 
   @Override
@@ -84,7 +81,7 @@ final class Leaf extends Node {
     int at = rank(key);
     KeyValue[] copy = Arrays.copyOf(pairs, pairs.length - 1);
     System.arraycopy(pairs, at + 1, copy, at, pairs.length - at - 1);
-    return new Leaf(copy);
+    return new Leaf(copy, Heads.without(heads, at));
   }
 
   @Override

@@ -19,7 +19,10 @@ abstract sealed class Node permits Leaf, Branch {
   /** Pairs in and below this node. */
   abstract int size();
 
-  abstract @Nullable KeyValue find(Bytes key);
+  /** The key of a pair in a leaf, or a separator in a branch. */
+abstract Bytes key(int at);
+
+abstract @Nullable KeyValue find(Bytes key);
 
   /** The number of keys in and below this node that are less than {@code key}. */
   abstract int rank(Bytes key);

@@ -84,7 +84,7 @@ public final class SnapshotDraft {
     scan.checkAll();
     closed = true;
     file.close();
-    snapshots.install(name, meta);
+    snapshots.install(name, meta, scan.sizeBytes());
   }
 
   /** Deletes the file, unless it was committed. */

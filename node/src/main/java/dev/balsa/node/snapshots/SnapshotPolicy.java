@@ -1,5 +1,6 @@
 package dev.balsa.node.snapshots;
 
+import java.util.function.LongSupplier;
 import dev.balsa.node.SnapshotLimits;
 import java.io.IOException;
 
@@ -19,13 +20,15 @@ public final class SnapshotPolicy {
 
   private final SnapshotLimits limits;
   private final Volume volume;
+private final LongSupplier snapshotBytes;
   private long bytesSince;
   private long lookNanos;
   private boolean scarce;
 
-  public SnapshotPolicy(SnapshotLimits limits, Volume volume, long nowNanos) {
+  public SnapshotPolicy(SnapshotLimits limits, Volume volume, LongSupplier snapshotBytes, long nowNanos) {
     this.limits = limits;
     this.volume = volume;
+this.snapshotBytes = snapshotBytes;
     this.lookNanos = limits.space().freeBytesMin() == 0 ? Long.MAX_VALUE : nowNanos;
   }
 
@@ -44,7 +47,7 @@ public final class SnapshotPolicy {
     return bytesSince
         >= (scarce
             ? Math.min(limits.everyBytes(), limits.space().scarceBytes())
-            : limits.everyBytes());
+            : limits.everyBytesAfter(snapshotBytes.getAsLong()));
   }
 
   /** Bytes of the log to keep before a snapshot. */

@@ -143,7 +143,7 @@ public final class Snapshotter implements Agent {
             new SnapshotWriting(
                 next,
                 snapshots,
-                limits.writeBytesPerSecond(),
+                limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
                 () -> inbox.add(SnapshotMail.Written.OVER));
         writing = begun;
         if (writer == null) {

@@ -14,7 +14,8 @@ class SnapshotPolicyTest {
 
   private long free = Long.MAX_VALUE;
   private int looks;
-  private SnapshotPolicy policy = new SnapshotPolicy(LIMITS, this::look, 0);
+private long snapshotBytes;
+  private SnapshotPolicy policy = new SnapshotPolicy(LIMITS, this::look, () -> snapshotBytes, 0);
 
   private long look() throws IOException {
     looks++;
@@ -25,6 +26,17 @@ class SnapshotPolicyTest {
   }
 
   @Test
+void aLargeStateIsWrittenLessOftenAndFaster() {
+snapshotBytes = 12L << 30;
+policy.applied((3L << 30) - 1);
+assertThat(policy.isDue()).isFalse();
+policy.applied(1);
+assertThat(policy.isDue()).isTrue();
+assertThat(snapshotBytes / LIMITS.writeBytesPerSecondAfter(snapshotBytes)).isEqualTo(120);
+assertThat(LIMITS.writeBytesPerSecondAfter(1L << 30)).isEqualTo(LIMITS.writeBytesPerSecond());
+}
+
+@Test
   void isDueAfterSoManyBytes() {
     policy.applied((1 << 20) - 1);
     assertThat(policy.isDue()).isFalse();
@@ -60,7 +72,7 @@ class SnapshotPolicyTest {
 
   @Test
   void scarcityNeverMakesItDueLater() {
-    policy = new SnapshotPolicy(LIMITS.withFree(1000, 1 << 30, 1_000), this::look, 0);
+    policy = new SnapshotPolicy(LIMITS.withFree(1000, 1 << 30, 1_000), this::look, () -> snapshotBytes, 0);
     free = 0;
     assertThat(policy.findsScarcity(0)).isTrue();
     policy.applied(1 << 20);
@@ -81,7 +93,7 @@ class SnapshotPolicyTest {
 
   @Test
   void aWatermarkOfZeroNeverLooks() {
-    policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, 0);
+    policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, () -> snapshotBytes, 0);
     free = 0;
     assertThat(policy.findsScarcity(Long.MAX_VALUE - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(Long.MAX_VALUE);

@@ -1,0 +1,98 @@
+package dev.balsa.kv;
+
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.AlarmResponse;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.DeleteRangeResponse;
+import dev.balsa.kv.requests.ErrorResponse;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRenewResponse;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutResponse;
+import java.util.Random;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.Response;
+import org.junit.jupiter.api.Test;
+import dev.balsa.kv.requests.TickRequest;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+class StoreQuotaTest {
+  private static final long QUOTA = 100_000;
+  private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
+  private static final PutRequest PUT = Some.put("k", "v".repeat(1000));
+
+  private final Some.Log log = new Some.Log();
+  private StoreLimits limits = StoreLimits.STANDARD.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+
+  @Test
+  void keptHistoryFillsTheQuotaAndACompactionEndsTheAlarm() {
+    fillWith(PUT);
+    assertThat(apply(Some.delete("k", ""))).isInstanceOf(DeleteRangeResponse.class);
+    apply(new CompactionRequest(3));
+    assertThat(log.store.view().alarms()).as("above 95 %").containsExactly(Alarm.QUOTA);
+    apply(new CompactionRequest(20));
+    assertThat(log.store.view().alarms()).isEmpty();
+    assertThat(apply(PUT)).isInstanceOf(PutResponse.class);
+  }
+
+  @Test
+  void leasesCountAndGoOnBeingRenewedAndEndedInAFullStore() {
+    fillWith(new LeaseGrantRequest(0, 1));
+    long id = log.store.view().leases().all().getFirst().id();
+    assertThat(apply(new LeaseRenewRequest(List.of(id)))).isEqualTo(new LeaseRenewResponse(1, List.of(1L)));
+    apply(new TickRequest(0, 2000));
+    assertThat(log.store.sizeBytes()).isZero();
+    assertThat(log.store.view().alarms()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 80, 200})
+  void limitedHistoryGivesWayAndNeverRefusesAnOverwrite(int keys) {
+    limits = limits.withHistoryBytes(30_000);
+    Random random = new Random(keys);
+    for (int i = 0; i < 3000; i++) {
+      Bytes key = Some.bytes("k" + random.nextInt(keys));
+      boolean present = log.store.view().get(key) != null;
+      assertThat(apply(PutRequest.of(key, PUT.value())).equals(NO_SPACE) && present).isFalse();
+      StoreView view = log.store.view();
+      assertThat(view.sizeBytes()).isLessThanOrEqualTo(QUOTA + QUOTA / 16);
+      assertThat(view.history().sizeBytes()).isBetween(i < 200 ? 0 : 4000L, 30_000L);
+    }
+  }
+
+  @Test
+  void anAlarmOfAClientRefusesPutsUntilAClientEndsIt() {
+    Response one = new AlarmResponse(1, List.of(new Alarm(3, Alarm.Type.NOSPACE)));
+    assertThat(apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.NOSPACE))).isEqualTo(one);
+    assertThat(apply(PUT)).isEqualTo(NO_SPACE);
+    assertThat(apply(new AlarmRequest(AlarmRequest.Action.GET, 0, Alarm.Type.NONE))).isEqualTo(one);
+    assertThat(apply(new AlarmRequest(AlarmRequest.Action.DEACTIVATE, 3, Alarm.Type.NOSPACE))).isEqualTo(one);
+    assertThat(apply(PUT)).isInstanceOf(PutResponse.class);
+  }
+
+  @Test
+  void alarmsAreLimited() {
+    for (int i = 0; i < 2 * ControlChanges.ALARMS_MAX; i++) {
+      apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, i, Alarm.Type.CORRUPT));
+    }
+    assertThat(log.store.view().alarms()).hasSize(ControlChanges.ALARMS_MAX);
+  }
+
+  private void fillWith(Request request) {
+    for (int i = 0; i < 500; i++) {
+      apply(request);
+    }
+    assertThat(apply(request)).isEqualTo(NO_SPACE);
+    assertThat(log.store.sizeBytes()).isBetween(QUOTA - 1500, QUOTA);
+    assertThat(log.store.view().alarms()).containsExactly(Alarm.QUOTA);
+  }
+
+  private Response apply(Request request) { return log.apply(Command.of(request, limits)); }
+}
