@@ -8,5 +8,11 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     description = "Benchmarks that anyone can repeat.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {LibraryBench.class, PathBench.class, SnapshotBench.class, StoreBench.class, GroupsBench.class})
+    subcommands = {
+      LibraryBench.class,
+      PathBench.class,
+      SnapshotBench.class,
+      StoreBench.class,
+      GroupsBench.class
+    })
 public final class BenchCommand {}

@@ -3,54 +3,67 @@ package dev.balsa.bench;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
-import dev.balsa.kv.Commands;
-import dev.balsa.kv.requests.CompactionRequest;
-import java.util.function.Consumer;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.function.IntFunction;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.io.OutputStream;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.RangeRequest;
-import java.util.SplittableRandom;
-import dev.balsa.kv.Store;
-import dev.balsa.kv.StoreLimits;
-import java.util.TreeMap;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
-import java.util.HexFormat;
-import java.util.stream.IntStream;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Measures the key-value store alone: no log, no network, one thread. */
-@Command(name = "store", mixinStandardHelpOptions = true, description = {
-  "Measures what a key costs in the store: time to write and read it, memory, and its part of a snapshot.",
-  "Times are processor time of the one working thread. A java.util.TreeMap, which keeps no history, gets the same puts."})
+@Command(
+    name = "store",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Measures what a key costs in the store: time to write and read it, memory, and its part of a snapshot.",
+      "Times are processor time of the one working thread. A java.util.TreeMap, which keeps no history, gets the same puts."
+    })
 public final class StoreBench implements Callable<Integer> {
-  private static final StoreLimits LIMITS = StoreLimits.STANDARD.withStoreBytes(1L << 50).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+  private static final StoreLimits LIMITS =
+      StoreLimits.STANDARD.withStoreBytes(1L << 50).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
   private static final int BATCH = 1000;
 
   @Spec private CommandSpec spec;
 
-  @Option(names = "--keys", defaultValue = "1000000", description = "Keys, 1000 or more (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--keys",
+      defaultValue = "1000000",
+      description = "Keys, 1000 or more (default: ${DEFAULT-VALUE}).")
   private int keys;
 
-  @Option(names = "--bytes", defaultValue = "256", description = "Bytes of a value, 0 to 65536 (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--bytes",
+      defaultValue = "256",
+      description = "Bytes of a value, 0 to 65536 (default: ${DEFAULT-VALUE}).")
   private int bytes;
 
-  @Option(names = "--kubernetes", description = "Keys of 42 bytes with long common prefixes, instead of 8 random bytes.")
+  @Option(
+      names = "--kubernetes",
+      description = "Keys of 42 bytes with long common prefixes, instead of 8 random bytes.")
   private boolean kubernetes;
 
   @Option(names = "--json", description = "One JSON object instead of a table.")
@@ -62,7 +75,11 @@ public final class StoreBench implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Check.range("--bytes", bytes, 0, 65_536);
-    Check.range("--keys, with this heap,", keys, BATCH, Runtime.getRuntime().maxMemory() / (3L * bytes + 700));
+    Check.range(
+        "--keys, with this heap,",
+        keys,
+        BATCH,
+        Runtime.getRuntime().maxMemory() / (3L * bytes + 700));
     Bytes value = Bytes.wrap(new byte[bytes]);
     measureTreeMap(value);
     double emptyBytes = heapBytes();
@@ -73,11 +90,26 @@ public final class StoreBench implements Callable<Integer> {
     apply(Commands.encode(new CompactionRequest(filled), LIMITS));
     double filledBytes = heapBytes();
     int payload = key(0).length() + bytes;
-    report("pairOverheadBytes", "heap beside key and value, bytes", (filledBytes - emptyBytes) / keys - payload);
+    report(
+        "pairOverheadBytes",
+        "heap beside key and value, bytes",
+        (filledBytes - emptyBytes) / keys - payload);
     report("overwriteMicros", "put of a present key, µs", micros(keys, put, this::apply));
-    report("revisionOverheadBytes", "heap beside an old revision, bytes", (heapBytes() - filledBytes) / keys - payload);
-    report("readMicros", "read of one key, µs", micros(keys, this::key, key -> store.range(RangeRequest.of(key))));
-    report("oldReadMicros", "the same before all overwrites, µs", micros(keys / 20, number -> key(20 * number), key -> store.range(RangeRequest.of(key).at(filled))));
+    report(
+        "revisionOverheadBytes",
+        "heap beside an old revision, bytes",
+        (heapBytes() - filledBytes) / keys - payload);
+    report(
+        "readMicros",
+        "read of one key, µs",
+        micros(keys, this::key, key -> store.range(RangeRequest.of(key))));
+    report(
+        "oldReadMicros",
+        "the same before all overwrites, µs",
+        micros(
+            keys / 20,
+            number -> key(20 * number),
+            key -> store.range(RangeRequest.of(key).at(filled))));
     if (json) {
       PrintWriter out = spec.commandLine().getOut();
       out.println("{" + new Figures(figures).json() + "}");
@@ -90,13 +122,17 @@ public final class StoreBench implements Callable<Integer> {
     Map<Bytes, byte[]> map = new TreeMap<>();
     Consumer<Bytes> put = key -> map.put(key, value.toArray());
     report("treeMapCreateMicros", "TreeMap: put of a new key, µs", micros(keys, this::key, put));
-    report("treeMapOverwriteMicros", "TreeMap: put of a present key, µs", micros(keys, this::key, put));
+    report(
+        "treeMapOverwriteMicros",
+        "TreeMap: put of a present key, µs",
+        micros(keys, this::key, put));
     Check.that(map.size() == keys, "the keys differ");
   }
 
   private void measureSnapshot() throws IOException {
     Path file = Files.createTempFile("balsa-bench-", ".snapshot");
-    try (OutputStream out = Files.newOutputStream(file); InputStream in = Files.newInputStream(file)) {
+    try (OutputStream out = Files.newOutputStream(file);
+        InputStream in = Files.newInputStream(file)) {
       long start = cpuNanos();
       store.freeze().writeTo(out);
       report("snapshotSeconds", "writing a snapshot, s", (cpuNanos() - start) / 1e9);
@@ -113,7 +149,8 @@ public final class StoreBench implements Callable<Integer> {
   private static double micros(int steps, IntFunction<Bytes> input, Consumer<Bytes> step) {
     long nanos = 0;
     for (int done = 0; done < steps; done += BATCH) {
-      List<Bytes> batch = IntStream.range(done, Math.min(steps, done + BATCH)).mapToObj(input).toList();
+      List<Bytes> batch =
+          IntStream.range(done, Math.min(steps, done + BATCH)).mapToObj(input).toList();
       long start = cpuNanos();
       batch.forEach(step);
       nanos += cpuNanos() - start;
@@ -127,7 +164,13 @@ public final class StoreBench implements Callable<Integer> {
 
   private Bytes key(int number) {
     long random = new SplittableRandom(number).nextLong();
-    return kubernetes ? Bytes.utf8("/registry/pods/ns-" + (100 + number % 900) + "/pod-" + HexFormat.of().toHexDigits(random)) : new ByteWriter(Long.BYTES).anyLong(random).written();
+    return kubernetes
+        ? Bytes.utf8(
+            "/registry/pods/ns-"
+                + (100 + number % 900)
+                + "/pod-"
+                + HexFormat.of().toHexDigits(random))
+        : new ByteWriter(Long.BYTES).anyLong(random).written();
   }
 
   private void report(String name, String label, double figure) {
@@ -137,7 +180,9 @@ public final class StoreBench implements Callable<Integer> {
     }
   }
 
-  private static long cpuNanos() { return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime(); }
+  private static long cpuNanos() {
+    return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+  }
 
   /** The serial collector leaves some garbage in place in three of four full collections. */
   private static long heapBytes() {

@@ -19,6 +19,7 @@ import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.RevisionResponse;
 import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TickResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -125,16 +126,18 @@ final class ControlChanges {
     return done();
   }
 
-  private RevisionResponse tick(TickRequest tick) {
+  private TickResponse tick(TickRequest tick) {
     long now = Math.max(before.logTimeMillis(), tick.fromMillis() + tick.elapsedMillis());
     draft.control(draft.control().withLogTime(now).withAuth(before.auth().at(now)));
+    List<Long> expired = new ArrayList<>();
     int keys = 0;
     for (Lease due = leases().due(now);
         due != null && keys < EXPIRED_KEYS_PER_TICK;
         due = leases().due(now)) {
       keys += Math.max(1, end(due));
+      expired.add(due.id());
     }
-    return done();
+    return new TickResponse(draft.revision(), expired);
   }
 
   /** Returns the number of deleted keys. */

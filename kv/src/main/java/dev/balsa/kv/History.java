@@ -134,8 +134,11 @@ public final class History {
     int first = position(revision + 1);
     for (int chunk = first / CHUNK; chunk <= full.length; chunk++) {
       Change found = chunk(chunk).first(key, keyHash, Math.max(0, first - chunk * CHUNK));
-if (found != null) { return found; } }
-return null;
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
   }
 
   private int end() {
@@ -143,9 +146,12 @@ return null;
   }
 
   private Change at(int position) {
-    return chunk(position / CHUNK).get(position % CHUNK); }
+    return chunk(position / CHUNK).get(position % CHUNK);
+  }
 
-private HistoryChunk chunk(int number) { return number < full.length ? full[number] : last; }
+  private HistoryChunk chunk(int number) {
+    return number < full.length ? full[number] : last;
+  }
 
   /**
    * The position of the first change that is not before a revision. Searches from the end, where

@@ -21,15 +21,18 @@ final class HistoryChunk {
   private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(Change[].class);
 
   private static final int INDEX_CELLS = 2 * CHANGES_MAX;
-private static final int SLOT_BITS = CHANGES_MAX - 1;
+  private static final int SLOT_BITS = CHANGES_MAX - 1;
 
   private final Change[] changes;
   private final int size;
   private final long sizeBytes;
   private final long hash;
 
-  /** A hash table with linear probing: a cell has a part of the hash of a key above its slot. The first reader makes it, so writes do not pay for it. */
-private volatile int @Nullable [] index;
+  /**
+   * A hash table with linear probing: a cell has a part of the hash of a key above its slot. The
+   * first reader makes it, so writes do not pay for it.
+   */
+  private volatile int @Nullable [] index;
 
   private HistoryChunk(Change[] changes, int size, long sizeBytes, long hash) {
     this.changes = changes;
@@ -92,41 +95,51 @@ private volatile int @Nullable [] index;
   }
 
   /** The first change of a key from a slot on. */
-@Nullable Change first(Bytes key, long keyHash, int fromSlot) {
-  if (size < CHANGES_MAX) {
-    for (int slot = fromSlot; slot < size; slot++) {
-      if (changes[slot].key().equals(key)) { return changes[slot]; }
+  @Nullable Change first(Bytes key, long keyHash, int fromSlot) {
+    if (size < CHANGES_MAX) {
+      for (int slot = fromSlot; slot < size; slot++) {
+        if (changes[slot].key().equals(key)) {
+          return changes[slot];
+        }
+      }
+      return null;
+    }
+    int[] cells = index();
+    // Probing meets the changes of a key in the order in which they were entered.
+    for (int at = cell(keyHash); cells[at] != 0; at = cell(at + 1L)) {
+      int slot = cells[at] & SLOT_BITS;
+      if (cells[at] - slot == tag(keyHash) && slot >= fromSlot && changes[slot].key().equals(key)) {
+        return changes[slot];
+      }
     }
     return null;
   }
-  int[] cells = index();
-  // Probing meets the changes of a key in the order in which they were entered.
-  for (int at = cell(keyHash); cells[at] != 0; at = cell(at + 1L)) {
-    int slot = cells[at] & SLOT_BITS;
-    if (cells[at] - slot == tag(keyHash) && slot >= fromSlot && changes[slot].key().equals(key)) { return changes[slot]; }
-  }
-  return null;
-}
 
-private int[] index() {
-  int[] cells = index;
-  if (cells == null) {
-    cells = new int[INDEX_CELLS];
-    for (int slot = 0; slot < size; slot++) {
-      if (changes[slot] != null) {
-        long keyHash = keyHash(changes[slot].key());
-        int at = cell(keyHash);
-        while (cells[at] != 0) { at = cell(at + 1L); }
-        cells[at] = tag(keyHash) + slot;
+  private int[] index() {
+    int[] cells = index;
+    if (cells == null) {
+      cells = new int[INDEX_CELLS];
+      for (int slot = 0; slot < size; slot++) {
+        if (changes[slot] != null) {
+          long keyHash = keyHash(changes[slot].key());
+          int at = cell(keyHash);
+          while (cells[at] != 0) {
+            at = cell(at + 1L);
+          }
+          cells[at] = tag(keyHash) + slot;
+        }
       }
+      index = cells;
     }
-    index = cells;
+    return cells;
   }
-  return cells;
-}
 
-private static int cell(long number) { return (int) number & (INDEX_CELLS - 1); }
+  private static int cell(long number) {
+    return (int) number & (INDEX_CELLS - 1);
+  }
 
-/** Never 0, which marks a free cell. */
-private static int tag(long keyHash) { return ((int) (keyHash >>> 32) & ~SLOT_BITS) | CHANGES_MAX; }
+  /** Never 0, which marks a free cell. */
+  private static int tag(long keyHash) {
+    return ((int) (keyHash >>> 32) & ~SLOT_BITS) | CHANGES_MAX;
+  }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.kv;
 
-import org.jspecify.annotations.Nullable;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Answers a {@link RangeRequest} from a tree. */
 final class Ranges {
@@ -27,8 +27,10 @@ final class Ranges {
   static RangeResponse answer(
       Tree tree, long revision, RangeRequest request, RequestBudget budget) {
     budget.visit();
-    if (request.rangeEnd().isEmpty()) { return one(tree.find(request.key()), revision, request, budget); }
-int count = tree.count(request.keys());
+    if (request.rangeEnd().isEmpty()) {
+      return one(tree.find(request.key()), revision, request, budget);
+    }
+    int count = tree.count(request.keys());
     if (request.countOnly() || count == 0) {
       return new RangeResponse(revision, List.of(), false, count);
     }
@@ -52,15 +54,18 @@ int count = tree.count(request.keys());
   }
 
   /** Most reads are of one key, which needs no counting and no order. */
-private static RangeResponse one(@Nullable KeyValue pair, long revision, RangeRequest request, RequestBudget budget) {
-if (pair == null || request.countOnly() || !isWithin(pair, request)) { return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1); }
-KeyValue shown = request.keysOnly() ? pair.withoutValue() : pair;
-budget.visit();
-budget.answer(shown);
-return new RangeResponse(revision, List.of(shown), false, 1);
-}
+  private static RangeResponse one(
+      @Nullable KeyValue pair, long revision, RangeRequest request, RequestBudget budget) {
+    if (pair == null || request.countOnly() || !isWithin(pair, request)) {
+      return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
+    }
+    KeyValue shown = request.keysOnly() ? pair.withoutValue() : pair;
+    budget.visit();
+    budget.answer(shown);
+    return new RangeResponse(revision, List.of(shown), false, 1);
+  }
 
-/**
+  /**
    * The first pairs by the order that was asked for. All that match have to be looked at, unless
    * the keys come in that order, or there is none: etcd then takes the first keys, one more than
    * asked for, and sorts those.

@@ -21,7 +21,7 @@ public final class RecentViews {
 
   static final int VIEWS_MAX = 32;
   static final long KEPT_NANOS = 60_000_000_000L;
-private static final long SWEEP_NANOS = 100_000_000;
+  private static final long SWEEP_NANOS = 100_000_000;
 
   /** All kept trees together may be this many changes behind, or as many as the store has keys. */
   private static final long BEHIND_LEAST = 10_000;
@@ -40,9 +40,9 @@ private static final long SWEEP_NANOS = 100_000_000;
   private final List<Kept> kept = new ArrayList<>();
 
   private volatile long sweptCompactRevision;
-private volatile long sweptNanos;
+  private volatile long sweptNanos;
 
-/** Keeps nothing yet. */
+  /** Keeps nothing yet. */
   public RecentViews() {}
 
   /**
@@ -72,14 +72,19 @@ private volatile long sweptNanos;
     return response;
   }
 
-  /** Drops the revisions that are compacted, unused for a minute, or too costly. Cheap enough to be called with each new view. */
-public void expire(StoreView view, long nowNanos) {
-if (view.compactRevision() != sweptCompactRevision || nowNanos - sweptNanos >= SWEEP_NANOS) { sweep(view, nowNanos); }
-}
+  /**
+   * Drops the revisions that are compacted, unused for a minute, or too costly. Cheap enough to be
+   * called with each new view.
+   */
+  public void expire(StoreView view, long nowNanos) {
+    if (view.compactRevision() != sweptCompactRevision || nowNanos - sweptNanos >= SWEEP_NANOS) {
+      sweep(view, nowNanos);
+    }
+  }
 
-private synchronized void sweep(StoreView view, long nowNanos) {
-sweptCompactRevision = view.compactRevision();
-sweptNanos = nowNanos;
+  private synchronized void sweep(StoreView view, long nowNanos) {
+    sweptCompactRevision = view.compactRevision();
+    sweptNanos = nowNanos;
     kept.removeIf(
         each -> each.revision < view.compactRevision() || nowNanos - each.usedNanos >= KEPT_NANOS);
     long behind = 0;

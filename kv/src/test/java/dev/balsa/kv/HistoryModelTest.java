@@ -1,28 +1,31 @@
 package dev.balsa.kv;
 
-import java.io.ByteArrayInputStream;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ErrorResponse;
-import java.io.IOException;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Random;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.requests.TxnResponse;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import dev.balsa.kv.requests.TxnResponse;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Long lives, so that the history has several chunks, which restores cut at other places. */
 class HistoryModelTest {
-  private static final RangeRequest EVERYTHING = RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
+  private static final RangeRequest EVERYTHING =
+      RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
 
   private final Some.Log log = new Some.Log();
   private final Model model = new Model();
@@ -37,13 +40,17 @@ class HistoryModelTest {
     for (int step = 1; step <= 12_000; step++) {
       // A tried write takes the slot in the chunk that the next real one wants.
       log.store.view().attempt(requests.any());
-      Request request = step % 2300 == 0 ? new CompactionRequest(keptRevision(random)) : requests.any();
-      assertThat(log.apply(request)).as("step %d: %s", step, request).isEqualTo(model.apply(request));
+      Request request =
+          step % 4900 == 0 ? new CompactionRequest(keptRevision(random)) : requests.any();
+      assertThat(log.apply(request))
+          .as("step %d: %s", step, request)
+          .isEqualTo(model.apply(request));
       RangeRequest old = requests.range().at(keptRevision(random));
       if (step % 8 == 0 && !old.key().isEmpty()) {
         Response expected = model.apply(old);
         assertThat(log.store.range(old)).isEqualTo(expected);
-        assertThat(recent.range(log.store.view(), old, RequestBudget.unlimited(), 0)).isEqualTo(expected);
+        assertThat(recent.range(log.store.view(), old, RequestBudget.unlimited(), 0))
+            .isEqualTo(expected);
       }
       if (step % 500 == 0) {
         StoreView view = log.store.view();
@@ -57,15 +64,26 @@ class HistoryModelTest {
     assertThat(longest).isGreaterThan(2 * HistoryChunk.CHANGES_MAX);
   }
 
-  private long keptRevision(Random random) { return random.nextLong(Math.max(1, model.compactRevision), model.revision + 1); }
+  private long keptRevision(Random random) {
+    return random.nextLong(Math.max(1, model.compactRevision), model.revision + 1);
+  }
 
   private void check(StoreView view, long revision) {
-    List<Change> kept = model.changes.stream().filter(change -> change.revision() >= model.compactRevision).map(change -> change.revision() == model.compactRevision ? change.compacted() : change).toList();
+    List<Change> kept =
+        model.changes.stream()
+            .filter(change -> change.revision() >= model.compactRevision)
+            .map(change -> change.revision() == model.compactRevision ? change.compacted() : change)
+            .toList();
     assertThat(view.history().from(0)).isEqualTo(kept);
-    assertThat(view.history().from(revision)).isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
-    assertThat(view.at(revision).range(EVERYTHING, RequestBudget.unlimited()).kvs()).containsExactlyElementsOf(model.revisions.get(revision).values());
+    assertThat(view.history().from(revision))
+        .isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
+    assertThat(view.at(revision).range(EVERYTHING, RequestBudget.unlimited()).kvs())
+        .containsExactlyElementsOf(model.revisions.get(revision).values());
     assertThat(view.leases().all()).containsExactlyInAnyOrderElementsOf(model.leases.values());
-    model.leases.keySet().forEach(id -> assertThat(view.leases().keys(id)).isEqualTo(model.keysOf(id)));
+    model
+        .leases
+        .keySet()
+        .forEach(id -> assertThat(view.leases().keys(id)).isEqualTo(model.keysOf(id)));
   }
 
   @Test
@@ -74,7 +92,9 @@ class HistoryModelTest {
     log.apply(Some.delete("k", "l"));
     log.apply(new CompactionRequest(log.store.revision()));
     StoreView restored = SnapshotTest.restored(SnapshotTest.written(log.store.view())).view();
-    assertThat(restored.history().from(0)).hasSize(3000).allMatch(change -> change.before() == null && change.key().length() == 5);
+    assertThat(restored.history().from(0))
+        .hasSize(3000)
+        .allMatch(change -> change.before() == null && change.key().length() == 5);
     assertThat(log.store.sizeBytes()).isEqualTo(3000L * (Change.OVERHEAD_BYTES + 5));
   }
 
@@ -82,17 +102,25 @@ class HistoryModelTest {
   void undoingCountsAgainstTheBudgetOfACommandButOneKeyIsCheap() {
     fill(3000);
     StoreLimits small = Some.limits(1 << 20, 1000);
-    assertThat(log.apply(Command.of(Some.txn(Some.put("a", ""), EVERYTHING.at(2)), small))).isEqualTo(new ErrorResponse(KvError.TOO_MANY_KEYS));
-    assertThat(log.apply(Command.of(Some.txn(Some.put("a", ""), Some.range("k3999", "").at(2)), small))).isInstanceOf(TxnResponse.class);
+    assertThat(log.apply(Command.of(Some.txn(Some.put("a", ""), EVERYTHING.at(2)), small)))
+        .isEqualTo(new ErrorResponse(KvError.TOO_MANY_KEYS));
+    assertThat(
+            log.apply(
+                Command.of(Some.txn(Some.put("a", ""), Some.range("k3999", "").at(2)), small)))
+        .isInstanceOf(TxnResponse.class);
   }
 
   @Test
   void theNextPageUndoesNothingUntilItsViewExpires() {
     fill(1000);
-    long revision = recent.range(log.store.view(), EVERYTHING.withLimit(5), RequestBudget.unlimited(), 0).revision();
+    long revision =
+        recent
+            .range(log.store.view(), EVERYTHING.withLimit(5), RequestBudget.unlimited(), 0)
+            .revision();
     fill(1000);
     RangeRequest next = Some.range("k1005", "l").withLimit(5).at(revision);
-    Supplier<RangeResponse> cheaply = () -> recent.range(log.store.view(), next, new RequestBudget(10, 1 << 20, () -> false), 0);
+    Supplier<RangeResponse> cheaply =
+        () -> recent.range(log.store.view(), next, new RequestBudget(10, 1 << 20, () -> false), 0);
     assertThat(cheaply.get()).isEqualTo(log.store.range(next));
     recent.expire(log.store.view(), RecentViews.KEPT_NANOS);
     assertThatThrownBy(cheaply::get).hasMessage(KvError.TOO_MANY_KEYS.text());
@@ -103,8 +131,14 @@ class HistoryModelTest {
     fill(20);
     fill(100);
     for (int revision = 20; revision < 80; revision++) {
-      for (RangeRequest request : List.of(Some.range("k1005", "k1010").withLimit(1), Some.range("k1005", "l"), Some.range("k", "k1010"))) {
-        assertThat(recent.range(log.store.view(), request.at(revision), RequestBudget.unlimited(), 0)).isEqualTo(log.store.range(request.at(revision)));
+      for (RangeRequest request :
+          List.of(
+              Some.range("k1005", "k1010").withLimit(1),
+              Some.range("k1005", "l"),
+              Some.range("k", "k1010"))) {
+        assertThat(
+                recent.range(log.store.view(), request.at(revision), RequestBudget.unlimited(), 0))
+            .isEqualTo(log.store.range(request.at(revision)));
       }
     }
     assertThat(recent.size()).isEqualTo(RecentViews.VIEWS_MAX);

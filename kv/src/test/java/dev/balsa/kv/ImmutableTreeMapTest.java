@@ -1,11 +1,13 @@
 package dev.balsa.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class ImmutableTreeMapTest {
   @ParameterizedTest
   @ValueSource(ints = {-1, 0, 1})

@@ -31,6 +31,7 @@ import dev.balsa.kv.requests.ResponseOp;
 import dev.balsa.kv.requests.RevisionResponse;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TickResponse;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
 import java.math.BigInteger;
@@ -153,10 +154,14 @@ final class Model {
       case AuthRequest auth -> throw new IllegalArgumentException("the model has no users");
       case TickRequest(long from, long elapsed) -> {
         logTimeMillis = Math.max(logTimeMillis, from + elapsed);
-        List.copyOf(leases.values()).stream()
-            .filter(lease -> lease.expiryMillis() <= logTimeMillis)
-            .sorted(Comparator.comparingLong(Lease::expiryMillis))
-            .forEach(lease -> end(lease.id()));
+        List<Long> expired =
+            leases.values().stream()
+                .filter(lease -> lease.expiryMillis() <= logTimeMillis)
+                .sorted(Comparator.comparingLong(Lease::expiryMillis))
+                .map(Lease::id)
+                .toList();
+        expired.forEach(this::end);
+        return new TickResponse(revision, expired);
       }
       default -> throw new IllegalArgumentException("not in the model: " + request);
     }

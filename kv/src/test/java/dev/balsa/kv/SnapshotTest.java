@@ -1,24 +1,24 @@
 package dev.balsa.kv;
 
-import dev.balsa.kv.requests.Alarm;
-import dev.balsa.kv.requests.AlarmRequest;
-import dev.balsa.kv.requests.CompactionRequest;
-import dev.balsa.kv.requests.LeaseGrantRequest;
-import dev.balsa.kv.requests.LeaseRenewRequest;
-import dev.balsa.kv.requests.MemberAttributes;
-import dev.balsa.kv.requests.MemberAttributesRequest;
-import dev.balsa.kv.requests.TickRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.kv.codec.SnapshotOutput;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.tree.TreeTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -99,21 +99,29 @@ class SnapshotTest {
   }
 
   @Test
-void everyPartOfTheStateIsInTheHashAndInTheSnapshot() throws IOException {
-Some.Log log = new Some.Log();
-Store other = new Store();
-List<Long> hashes = new ArrayList<>();
-other.addListener(view -> hashes.add(view.stateHash()));
-List<Request> requests = List.of(Some.put("a", "1"), new CompactionRequest(2), new LeaseGrantRequest(7, 10), new TickRequest(0, 100), new LeaseRenewRequest(List.of(7L)), new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT), new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
-for (Request request : requests) {
-log.apply(request);
-other.restore(new ByteArrayInputStream(written(log.store.freeze())));
-expectSame(other, log.store);
-}
-assertThat(hashes).hasSameSizeAs(requests).doesNotHaveDuplicates();
-}
+  void everyPartOfTheStateIsInTheHashAndInTheSnapshot() throws IOException {
+    Some.Log log = new Some.Log();
+    Store other = new Store();
+    List<Long> hashes = new ArrayList<>();
+    other.addListener(view -> hashes.add(view.stateHash()));
+    List<Request> requests =
+        List.of(
+            Some.put("a", "1"),
+            new CompactionRequest(2),
+            new LeaseGrantRequest(7, 10),
+            new TickRequest(0, 100),
+            new LeaseRenewRequest(List.of(7L)),
+            new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT),
+            new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
+    for (Request request : requests) {
+      log.apply(request);
+      other.restore(new ByteArrayInputStream(written(log.store.freeze())));
+      expectSame(other, log.store);
+    }
+    assertThat(hashes).hasSameSizeAs(requests).doesNotHaveDuplicates();
+  }
 
-@Test
+  @Test
   void theFormatStaysAsItIs() throws IOException {
     Some.Log log = new Some.Log();
     log.apply(Some.put("a", "1"));

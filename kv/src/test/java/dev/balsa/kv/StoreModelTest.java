@@ -62,7 +62,7 @@ class StoreModelTest {
         errors.add(refused.error());
       }
     }
-    assertThat(kinds).hasSize(10);
+    assertThat(kinds).hasSize(11);
     assertThat(errors)
         .containsExactlyInAnyOrder(
             KvError.EMPTY_KEY,

@@ -1,10 +1,12 @@
 package dev.balsa.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AlarmResponse;
-import dev.balsa.core.Bytes;
-import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.ErrorResponse;
@@ -12,24 +14,25 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRenewResponse;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutResponse;
-import java.util.Random;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
-import org.junit.jupiter.api.Test;
 import dev.balsa.kv.requests.TickRequest;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class StoreQuotaTest {
   private static final long QUOTA = 100_000;
   private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
   private static final PutRequest PUT = Some.put("k", "v".repeat(1000));
 
   private final Some.Log log = new Some.Log();
-  private StoreLimits limits = StoreLimits.STANDARD.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+  private StoreLimits limits =
+      StoreLimits.STANDARD.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
 
   @Test
   void keptHistoryFillsTheQuotaAndACompactionEndsTheAlarm() {
@@ -46,7 +49,8 @@ class StoreQuotaTest {
   void leasesCountAndGoOnBeingRenewedAndEndedInAFullStore() {
     fillWith(new LeaseGrantRequest(0, 1));
     long id = log.store.view().leases().all().getFirst().id();
-    assertThat(apply(new LeaseRenewRequest(List.of(id)))).isEqualTo(new LeaseRenewResponse(1, List.of(1L)));
+    assertThat(apply(new LeaseRenewRequest(List.of(id))))
+        .isEqualTo(new LeaseRenewResponse(1, List.of(1L)));
     apply(new TickRequest(0, 2000));
     assertThat(log.store.sizeBytes()).isZero();
     assertThat(log.store.view().alarms()).isEmpty();
@@ -70,10 +74,12 @@ class StoreQuotaTest {
   @Test
   void anAlarmOfAClientRefusesPutsUntilAClientEndsIt() {
     Response one = new AlarmResponse(1, List.of(new Alarm(3, Alarm.Type.NOSPACE)));
-    assertThat(apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.NOSPACE))).isEqualTo(one);
+    assertThat(apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.NOSPACE)))
+        .isEqualTo(one);
     assertThat(apply(PUT)).isEqualTo(NO_SPACE);
     assertThat(apply(new AlarmRequest(AlarmRequest.Action.GET, 0, Alarm.Type.NONE))).isEqualTo(one);
-    assertThat(apply(new AlarmRequest(AlarmRequest.Action.DEACTIVATE, 3, Alarm.Type.NOSPACE))).isEqualTo(one);
+    assertThat(apply(new AlarmRequest(AlarmRequest.Action.DEACTIVATE, 3, Alarm.Type.NOSPACE)))
+        .isEqualTo(one);
     assertThat(apply(PUT)).isInstanceOf(PutResponse.class);
   }
 
@@ -94,5 +100,7 @@ class StoreQuotaTest {
     assertThat(log.store.view().alarms()).containsExactly(Alarm.QUOTA);
   }
 
-  private Response apply(Request request) { return log.apply(Command.of(request, limits)); }
+  private Response apply(Request request) {
+    return log.apply(Command.of(request, limits));
+  }
 }

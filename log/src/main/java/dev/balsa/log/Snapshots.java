@@ -45,7 +45,7 @@ public final class Snapshots {
   private final Set<SnapshotMeta> replaced = new HashSet<>();
   private @Nullable SnapshotMeta newest;
   private long drafts;
-private volatile long recentBytes;
+  private volatile long recentBytes;
 
   Snapshots(Disk disk, LogSettings settings, SpareSegments spares, @Nullable SnapshotMeta newest) {
     this.disk = disk;
@@ -61,10 +61,15 @@ private volatile long recentBytes;
     }
   }
 
-  /** The size of the snapshot that was last installed or opened, 0 before that: an estimate of the next one. */
-public long recentBytes() { return recentBytes; }
+  /**
+   * The size of the snapshot that was last installed or opened, 0 before that: an estimate of the
+   * next one.
+   */
+  public long recentBytes() {
+    return recentBytes;
+  }
 
-/**
+  /**
    * The free space for snapshots and log, as {@link Disk#freeBytes}.
    *
    * @throws IOException if it is not known
@@ -143,7 +148,7 @@ public long recentBytes() { return recentBytes; }
       file = disk.open(name);
       reader = new SnapshotReader(this, SnapshotScan.of(name, file, settings), file);
       recentBytes = reader.sizeBytes();
-return reader;
+      return reader;
     } finally {
       if (reader == null) {
         if (file != null) {
@@ -186,7 +191,7 @@ return reader;
       disk.rename(draftName, SnapshotHeader.fileName(meta));
       disk.sync();
       recentBytes = sizeBytes;
-if (replace(meta)) {
+      if (replace(meta)) {
         disk.delete(SnapshotHeader.fileName(Objects.requireNonNull(before)));
       }
     }

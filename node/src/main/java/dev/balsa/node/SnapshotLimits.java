@@ -27,11 +27,11 @@ public record SnapshotLimits(
   private static final int CHUNKS_PER_STALL = 8;
 
   /** From this size of a snapshot on, the limits grow with it. */
-private static final long LARGE_BYTES = 256L * MIB;
+  private static final long LARGE_BYTES = 256L * MIB;
 
-private static final int WRITE_SECONDS_MAX = 120;
+  private static final int WRITE_SECONDS_MAX = 120;
 
-/** Good values for most programs. */
+  /** Good values for most programs. */
   public static final SnapshotLimits STANDARD =
       new SnapshotLimits(
           64 * MIB,
@@ -96,13 +96,25 @@ private static final int WRITE_SECONDS_MAX = 120;
     }
   }
 
-  /** The distance to the next snapshot: after one of 256 MiB or more, at least a quarter of its size. So snapshots write at most about four times as much as the log. */
-public long everyBytesAfter(long snapshotBytes) { return snapshotBytes < LARGE_BYTES ? everyBytes : Math.max(everyBytes, snapshotBytes / 4); }
+  /**
+   * The distance to the next snapshot: after one of 256 MiB or more, at least a quarter of its
+   * size. So snapshots write at most about four times as much as the log.
+   */
+  public long everyBytesAfter(long snapshotBytes) {
+    return snapshotBytes < LARGE_BYTES ? everyBytes : Math.max(everyBytes, snapshotBytes / 4);
+  }
 
-/** The rate for the next snapshot: after one of 256 MiB or more, high enough to write as much in two minutes. */
-public long writeBytesPerSecondAfter(long snapshotBytes) { return snapshotBytes < LARGE_BYTES ? writeBytesPerSecond : Math.max(writeBytesPerSecond, snapshotBytes / WRITE_SECONDS_MAX); }
+  /**
+   * The rate for the next snapshot: after one of 256 MiB or more, high enough to write as much in
+   * two minutes.
+   */
+  public long writeBytesPerSecondAfter(long snapshotBytes) {
+    return snapshotBytes < LARGE_BYTES
+        ? writeBytesPerSecond
+        : Math.max(writeBytesPerSecond, snapshotBytes / WRITE_SECONDS_MAX);
+  }
 
-/** Limits without a check of the free space and without limited rates. */
+  /** Limits without a check of the free space and without limited rates. */
   public SnapshotLimits(
       long everyBytes,
       long keptBytes,

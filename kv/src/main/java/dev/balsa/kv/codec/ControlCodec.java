@@ -19,6 +19,7 @@ import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.RevisionResponse;
 import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TickResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,6 +64,7 @@ public final class ControlCodec {
       case LeaseGrantResponse grant ->
           out.octet(GRANT).anyLong(grant.id()).varint(grant.ttlSeconds());
       case LeaseRenewResponse renew -> writeList(renew.ttlSeconds(), out.octet(RENEW), out::varint);
+      case TickResponse tick -> writeList(tick.expired(), out.octet(TICK), out::anyLong);
       case AlarmResponse alarm ->
           writeList(alarm.alarms(), out.octet(ALARM), each -> writeAlarm(each, out));
     }
@@ -94,6 +96,7 @@ public final class ControlCodec {
       case REVISION -> new RevisionResponse(revision);
       case GRANT -> new LeaseGrantResponse(revision, in.anyLong("id"), in.varint("ttlSeconds"));
       case RENEW -> new LeaseRenewResponse(revision, readList(in, () -> in.varint("ttlSeconds")));
+      case TICK -> new TickResponse(revision, readList(in, () -> in.anyLong("id")));
       case ALARM -> new AlarmResponse(revision, readList(in, () -> readAlarm(in)));
       default -> throw in.malformed("has a control answer of type " + type);
     };

@@ -2,7 +2,7 @@ package dev.balsa.kv.requests;
 
 /** The answer to a {@link ControlRequest}. */
 public sealed interface ControlResponse extends Response
-    permits RevisionResponse, LeaseGrantResponse, LeaseRenewResponse, AlarmResponse {
+    permits RevisionResponse, LeaseGrantResponse, LeaseRenewResponse, TickResponse, AlarmResponse {
   /** The store's revision afterwards. */
   long revision();
 }

@@ -95,11 +95,24 @@ public record RangeRequest(
   }
 
   /** The same request for another revision. */
-public RangeRequest at(long newRevision) {
-return new RangeRequest(key, rangeEnd, limit, newRevision, sortOrder, sortTarget, serializable, keysOnly, countOnly, minModRevision, maxModRevision, minCreateRevision, maxCreateRevision);
-}
+  public RangeRequest at(long newRevision) {
+    return new RangeRequest(
+        key,
+        rangeEnd,
+        limit,
+        newRevision,
+        sortOrder,
+        sortTarget,
+        serializable,
+        keysOnly,
+        countOnly,
+        minModRevision,
+        maxModRevision,
+        minCreateRevision,
+        maxCreateRevision);
+  }
 
-/** The same request, answered with the count alone. */
+  /** The same request, answered with the count alone. */
   public RangeRequest counting() {
     return new RangeRequest(
         key,

@@ -14,15 +14,23 @@ final class Branch extends Node {
   private final Bytes[] separators;
 
   private final long[] heads;
-private final Node[] children;
+  private final Node[] children;
   private final int size;
 
   private Branch(Bytes[] separators, Node[] children) {
-    this(separators, Heads.of(separators.length, at -> separators[at]), children, Arrays.stream(children).mapToInt(Node::size).sum());
-}
+    this(
+        separators,
+        Heads.of(separators.length, at -> separators[at]),
+        children,
+        Arrays.stream(children).mapToInt(Node::size).sum());
+  }
 
-private Branch(Bytes[] separators, long[] heads, Node[] children, int size) {
-this.separators = separators; this.heads = heads; this.children = children; this.size = size; }
+  private Branch(Bytes[] separators, long[] heads, Node[] children, int size) {
+    this.separators = separators;
+    this.heads = heads;
+    this.children = children;
+    this.size = size;
+  }
 
   static Branch above(Halves halves) {
     return new Branch(new Bytes[] {halves.separator()}, new Node[] {halves.left(), halves.right()});
@@ -51,10 +59,12 @@ this.separators = separators; this.heads = heads; this.children = children; this
   }
 
   @Override
-  Bytes key(int at) { return separators[at]; }
+  Bytes key(int at) {
+    return separators[at];
+  }
 
-@Override
-@Nullable KeyValue find(Bytes key) {
+  @Override
+  @Nullable KeyValue find(Bytes key) {
     return children[childOf(key)].find(key);
   }
 
@@ -126,8 +136,8 @@ this.separators = separators; this.heads = heads; this.children = children; this
   /** A copy in which a child has been replaced and brought back to a width it may have. */
   private Branch replaced(int at, Node child) {
     // A sum over the children would miss the cache once for each.
-int newSize = size - children[at].size() + child.size();
-if (child.width() >= WIDTH_MIN && child.width() <= WIDTH_MAX) {
+    int newSize = size - children[at].size() + child.size();
+    if (child.width() >= WIDTH_MIN && child.width() <= WIDTH_MAX) {
       Node[] nodes = children.clone();
       nodes[at] = child;
       return new Branch(separators, heads, nodes, newSize);
@@ -145,13 +155,18 @@ if (child.width() >= WIDTH_MIN && child.width() <= WIDTH_MAX) {
       Halves halves = nodes.get(wide).halves();
       nodes.set(wide, halves.left());
       keys.add(wide, halves.separator());
-      nodes.add(wide + 1, halves.right()); }
-long[] moreHeads = child.width() > WIDTH_MAX ? Heads.with(heads, at, keys.get(at)) : null;
-return new Branch(keys.toArray(new Bytes[0]), moreHeads != null ? moreHeads : Heads.of(keys.size(), keys::get), nodes.toArray(new Node[0]), newSize);
+      nodes.add(wide + 1, halves.right());
+    }
+    long[] moreHeads = child.width() > WIDTH_MAX ? Heads.with(heads, at, keys.get(at)) : null;
+    return new Branch(
+        keys.toArray(new Bytes[0]),
+        moreHeads != null ? moreHeads : Heads.of(keys.size(), keys::get),
+        nodes.toArray(new Node[0]),
+        newSize);
   }
 
   private int childOf(Bytes key) {
     int at = Heads.search(heads, this, key);
-return at >= 0 ? at + 1 : ~at;
+    return at >= 0 ? at + 1 : ~at;
   }
 }

@@ -1,19 +1,21 @@
 package dev.balsa.kv.tree;
 
-import java.util.Arrays;
 import dev.balsa.core.Bytes;
-import java.util.function.IntFunction;
 import java.lang.invoke.MethodHandles;
-import org.jspecify.annotations.Nullable;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a node in short: their common prefix, and of each the next 8 bytes as a number. A search reads
- * these few cache lines, and looks at a key itself only if its head is that of the wanted key.
+ * The keys of a node in short: their common prefix, and of each the next 8 bytes as a number. A
+ * search reads these few cache lines, and looks at a key itself only if its head is that of the
+ * wanted key.
  */
 final class Heads {
-  private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   /** Bounds the memory of a node. */
   private static final int PREFIX_BYTES_MAX = 128;
@@ -68,7 +70,10 @@ final class Heads {
     return copy;
   }
 
-  /** Finds a key among those of a node, with the result of {@link Arrays#binarySearch(long[], long)}. */
+  /**
+   * Finds a key among those of a node, with the result of {@link Arrays#binarySearch(long[],
+   * long)}.
+   */
   static int search(long[] heads, Node node, Bytes key) {
     int start = start(heads[0]);
     int low = 0;
@@ -81,7 +86,8 @@ final class Heads {
     while (low < high) {
       int middle = (low + high) >>> 1;
       long there = heads[start + middle];
-      int order = there != head ? Long.compareUnsigned(there, head) : node.key(middle).compareTo(key);
+      int order =
+          there != head ? Long.compareUnsigned(there, head) : node.key(middle).compareTo(key);
       if (order == 0) {
         return middle;
       } else if (order < 0) {
@@ -105,9 +111,13 @@ final class Heads {
     return prefix - end;
   }
 
-  private static int start(long prefixBytes) { return 1 + ((int) prefixBytes + Long.BYTES - 1) / Long.BYTES; }
+  private static int start(long prefixBytes) {
+    return 1 + ((int) prefixBytes + Long.BYTES - 1) / Long.BYTES;
+  }
 
-  private static long head(long[] heads, Bytes key) { return word(key, (int) heads[0], key.length()); }
+  private static long head(long[] heads, Bytes key) {
+    return word(key, (int) heads[0], key.length());
+  }
 
   /** Eight bytes of a key, with zeros from {@code end} on. */
   private static long word(Bytes key, int from, int end) {

@@ -14,9 +14,14 @@ final class Leaf extends Node {
 
   private final long[] heads;
 
-private Leaf(KeyValue[] pairs) { this(pairs, Heads.of(pairs.length, at -> pairs[at].key())); }
+  private Leaf(KeyValue[] pairs) {
+    this(pairs, Heads.of(pairs.length, at -> pairs[at].key()));
+  }
 
-private Leaf(KeyValue[] pairs, long[] heads) { this.pairs = pairs; this.heads = heads; }
+  private Leaf(KeyValue[] pairs, long[] heads) {
+    this.pairs = pairs;
+    this.heads = heads;
+  }
 
   /** Takes the array over without a copy. */
   static Leaf of(KeyValue[] pairs) {
@@ -34,18 +39,20 @@ private Leaf(KeyValue[] pairs, long[] heads) { this.pairs = pairs; this.heads = 
   }
 
   @Override
-  Bytes key(int at) { return pairs[at].key(); }
+  Bytes key(int at) {
+    return pairs[at].key();
+  }
 
-@Override
-@Nullable KeyValue find(Bytes key) {
-int at = Heads.search(heads, this, key);
-return at >= 0 ? pairs[at] : null;
-}
+  @Override
+  @Nullable KeyValue find(Bytes key) {
+    int at = Heads.search(heads, this, key);
+    return at >= 0 ? pairs[at] : null;
+  }
 
-@Override
-int rank(Bytes key) {
-int at = Heads.search(heads, this, key);
-return at >= 0 ? at : ~at;
+  @Override
+  int rank(Bytes key) {
+    int at = Heads.search(heads, this, key);
+    return at >= 0 ? at : ~at;
   }
 
   @Override
@@ -56,24 +63,28 @@ return at >= 0 ? at : ~at;
   @Override
   boolean scan(Bytes from, @Nullable Bytes to, Predicate<KeyValue> visitor) {
     int end = to == null ? pairs.length : rank(to);
-for (int i = rank(from); i < end; i++) { if (!visitor.test(pairs[i])) { return false; } }
-return end == pairs.length;
+    for (int i = rank(from); i < end; i++) {
+      if (!visitor.test(pairs[i])) {
+        return false;
+      }
+    }
+    return end == pairs.length;
   }
 
   @Override
   Node with(KeyValue pair) {
     int found = Heads.search(heads, this, pair.key());
-if (found >= 0) {
-KeyValue[] copy = pairs.clone();
-copy[found] = pair;
-return new Leaf(copy, heads);
-}
-int at = ~found;
-KeyValue[] copy = Arrays.copyOf(pairs, pairs.length + 1);
-System.arraycopy(pairs, at, copy, at + 1, pairs.length - at);
-copy[at] = pair;
-long[] moreHeads = Heads.with(heads, at, pair.key());
-return moreHeads == null ? new Leaf(copy) : new Leaf(copy, moreHeads);
+    if (found >= 0) {
+      KeyValue[] copy = pairs.clone();
+      copy[found] = pair;
+      return new Leaf(copy, heads);
+    }
+    int at = ~found;
+    KeyValue[] copy = Arrays.copyOf(pairs, pairs.length + 1);
+    System.arraycopy(pairs, at, copy, at + 1, pairs.length - at);
+    copy[at] = pair;
+    long[] moreHeads = Heads.with(heads, at, pair.key());
+    return moreHeads == null ? new Leaf(copy) : new Leaf(copy, moreHeads);
   }
 
   @Override

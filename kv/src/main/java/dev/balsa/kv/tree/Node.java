@@ -20,9 +20,9 @@ abstract sealed class Node permits Leaf, Branch {
   abstract int size();
 
   /** The key of a pair in a leaf, or a separator in a branch. */
-abstract Bytes key(int at);
+  abstract Bytes key(int at);
 
-abstract @Nullable KeyValue find(Bytes key);
+  abstract @Nullable KeyValue find(Bytes key);
 
   /** The number of keys in and below this node that are less than {@code key}. */
   abstract int rank(Bytes key);

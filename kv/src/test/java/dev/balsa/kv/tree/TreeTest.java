@@ -61,27 +61,31 @@ public class TreeTest {
   }
 
   /** Heads pad keys with zeros, compare without sign, and cut long prefixes. */
-@ParameterizedTest
-@ValueSource(ints = {0, 5, 8, 125, 200})
-void keysWithCommonPrefixesAndTrailingZerosKeepTheirOrder(int prefixBytes) {
-Random random = new Random(prefixBytes);
-Tree tree = Tree.EMPTY;
-TreeMap<Bytes, KeyValue> model = new TreeMap<>();
-for (int step = 0; step < 4000; step++) {
- byte[] bytes = new byte[Math.max(1, prefixBytes + random.nextInt(-3, 20))];
- for (int i = prefixBytes; i < bytes.length; i++) { bytes[i] = (byte) (random.nextInt(3) == 0 ? random.nextInt(-1, 2) : 0); }
- Bytes key = Bytes.wrap(bytes);
- assertThat(tree.find(key)).isEqualTo(model.get(key));
- assertThat(tree.count(new KeyRange(key, null))).isEqualTo(model.tailMap(key).size());
- if (model.remove(key) != null) { tree = tree.without(key); } else {
-  model.put(key, pair(key, step));
-  tree = tree.with(pair(key, step));
- }
-}
-checkShape(tree);
-}
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 8, 125, 200})
+  void keysWithCommonPrefixesAndTrailingZerosKeepTheirOrder(int prefixBytes) {
+    Random random = new Random(prefixBytes);
+    Tree tree = Tree.EMPTY;
+    TreeMap<Bytes, KeyValue> model = new TreeMap<>();
+    for (int step = 0; step < 4000; step++) {
+      byte[] bytes = new byte[Math.max(1, prefixBytes + random.nextInt(-3, 20))];
+      for (int i = prefixBytes; i < bytes.length; i++) {
+        bytes[i] = (byte) (random.nextInt(3) == 0 ? random.nextInt(-1, 2) : 0);
+      }
+      Bytes key = Bytes.wrap(bytes);
+      assertThat(tree.find(key)).isEqualTo(model.get(key));
+      assertThat(tree.count(new KeyRange(key, null))).isEqualTo(model.tailMap(key).size());
+      if (model.remove(key) != null) {
+        tree = tree.without(key);
+      } else {
+        model.put(key, pair(key, step));
+        tree = tree.with(pair(key, step));
+      }
+    }
+    checkShape(tree);
+  }
 
-@Test
+  @Test
   void oldTreesStayAsTheyWere() {
     List<Tree> trees = new ArrayList<>();
     Tree tree = Tree.EMPTY;

@@ -9,6 +9,7 @@ import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.PutSequentialResponse;
@@ -18,6 +19,8 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TickResponse;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.requests.TxnResponse;
 import dev.balsa.machine.MachineCommand;
@@ -163,10 +166,15 @@ public final class CommandText {
       return;
     }
     switch (request) {
+      case LeaseRevokeRequest revoke -> fields.leasesEnded(List.of(revoke.id()));
+      case TickRequest tick -> fields.leasesEnded(response.as(TickResponse.class).expired());
       case ControlRequest control -> {}
       case PutRequest put -> {
         if (!put.ignoreValue()) {
           fields.put(put.key(), value(put.value()));
+        }
+        if (!put.ignoreLease()) {
+          fields.attach(put.key(), put.lease());
         }
       }
       case PutSequentialRequest put ->

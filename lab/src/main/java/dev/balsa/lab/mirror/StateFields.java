@@ -6,10 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -20,6 +22,7 @@ final class StateFields {
   private final int bytesMax;
   private final Map<Bytes, byte[]> fields = new LinkedHashMap<>();
   private final List<Bytes> created = new ArrayList<>();
+  private final Map<Bytes, Long> leases = new HashMap<>();
   private int bytes;
 
   /**
@@ -41,10 +44,25 @@ final class StateFields {
       created.add(key);
     }
     bytes += text.length - (before == null ? 0 : before.length);
-    Iterator<byte[]> oldest = fields.values().iterator();
     while (bytes > bytesMax && fields.size() > 1) {
-      bytes -= oldest.next().length;
-      oldest.remove();
+      remove(fields.keySet().iterator().next());
+    }
+  }
+
+  /** Notes the lease of a key that is shown; 0 for none. */
+  void attach(Bytes key, long lease) {
+    if (lease != 0 && fields.containsKey(key)) {
+      leases.put(key, lease);
+    } else {
+      leases.remove(key);
+    }
+  }
+
+  /** Removes the keys of leases that have ended. */
+  void leasesEnded(List<Long> ids) {
+    if (!ids.isEmpty()) {
+      Set<Long> ended = Set.copyOf(ids);
+      removeIf(key -> ended.contains(leases.getOrDefault(key, 0L)));
     }
   }
 
@@ -68,10 +86,12 @@ final class StateFields {
   /** Shows nothing but these pairs, in the order in which their keys were created. */
   void replace(List<KeyValue> pairs) {
     fields.clear();
+    leases.clear();
     bytes = 0;
     pairs.stream()
         .sorted(Comparator.comparingLong(KeyValue::createRevision).thenComparing(KeyValue::key))
         .forEach(pair -> put(pair.key(), CommandText.value(pair.value())));
+    pairs.forEach(pair -> attach(pair.key(), pair.lease()));
     created.clear();
   }
 
@@ -82,6 +102,7 @@ final class StateFields {
       Map.Entry<Bytes, byte[]> field = all.next();
       if (test.test(field.getKey())) {
         bytes -= field.getValue().length;
+        leases.remove(field.getKey());
         all.remove();
       }
     }
@@ -89,6 +110,7 @@ final class StateFields {
 
   /** Removes one key if it is there. */
   void remove(Bytes key) {
+    leases.remove(key);
     byte[] before = fields.remove(key);
     if (before != null) {
       bytes -= before.length;

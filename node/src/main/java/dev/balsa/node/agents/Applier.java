@@ -95,7 +95,11 @@ public final class Applier implements Agent {
     this.clock = context.clock();
     this.lifecycle = context.lifecycle();
     this.policy =
-        new SnapshotPolicy(settings.snapshots(), log.snapshots()::freeBytes, log.snapshots()::recentBytes, clock.nanos());
+        new SnapshotPolicy(
+            settings.snapshots(),
+            log.snapshots()::freeBytes,
+            log.snapshots()::recentBytes,
+            clock.nanos());
     this.fetching =
         stateMachine instanceof Witness
             ? new SnapshotFetching(settings, log.snapshots(), policy, snapshotter, clock.nanos())

@@ -1,8 +1,8 @@
 package dev.balsa.node.snapshots;
 
-import java.util.function.LongSupplier;
 import dev.balsa.node.SnapshotLimits;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 
 /**
  * Decides when a snapshot is due: after a number of bytes of applied entries, and earlier while
@@ -20,15 +20,16 @@ public final class SnapshotPolicy {
 
   private final SnapshotLimits limits;
   private final Volume volume;
-private final LongSupplier snapshotBytes;
+  private final LongSupplier snapshotBytes;
   private long bytesSince;
   private long lookNanos;
   private boolean scarce;
 
-  public SnapshotPolicy(SnapshotLimits limits, Volume volume, LongSupplier snapshotBytes, long nowNanos) {
+  public SnapshotPolicy(
+      SnapshotLimits limits, Volume volume, LongSupplier snapshotBytes, long nowNanos) {
     this.limits = limits;
     this.volume = volume;
-this.snapshotBytes = snapshotBytes;
+    this.snapshotBytes = snapshotBytes;
     this.lookNanos = limits.space().freeBytesMin() == 0 ? Long.MAX_VALUE : nowNanos;
   }
 

@@ -14,7 +14,7 @@ class SnapshotPolicyTest {
 
   private long free = Long.MAX_VALUE;
   private int looks;
-private long snapshotBytes;
+  private long snapshotBytes;
   private SnapshotPolicy policy = new SnapshotPolicy(LIMITS, this::look, () -> snapshotBytes, 0);
 
   private long look() throws IOException {
@@ -26,17 +26,17 @@ private long snapshotBytes;
   }
 
   @Test
-void aLargeStateIsWrittenLessOftenAndFaster() {
-snapshotBytes = 12L << 30;
-policy.applied((3L << 30) - 1);
-assertThat(policy.isDue()).isFalse();
-policy.applied(1);
-assertThat(policy.isDue()).isTrue();
-assertThat(snapshotBytes / LIMITS.writeBytesPerSecondAfter(snapshotBytes)).isEqualTo(120);
-assertThat(LIMITS.writeBytesPerSecondAfter(1L << 30)).isEqualTo(LIMITS.writeBytesPerSecond());
-}
+  void aLargeStateIsWrittenLessOftenAndFaster() {
+    snapshotBytes = 12L << 30;
+    policy.applied((3L << 30) - 1);
+    assertThat(policy.isDue()).isFalse();
+    policy.applied(1);
+    assertThat(policy.isDue()).isTrue();
+    assertThat(snapshotBytes / LIMITS.writeBytesPerSecondAfter(snapshotBytes)).isEqualTo(120);
+    assertThat(LIMITS.writeBytesPerSecondAfter(1L << 30)).isEqualTo(LIMITS.writeBytesPerSecond());
+  }
 
-@Test
+  @Test
   void isDueAfterSoManyBytes() {
     policy.applied((1 << 20) - 1);
     assertThat(policy.isDue()).isFalse();
@@ -72,7 +72,9 @@ assertThat(LIMITS.writeBytesPerSecondAfter(1L << 30)).isEqualTo(LIMITS.writeByte
 
   @Test
   void scarcityNeverMakesItDueLater() {
-    policy = new SnapshotPolicy(LIMITS.withFree(1000, 1 << 30, 1_000), this::look, () -> snapshotBytes, 0);
+    policy =
+        new SnapshotPolicy(
+            LIMITS.withFree(1000, 1 << 30, 1_000), this::look, () -> snapshotBytes, 0);
     free = 0;
     assertThat(policy.findsScarcity(0)).isTrue();
     policy.applied(1 << 20);
