@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Measures what a key costs in the store: time to write and read it, memory, and its part of a snapshot.",
-      "Times are processor time of the one working thread.", "A java.util.TreeMap, which keeps no history, gets the same puts."
+      "Times are processor time of the one working thread.",
+      "A java.util.TreeMap, which keeps no history, gets the same puts."
     })
 public final class StoreBench implements Callable<Integer> {
   private static final StoreLimits LIMITS =

@@ -77,7 +77,8 @@ public final class RecentViews {
    * called with each new view.
    */
   public void expire(StoreView view, long nowNanos) {
-    if (view.compactRevision() != sweptCompactRevision || nowNanos - sweptNanos >= SWEEP_NANOS) {
+    if (view.compactRevision() != sweptCompactRevision
+        || Math.abs(nowNanos - sweptNanos) >= SWEEP_NANOS) {
       sweep(view, nowNanos);
     }
   }

@@ -185,6 +185,7 @@ public final class CommandText {
             fields.remove(element.key());
           } else {
             fields.put(take.marker(element.key()), value(take.holder()));
+            fields.attach(take.marker(element.key()), take.lease());
           }
         }
       }

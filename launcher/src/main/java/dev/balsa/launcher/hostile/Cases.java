@@ -40,11 +40,11 @@ final class Cases {
           reply.status() == 429 && reply.body().contains("database space exceeded"),
           "after " + written + " values the member answers " + reply);
       unless(client.get("data/0").isDone(), "a full member does not answer reads");
-// Twice the heap, so old revisions must give way.
-for (int i = 0; i < 128 * KIB / 50; i++) {
- reply = client.put("data/" + i % written, value);
- unless(reply.isDone(), "a full member answers overwrite " + i + " with " + reply);
-}
+      // Twice the heap, so old revisions must give way.
+      for (int i = 0; i < 128 * KIB / 50; i++) {
+        reply = client.put("data/" + i % written, value);
+        unless(reply.isDone(), "a full member answers overwrite " + i + " with " + reply);
+      }
     }
     unless(written > 20, "only " + written + " values of 50 KiB fit");
     Place.stop(process);

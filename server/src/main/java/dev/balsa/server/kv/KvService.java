@@ -2,6 +2,7 @@ package dev.balsa.server.kv;
 
 import com.google.protobuf.Message;
 import dev.balsa.etcd.rpc.CompactionResponse;
+import dev.balsa.kv.RecentViews;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.RevisionView;
 import dev.balsa.kv.StoreView;
@@ -41,6 +42,7 @@ public final class KvService {
   private final StoreAccess store;
   private final long replyBytesMax;
   private final WorkerPool workers;
+  private final RecentViews recent = new RecentViews();
   private final ReplyBudget replies;
   private final int idleTimeoutMillis;
 
@@ -54,6 +56,7 @@ public final class KvService {
     this.store = store;
     this.replyBytesMax = settings.replies().replyBytesMax();
     this.workers = workers;
+    member.store().addListener(view -> recent.expire(view, System.nanoTime()));
     this.replies = new ReplyBudget(settings.replies(), clientLimits);
     this.idleTimeoutMillis = settings.timeouts().idleTimeoutMillis();
   }
@@ -140,7 +143,9 @@ public final class KvService {
                 isSlow(request, view),
                 () ->
                     answerRead(
-                        call, replies.roomOf(call), () -> view.range(request, budget(call)))));
+                        call,
+                        replies.roomOf(call),
+                        () -> recent.range(view, request, budget(call), System.nanoTime()))));
   }
 
   private static boolean isSlow(RangeRequest request, StoreView view) {
