@@ -1,5 +1,6 @@
 package dev.balsa.net;
 
+import dev.balsa.node.timing.DurationHistogram;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param dropped messages dropped because the member could not be reached or too much was waiting
  * @param waitingBytes the bytes that wait to be sent
  * @param roundTripMicros of the last answered ping; -1 before the first
+ * @param roundTrips of all answered pings; it goes on counting
  */
 public record PeerConnectionStatus(
     long member,
@@ -37,7 +39,8 @@ public record PeerConnectionStatus(
     long bytesIn,
     long dropped,
     long waitingBytes,
-    long roundTripMicros) {
+    long roundTripMicros,
+    DurationHistogram roundTrips) {
   /** Where the making of a connection stands. */
   public enum State {
     /** Waiting before the next attempt, or not started. */

@@ -6,6 +6,8 @@ public enum Counter {
   ELECTIONS,
   /** Changes of the leader that this member knows, also to "none". */
   LEADER_CHANGES,
+  /** Of these, the times that there was a leader. */
+  LEADERS_SEEN,
   /** Commands that this member appended as a leader. */
   PROPOSALS,
   /** Proposals, reads and membership changes that the core refused. */
@@ -39,6 +41,7 @@ public enum Counter {
     return switch (this) {
       case ELECTIONS -> "Times this member became a candidate.";
       case LEADER_CHANGES -> "Times it learned of another leader, or of none.";
+      case LEADERS_SEEN -> "Times it learned of a new leader.";
       case PROPOSALS -> "Commands it appended as a leader.";
       case REFUSALS -> "Proposals, reads and changes its core refused.";
       case READS -> "Linearizable reads that were confirmed here.";

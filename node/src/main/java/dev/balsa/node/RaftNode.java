@@ -18,6 +18,7 @@ import dev.balsa.node.divergence.DivergenceWatch;
 import dev.balsa.node.divergence.StateHashes;
 import dev.balsa.node.requests.RequestIntake;
 import dev.balsa.node.snapshots.Snapshotter;
+import dev.balsa.node.timing.NodeTimings;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
 import dev.balsa.node.turns.ConsensusMail;
@@ -385,6 +386,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   /** What the core said after its last turn. Unlike {@link #status} it allocates nothing. */
   public CoreStatus coreStatus() {
     return consensus.status();
+  }
+
+  /** How long syncing and applying have taken. */
+  public NodeTimings timings() {
+    return context.observers().timings();
   }
 
   /** How often something happened since the node was started. */

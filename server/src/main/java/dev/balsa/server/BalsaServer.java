@@ -66,7 +66,8 @@ public final class BalsaServer implements AutoCloseable {
     this.workers = new WorkerPool(id, clientLimits);
     this.services = new EtcdServices(member, settings, workers, clientLimits);
     this.router =
-        new Router(member, settings, workers, clientLimits, services.methods(), services.authGate);
+        new Router(
+            member, settings, workers, services.metrics(), services.methods(), services.authGate);
     this.bodies = bodies(settings);
     this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
     this.port =
@@ -211,7 +212,7 @@ public final class BalsaServer implements AutoCloseable {
     HttpPort opened =
         new HttpPort(1, "balsa-" + member.identity().memberId() + "-metrics", connections);
     metricsPorts.add(opened);
-    Router pages = new Router(member, small, clientLimits);
+    Router pages = new Router(member, small, services.metrics());
     return opened.listen(
         address,
         new HttpPipeline(

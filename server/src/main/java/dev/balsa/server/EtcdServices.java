@@ -9,6 +9,9 @@ import dev.balsa.server.kv.KvService;
 import dev.balsa.server.lease.LeaseService;
 import dev.balsa.server.lock.ElectionService;
 import dev.balsa.server.lock.LockService;
+import dev.balsa.server.metrics.EtcdMetrics;
+import dev.balsa.server.metrics.GrpcMetrics;
+import dev.balsa.server.metrics.MetricsService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.StoreAccess;
@@ -22,10 +25,12 @@ import java.util.List;
 final class EtcdServices implements AutoCloseable {
   private final MethodTable methods = new MethodTable();
   private final List<Runnable> closers = new ArrayList<>();
+  private final MetricsService metrics;
   final AuthGate authGate;
 
   EtcdServices(
       ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
+    GrpcMetrics calls = new GrpcMetrics(methods, settings.services().timesCalls());
     CallGate gate = new CallGate(member);
     methods.intercept(gate);
     closers.add(gate::close);
@@ -33,9 +38,11 @@ final class EtcdServices implements AutoCloseable {
     StoreAccess store = new StoreAccess(member);
     new KvService(member, store, settings, workers, clientLimits).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
-    new ClusterService(member, store, 1).addTo(methods);
+    new ClusterService(member, store, settings.services().learnersMax()).addTo(methods);
     WatchService watches = new WatchService(member, store, settings);
     watches.addTo(methods);
+    metrics =
+        new MetricsService(member, clientLimits, new EtcdMetrics(member, store, watches, calls));
     new LeaseService(member, store, workers).addTo(methods);
     new LockService(store, watches, workers).addTo(methods);
     new ElectionService(store, watches, workers).addTo(methods);
@@ -45,6 +52,10 @@ final class EtcdServices implements AutoCloseable {
         new AuthService(member.identity().memberId(), store, settings.auth(), clientLimits);
     auth.addTo(methods);
     closers.add(auth::close);
+  }
+
+  MetricsService metrics() {
+    return metrics;
   }
 
   MethodTable methods() {

@@ -7,6 +7,7 @@ import dev.balsa.node.Counter;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
+import dev.balsa.node.timing.NodeTimings;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -36,6 +37,9 @@ public interface Replica {
 
   /** How often something has happened since the member was started. */
   long count(Counter counter);
+
+  /** As {@link RaftNode#timings}. */
+  NodeTimings timings();
 
   /** The status of the member. */
   NodeStatus status();
@@ -85,6 +89,11 @@ public interface Replica {
       @Override
       public long count(Counter counter) {
         return node.count(counter);
+      }
+
+      @Override
+      public NodeTimings timings() {
+        return node.timings();
       }
 
       @Override

@@ -5,15 +5,15 @@ import dev.balsa.server.auth.AuthGate;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.gateway.GatewayPaths;
 import dev.balsa.server.gateway.JsonCall;
-import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.HttpExchange;
+import dev.balsa.server.http.Reply;
 import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.metrics.MetricsService;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.services.EventStream;
 import dev.balsa.server.services.HealthService;
 import dev.balsa.server.services.MemberService;
-import dev.balsa.server.services.MetricsService;
 import dev.balsa.server.services.StatusService;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -46,13 +46,13 @@ public final class Router {
   private final AtomicInteger eventStreams = new AtomicInteger();
 
   /** Answers health checks and shows metrics, and nothing else. */
-  Router(ServedMember member, ServerSettings settings, ClientLimits clientLimits) {
+  Router(ServedMember member, ServerSettings settings, MetricsService metrics) {
     this.events = member.events();
     this.eventStreamsMax = settings.connections().eventStreamsMax();
     new HealthService(member, settings)
         .pages()
         .forEach((path, page) -> pages.put(path, new Page("GET, HEAD", page::accept)));
-    pages.put("/metrics", new Page("GET, HEAD", new MetricsService(member, clientLimits)::metrics));
+    pages.put("/metrics", new Page("GET, HEAD", metrics::metrics));
   }
 
   /** Answers everything. */
@@ -60,14 +60,15 @@ public final class Router {
       ServedMember member,
       ServerSettings settings,
       WorkerPool workers,
-      ClientLimits clientLimits,
+      MetricsService metrics,
       MethodTable methods,
       AuthGate auth) {
-    this(member, settings, clientLimits);
+    this(member, settings, metrics);
 
     StatusService status = new StatusService(member);
     int depthMax = settings.requests().jsonDepthMax();
-    for (RpcMethod method : methods.methods()) {
+    for (RpcMethod method :
+        settings.services().gateway() ? methods.methods() : List.<RpcMethod>of()) {
       Page page =
           new Page(
               "POST", exchange -> new JsonCall(method, exchange, workers, depthMax).start(methods));
@@ -126,6 +127,8 @@ public final class Router {
     if (page == null) {
       exchange.answer(
           ApiError.of(ApiError.NOT_FOUND, "balsa: nothing is at " + exchange.asked().path()));
+    } else if (exchange.isPreflight()) {
+      exchange.answer(Reply.ok(""));
     } else if (!page.takes(exchange.asked().method())) {
       exchange.answer(
           ApiError.of(

@@ -23,6 +23,7 @@ import java.util.Set;
  * @param hosts names under which clients may ask this port, besides {@code localhost} and
  *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
  *     speaks TLS, and none where it is not; see docs/security.md
+ * @param services what is offered
  */
 public record ServerSettings(
     int threads,
@@ -34,7 +35,8 @@ public record ServerSettings(
     AuthSettings auth,
     GrpcSettings grpc,
     WatchSettings watches,
-    Set<String> hosts) {
+    Set<String> hosts,
+    ServiceSettings services) {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
@@ -155,42 +157,144 @@ public record ServerSettings(
         AuthSettings.STANDARD,
         GrpcSettings.STANDARD,
         WatchSettings.forHeap(heapBytes),
-        Set.of());
+        Set.of(),
+        ServiceSettings.STANDARD);
   }
 
   /** The same settings with other limits on requests. */
   ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads, newRequests, replies, connections, timeouts, rates, auth, grpc, watches, hosts);
+        threads,
+        newRequests,
+        replies,
+        connections,
+        timeouts,
+        rates,
+        auth,
+        grpc,
+        watches,
+        hosts,
+        services);
   }
 
   /** The same with other settings for tokens and passwords. */
   public ServerSettings with(AuthSettings newAuth) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, newAuth, grpc, watches, hosts);
+        threads,
+        requests,
+        replies,
+        connections,
+        timeouts,
+        rates,
+        newAuth,
+        grpc,
+        watches,
+        hosts,
+        services);
   }
 
   /** The same settings with other rates for one client. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, newRates, auth, grpc, watches, hosts);
+        threads,
+        requests,
+        replies,
+        connections,
+        timeouts,
+        newRates,
+        auth,
+        grpc,
+        watches,
+        hosts,
+        services);
   }
 
   /** The same settings with others for gRPC. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, auth, newGrpc, watches, hosts);
+        threads,
+        requests,
+        replies,
+        connections,
+        timeouts,
+        rates,
+        auth,
+        newGrpc,
+        watches,
+        hosts,
+        services);
   }
 
   /** The same settings with others for watches. */
   public ServerSettings with(WatchSettings newWatches) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, auth, grpc, newWatches, hosts);
+        threads,
+        requests,
+        replies,
+        connections,
+        timeouts,
+        rates,
+        auth,
+        grpc,
+        newWatches,
+        hosts,
+        services);
   }
 
   /** The same settings with names under which clients may ask. */
   public ServerSettings withHosts(Set<String> newHosts) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, auth, grpc, watches, newHosts);
+        threads,
+        requests,
+        replies,
+        connections,
+        timeouts,
+        rates,
+        auth,
+        grpc,
+        watches,
+        newHosts,
+        services);
+  }
+
+  /** The same settings with another offer. */
+  public ServerSettings with(ServiceSettings newServices) {
+    return new ServerSettings(
+        threads,
+        requests,
+        replies,
+        connections,
+        timeouts,
+        rates,
+        auth,
+        grpc,
+        watches,
+        hosts,
+        newServices);
+  }
+
+  /**
+   * The same settings with room for a member's largest and slowest request.
+   *
+   * @param commandBytes its longest command, which is a third longer as JSON
+   * @param requestMillis the time after which it gives up
+   */
+  public ServerSettings withRoomFor(int commandBytes, int requestMillis) {
+    int bodyBytes = Math.max(requests.bodyBytesMax(), commandBytes / 3 * 4 + 512 * KIB);
+    RequestLimits larger =
+        new RequestLimits(
+            bodyBytes,
+            Math.max(requests.bodiesBytesMax(), bodyBytes),
+            requests.headerBytesMax(),
+            requests.jsonDepthMax());
+    Timeouts longer =
+        new Timeouts(
+            timeouts.idleTimeoutMillis(),
+            timeouts.requestTimeoutMillis(),
+            timeouts.writeTimeoutMillis(),
+            Math.max(timeouts.answerTimeoutMillis(), 2 * requestMillis),
+            timeouts.healthTimeoutMillis());
+    return new ServerSettings(
+        threads, larger, replies, connections, longer, rates, auth, grpc, watches, hosts, services);
   }
 }

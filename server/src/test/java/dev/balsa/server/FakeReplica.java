@@ -12,6 +12,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.node.Counter;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.timing.NodeTimings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -163,5 +164,10 @@ public final class FakeReplica implements Replica {
   @Override
   public int electionTimeoutMillis() {
     return 20;
+  }
+
+  @Override
+  public NodeTimings timings() {
+    return new NodeTimings();
   }
 }

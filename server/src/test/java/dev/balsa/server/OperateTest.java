@@ -31,11 +31,12 @@ class OperateTest {
       Set<String> described = new HashSet<>();
       for (String line : reply.body().split("\n", -1)) {
         if (line.startsWith("# TYPE ")) {
-          assertThat(line).matches("# TYPE [a-z_]+ (counter|gauge)");
+          assertThat(line).matches("# TYPE [a-z_]+ (counter|gauge|histogram)");
           assertThat(described.add(line.split(" ", -1)[2])).as(line).isTrue();
         } else if (!line.isEmpty() && !line.startsWith("# HELP ")) {
-          assertThat(line).matches("[a-z_]+(\\{peer=\"\\d+\"})? -?\\d+");
-          assertThat(described).contains(line.split("[{ ]", -1)[0]);
+          assertThat(line)
+              .matches("[a-z_]+(\\{\\w+=\"[\\w.+]+\"(,\\w+=\"[\\w.+]+\")*})? -?\\d+(\\.\\d+)?");
+          assertThat(described).contains(line.split("(_bucket|_sum|_count)?[{ ]", -1)[0]);
         }
       }
       assertThat(reply.body())

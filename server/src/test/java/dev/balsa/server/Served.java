@@ -11,6 +11,7 @@ import dev.balsa.net.PeerCalls;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
 import dev.balsa.node.NodeEvent;
+import dev.balsa.node.timing.DurationHistogram;
 import dev.balsa.server.ServerSettings.ConnectionLimits;
 import dev.balsa.server.ServerSettings.ReplyLimits;
 import dev.balsa.server.ServerSettings.RequestLimits;
@@ -87,7 +88,8 @@ public final class Served implements AutoCloseable {
             4,
             5,
             6,
-            7);
+            7,
+            new DurationHistogram());
     this.member =
         new ServedMember(
             () -> new Identity(7, 1, 0xabc, 4, List.of(), cluster),
@@ -157,7 +159,8 @@ public final class Served implements AutoCloseable {
         STANDARD.auth(),
         STANDARD.grpc(),
         STANDARD.watches(),
-        STANDARD.hosts());
+        STANDARD.hosts(),
+        ServiceSettings.STANDARD);
   }
 
   BalsaServer server() {

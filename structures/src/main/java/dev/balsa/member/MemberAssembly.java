@@ -49,8 +49,7 @@ public record MemberAssembly(
     Store store,
     CombinedMachine machines,
     RaftNode node,
-    PeerStore keeper,
-    Identity identity)
+    PeerStore keeper)
     implements RunningMember {
   /** How long closing waits for a logger that takes no lines. */
   private static final long LOG_FLUSH_MILLIS_MAX = 200;
@@ -106,8 +105,7 @@ public record MemberAssembly(
               observers.toArray(NodeObserver[]::new));
       replacementHandler.of(node);
       rollback.forget();
-      return new MemberAssembly(
-          directory, log, transport, store, machines, node, keeper, directory.identity());
+      return new MemberAssembly(directory, log, transport, store, machines, node, keeper);
     } catch (UncheckedIOException e) {
       String what = String.valueOf(e.getMessage());
       if (e.getCause() instanceof CertificateFilesException) {
@@ -117,6 +115,12 @@ public record MemberAssembly(
       Kind kind = what.contains("another process") ? Kind.ADDRESS_BUSY : Kind.ADDRESS_UNUSABLE;
       throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
     }
+  }
+
+  /** Not kept from the start: a member that joins learns its bootstrap id later. */
+  @Override
+  public Identity identity() {
+    return directory.identity();
   }
 
   @Override

@@ -97,7 +97,9 @@ final class EtcdMember {
         publish(process.member(), flags, node.read(process.member().store()::view).get());
         NodeStatus status = node.status();
         Configuration members = status.members().configuration();
-        if (members.votes(status.member()) || members.learners().contains(status.member())) {
+        boolean hasPlace =
+            members.votes(status.member()) || members.learners().contains(status.member());
+        if (hasPlace && process.member().identity().bootstrapId() != 0) {
           return true;
         }
       } catch (ExecutionException failed) {

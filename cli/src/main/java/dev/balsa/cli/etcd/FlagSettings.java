@@ -1,9 +1,11 @@
 package dev.balsa.cli.etcd;
 
 import dev.balsa.MemberSettings;
+import dev.balsa.core.Configuration;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.ServiceSettings;
 import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.OpenFiles;
 import dev.balsa.server.http.RateLimits;
@@ -94,6 +96,8 @@ final class FlagSettings {
     RateLimits unlimited = RateLimits.STANDARD.withRequests(0, 1).withBytes(0, 1);
     return ServerSettings.STANDARD
         .with(unlimited)
+        .withRoomFor(requestBytes(flags), requestMillis(flags))
+        .with(services(flags))
         .with(AuthFlags.settings(flags))
         .with(grpc(flags))
         .with(watches(flags))
@@ -115,5 +119,13 @@ final class FlagSettings {
         flags.duration(Flag.GRPC_KEEPALIVE_INTERVAL).toMillis(),
         flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis(),
         GrpcSettings.STANDARD.callsMax());
+  }
+
+  private static ServiceSettings services(Flags flags) {
+    return new ServiceSettings(
+        flags.integer(Flag.MAX_LEARNERS, 0, Configuration.LEARNERS_MAX),
+        flags.isOn(Flag.ENABLE_GRPC_GATEWAY),
+        Set.copyOf(flags.list(Flag.CORS)),
+        flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"));
   }
 }

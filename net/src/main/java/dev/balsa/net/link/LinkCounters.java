@@ -1,5 +1,6 @@
 package dev.balsa.net.link;
 
+import dev.balsa.node.timing.DurationHistogram;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -12,6 +13,7 @@ public final class LinkCounters {
   private final AtomicLong framesIn = new AtomicLong();
   private final AtomicLong bytesIn = new AtomicLong();
   private final AtomicLong dropped = new AtomicLong();
+  private final DurationHistogram roundTrips = DurationHistogram.doubling(100_000, 16);
   private volatile long roundTripMicros = -1;
 
   /** One writer, so the sum needs no locked instruction. */
@@ -35,6 +37,7 @@ public final class LinkCounters {
 
   void roundTrip(long micros) {
     roundTripMicros = micros;
+    roundTrips.record(micros * 1000);
   }
 
   long framesOut() {
@@ -59,5 +62,9 @@ public final class LinkCounters {
 
   long roundTripMicros() {
     return roundTripMicros;
+  }
+
+  DurationHistogram roundTrips() {
+    return roundTrips;
   }
 }

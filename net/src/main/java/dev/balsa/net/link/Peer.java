@@ -89,7 +89,8 @@ public final class Peer implements Connection.Owner {
         counters.bytesIn(),
         counters.dropped(),
         quota.waitingBytes(),
-        counters.roundTripMicros());
+        counters.roundTripMicros(),
+        counters.roundTrips());
   }
 
   /** Whether messages can be sent. By any thread. */

@@ -127,7 +127,9 @@ public final class Applier implements Agent {
     }
     mail.clear();
     if (appliedIndex.get() < commitIndex) {
+      long startNanos = clock.nanos();
       done += apply();
+      observers.timings().applies().record(clock.nanos() - startNanos);
     }
     long nowNanos = clock.nanos();
     if (policy.findsScarcity(nowNanos)) {

@@ -124,7 +124,9 @@ public final class LogWriter implements Agent {
   private void write() throws IOException {
     if (!unsettled.isEmpty()) {
       try {
+        long startNanos = clock.nanos();
         log.sync();
+        observers.timings().logSyncs().record(clock.nanos() - startNanos);
         settle();
       } catch (DiskFullException noRoom) {
         stuck = true;

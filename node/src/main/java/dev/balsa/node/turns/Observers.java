@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
+import dev.balsa.core.HardState;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
@@ -14,6 +15,7 @@ import dev.balsa.node.Divergence;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeSettings;
+import dev.balsa.node.timing.NodeTimings;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ public final class Observers {
   private record Watching(NodeObserver observer, AtomicBoolean hasThrown) {}
 
   private final List<Watching> all;
+  private final NodeTimings timings = new NodeTimings();
   private final Map<Counter, LongAdder> counts = new EnumMap<>(Counter.class);
 
   public Observers(List<NodeObserver> observers) {
@@ -44,6 +47,10 @@ public final class Observers {
 
   public static Observers of(NodeObserver... observers) {
     return new Observers(List.of(observers));
+  }
+
+  public NodeTimings timings() {
+    return timings;
   }
 
   public long count(Counter counter) {
@@ -85,7 +92,10 @@ public final class Observers {
       switch (effects.get(i)) {
         case Effect.RoleChanged changed ->
             add(Counter.ELECTIONS, changed.role() == RoleName.CANDIDATE ? 1 : 0);
-        case Effect.LeaderChanged changed -> add(Counter.LEADER_CHANGES, 1);
+        case Effect.LeaderChanged changed -> {
+          add(Counter.LEADER_CHANGES, 1);
+          add(Counter.LEADERS_SEEN, changed.leader() == HardState.NONE ? 0 : 1);
+        }
         case Effect.Proposed proposed -> add(Counter.PROPOSALS, proposed.count());
         case Effect.Refused refused -> add(Counter.REFUSALS, 1);
         case Effect.ReadReady ready -> add(Counter.READS, 1);

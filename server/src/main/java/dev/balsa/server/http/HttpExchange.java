@@ -3,6 +3,7 @@ package dev.balsa.server.http;
 import dev.balsa.core.Bytes;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.ApiError;
+import dev.balsa.server.ServiceSettings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -53,6 +54,7 @@ public final class HttpExchange extends Exchange {
   private IntConsumer endListener = code -> {};
   private volatile boolean chunked;
   private boolean takenOver;
+  private @Nullable String allowedOrigin;
 
   /**
    * Creates one.
@@ -107,6 +109,27 @@ public final class HttpExchange extends Exchange {
     timeout = newTimeout;
   }
 
+  /** Whether a web page may ask. If it belongs to another site, the answer tells the browser so. */
+  boolean admitOrigin(String origin, ServiceSettings settings) {
+    allowedOrigin = settings.allows(origin) ? origin : null;
+    return allowedOrigin != null || AllowedHosts.isOwn(origin, headers.get(HttpHeaderNames.HOST));
+  }
+
+  /** Whether a browser only asks if its page may send a request, and the page may. */
+  public boolean isPreflight() {
+    return allowedOrigin != null && asked.method().equals("OPTIONS");
+  }
+
+  private void addCors(HttpHeaders answer) {
+    if (allowedOrigin != null) {
+      answer
+          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowedOrigin)
+          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET, POST")
+          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization")
+          .set(HttpHeaderNames.VARY, "Origin");
+    }
+  }
+
   /** A header of the request, or null. */
   public @Nullable String header(String name) {
     return headers.get(name);
@@ -151,6 +174,7 @@ public final class HttpExchange extends Exchange {
       head.headers().set(HttpHeaderNames.CONTENT_TYPE, Reply.JSON);
       HttpUtil.setTransferEncodingChunked(head, true);
       HttpUtil.setKeepAlive(head, keepAlive);
+      addCors(head.headers());
       context.write(head);
     }
     return context.writeAndFlush(new DefaultHttpContent(buffer(json)));
@@ -210,6 +234,7 @@ public final class HttpExchange extends Exchange {
         .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
         .set(HttpHeaderNames.CONTENT_LENGTH, body.length())
         .set("X-Content-Type-Options", "nosniff");
+    addCors(response.headers());
     reply.headers().forEach(response.headers()::set);
     if (!keepAlive) {
       response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);

@@ -259,7 +259,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     HttpHeaders headers = head().headers();
     exchange.dispatched(headers, deadline);
     String origin = headers.get(HttpHeaderNames.ORIGIN);
-    if (origin != null && !AllowedHosts.isOwn(origin, headers.get(HttpHeaderNames.HOST))) {
+    if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
       exchange.answer(
           ApiError.of(
               ApiError.PERMISSION_DENIED, "balsa: pages of " + origin + " may not ask here"));

@@ -17,12 +17,15 @@ import dev.balsa.server.ServedMember;
 import dev.balsa.server.http.Exchange;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The one way in which services write to the store and read it. Safe for use by many threads. */
 public final class StoreAccess {
   private final ServedMember member;
+  private final LongAdder pending = new LongAdder();
+  private final LongAdder failed = new LongAdder();
 
   public StoreAccess(ServedMember member) {
     this.member = member;
@@ -42,7 +45,7 @@ public final class StoreAccess {
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
     }
-    CompletableFuture<Bytes> result = member.replica().propose(command);
+    CompletableFuture<Bytes> result = submit(command);
     call.when(
         first ? result : result.exceptionally(StoreAccess::failedMidway),
         encoded -> {
@@ -69,10 +72,7 @@ public final class StoreAccess {
    * @throws KvException if the request breaks a rule of the API or a limit
    */
   public CompletableFuture<Response> propose(Request request) {
-    return member
-        .replica()
-        .propose(Commands.encode(request, member.limits()))
-        .thenApply(Commands::decodeResponse);
+    return submit(Commands.encode(request, member.limits())).thenApply(Commands::decodeResponse);
   }
 
   /**
@@ -138,5 +138,27 @@ public final class StoreAccess {
         .setRevision(revision)
         .setRaftTerm(member.replica().coreStatus().term())
         .build();
+  }
+
+  private CompletableFuture<Bytes> submit(Bytes command) {
+    pending.increment();
+    CompletableFuture<Bytes> result = member.replica().propose(command);
+    result.whenComplete((response, failure) -> {
+      pending.decrement();
+      if (failure != null) {
+        failed.increment();
+      }
+    });
+    return result;
+  }
+
+  /** Proposals that wait for their result. */
+  public long pendingProposals() {
+    return pending.sum();
+  }
+
+  /** Proposals that have ended without a result. */
+  public long failedProposals() {
+    return failed.sum();
   }
 }

@@ -11,6 +11,7 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.NodeStatus.Phase;
+import dev.balsa.node.timing.DurationHistogram;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,8 @@ class DiagnosisTest {
         0,
         0,
         0,
-        0);
+        0,
+        new DurationHistogram());
   }
 
   @Test

@@ -1,0 +1,57 @@
+package dev.balsa.node.timing;
+
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.LongStream;
+
+/** Counts durations in buckets, as a histogram of Prometheus does. Safe for use by many threads. */
+public final class DurationHistogram {
+  private final long[] boundsNanos;
+
+  /** The last count is for durations above all bounds. */
+  private final AtomicLongArray counts;
+
+  private final AtomicLong sumNanos = new AtomicLong();
+
+  /** Creates one with the ascending upper bounds of its buckets. */
+  public DurationHistogram(long... boundsNanos) {
+    this.boundsNanos = boundsNanos.clone();
+    this.counts = new AtomicLongArray(boundsNanos.length + 1);
+  }
+
+  /** Creates one in which each bound is twice the one before it. */
+  public static DurationHistogram doubling(long firstNanos, int buckets) {
+    return new DurationHistogram(LongStream.range(0, buckets).map(i -> firstNanos << i).toArray());
+  }
+
+  /** Counts one duration. */
+  public void record(long nanos) {
+    int bucket = 0;
+    while (bucket < boundsNanos.length && nanos > boundsNanos[bucket]) {
+      bucket++;
+    }
+    counts.incrementAndGet(bucket);
+    sumNanos.addAndGet(nanos);
+  }
+
+  /**
+   * For each bound in nanoseconds, how many durations were at most so long. The last bound is
+   * {@link Long#MAX_VALUE}.
+   */
+  public NavigableMap<Long, Long> cumulativeCounts() {
+    NavigableMap<Long, Long> cumulative = new TreeMap<>();
+    long sum = 0;
+    for (int i = 0; i < counts.length(); i++) {
+      sum += counts.get(i);
+      cumulative.put(i < boundsNanos.length ? boundsNanos[i] : Long.MAX_VALUE, sum);
+    }
+    return cumulative;
+  }
+
+  /** The sum of all durations. */
+  public long sumNanos() {
+    return sumNanos.get();
+  }
+}
