@@ -5,6 +5,7 @@ module dev.balsa {
   requires transitive dev.balsa.net;
   requires tools.jackson.core;
 
+  exports dev.balsa.backup;
   exports dev.balsa;
   exports dev.balsa.recipes;
   exports dev.balsa.telemetry;

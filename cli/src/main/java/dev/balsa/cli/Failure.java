@@ -1,6 +1,7 @@
 package dev.balsa.cli;
 
 import dev.balsa.BalsaStartException;
+import dev.balsa.log.backup.DamagedBackupException;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.RemovedException;
@@ -113,6 +114,7 @@ public final class Failure extends RuntimeException {
 
   private static Failure io(IOException io) {
     return switch (io) {
+      case DamagedBackupException damaged -> make(ExitCode.DAMAGED, damaged, sentence(damaged));
       case BindException busy -> make(ExitCode.ADDRESS_BUSY, busy, sentence(busy));
       case CertificateFilesException unusable ->
           new Failure(ExitCode.USAGE, Faq.CERTIFICATES, sentence(unusable), unusable);

@@ -1,5 +1,8 @@
 package dev.balsa.cli;
 
+import dev.balsa.cli.backup.BackupCommand;
+import dev.balsa.cli.backup.ImportCommand;
+import dev.balsa.cli.backup.RestoreCommand;
 import dev.balsa.cli.client.DelCommand;
 import dev.balsa.cli.client.ExplainCommand;
 import dev.balsa.cli.client.GetCommand;
@@ -17,6 +20,7 @@ import dev.balsa.cli.member.AsyncOutputStream;
 import dev.balsa.cli.member.NodeCommand;
 import dev.balsa.cli.simulate.CheckHistoryCommand;
 import dev.balsa.cli.simulate.SimulateCommand;
+import dev.balsa.lab.faults.CheckFaultsCommand;
 import dev.balsa.server.process.ExitCode;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -135,6 +139,9 @@ public final class Main implements Runnable {
     commands.put("member", MemberCommand::new);
     commands.put("transfer", TransferCommand::new);
     commands.put("snapshot", SnapshotCommand::new);
+    commands.put("backup", BackupCommand::new);
+    commands.put("restore", RestoreCommand::new);
+    commands.put("import", Later::importing);
     commands.put("recover", RecoverCommand::new);
     commands.put("log", LogCommand::new);
     commands.put("doctor", DoctorCommand::new);
@@ -142,6 +149,7 @@ public final class Main implements Runnable {
     commands.put("bench", Later::bench);
     commands.put("simulate", Later::simulate);
     commands.put("check-history", Later::checkHistory);
+    commands.put("check-faults", Later::checkFaults);
     commands.put("faq", FaqCommand::new);
     commands.put("completion", CompletionCommand::new);
     return commands;
@@ -151,6 +159,14 @@ public final class Main implements Runnable {
   private static final class Later {
     static Object lab() {
       return new dev.balsa.lab.LabCommand();
+    }
+
+    static Object importing() {
+      return new ImportCommand();
+    }
+
+    static Object checkFaults() {
+      return new CheckFaultsCommand();
     }
 
     static Object page() {

@@ -16,7 +16,9 @@ import dev.balsa.kv.requests.LeaseGrantResponse;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRenewResponse;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.RevisionResponse;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TickResponse;
@@ -58,6 +60,7 @@ final class ControlChanges {
                 .withAuth(AuthChanges.apply(before.auth(), change, before.logTimeMillis())));
         yield done();
       }
+      case RestoreRequest restore -> restore();
       case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
       case MemberAttributesRequest member -> {
         draft.control(draft.control().withMember(member.attributes()));
@@ -74,6 +77,16 @@ final class ControlChanges {
       throw new KvException(KvError.FUTURE_REVISION);
     }
     draft.compact(revision);
+    return done();
+  }
+
+  private RevisionResponse restore() {
+    draft.skipRevisions(RestoreRequest.REVISION_BUMP);
+    before.alarms().forEach(alarm -> draft.control(draft.control().withAlarm(alarm, false)));
+    for (long id : before.members().keys()) {
+      draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));
+    }
+    before.leases().all().forEach(lease -> start(lease.id(), lease.ttlSeconds()));
     return done();
   }
 

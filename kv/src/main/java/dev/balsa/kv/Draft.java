@@ -99,6 +99,12 @@ final class Draft {
     }
   }
 
+  /** Raises the revision without a change, and lets the history begin there. */
+  void skipRevisions(long count) {
+    nextRevision += count;
+    compact(revision());
+  }
+
   /** Does nothing if the history begins there or later. */
   void compact(long revision) {
     if (revision > history.compactRevision()) {

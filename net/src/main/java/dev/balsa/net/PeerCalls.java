@@ -9,7 +9,6 @@ import dev.balsa.net.wire.RefusalFrame;
 import dev.balsa.net.wire.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -62,13 +61,7 @@ public record PeerCalls(Security security, long caller) {
       buffer.writeLong(caller).writeBytes(request.toArray());
       Frame.seal(buffer, start, crc);
       buffer.readBytes(socket.getOutputStream(), buffer.readableBytes());
-      Frame reply = null;
-      while (reply == null) {
-        if (buffer.writeBytes(socket.getInputStream(), HelloFrame.BODY_BYTES_MAX) < 0) {
-          throw new EOFException("the member closed the connection");
-        }
-        reply = Frame.read(buffer, REPLY_BYTES_MAX, crc);
-      }
+      Frame reply = Frame.readFrom(socket.getInputStream(), REPLY_BYTES_MAX);
       if (reply.type() != FrameType.REPLY) {
         throw new IOException(RefusalFrame.decode(reply.body()).text());
       }

@@ -4,7 +4,6 @@ import dev.balsa.node.divergence.HashedMachine;
 import dev.balsa.node.divergence.StateHashes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Objects;
 
 /** The content of a node's snapshot: the node's own data, then the state machine's. */
 public final class SnapshotContent {
@@ -20,12 +19,8 @@ public final class SnapshotContent {
     new HashedMachine(machine, 1, new StateHashes()).restore(content);
   }
 
-  /**
-   * The content of a snapshot with which the nodes of a new cluster begin.
-   *
-   * @throws NullPointerException if the machine takes no snapshots
-   */
-  public static FrozenState of(StateMachine machine) {
-    return Objects.requireNonNull(new HashedMachine(machine, 1, new StateHashes()).freeze());
+  /** The content of a snapshot with which the nodes of a new cluster begin. */
+  public static FrozenState of(FrozenState state) {
+    return HashedMachine.withHash(state, 0, 0);
   }
 }

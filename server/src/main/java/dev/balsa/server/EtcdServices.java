@@ -12,6 +12,7 @@ import dev.balsa.server.lock.LockService;
 import dev.balsa.server.metrics.EtcdMetrics;
 import dev.balsa.server.metrics.GrpcMetrics;
 import dev.balsa.server.metrics.MetricsService;
+import dev.balsa.server.migration.SnapshotService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.StoreAccess;
@@ -37,6 +38,7 @@ final class EtcdServices implements AutoCloseable {
     GrpcHealthService.addTo(methods, member.replica());
     StoreAccess store = new StoreAccess(member);
     new KvService(member, store, settings, workers, clientLimits).addTo(methods);
+    new SnapshotService(store, workers).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
     new ClusterService(member, store, settings.services().learnersMax()).addTo(methods);
     WatchService watches = new WatchService(member, store, settings);

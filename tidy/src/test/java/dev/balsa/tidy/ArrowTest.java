@@ -49,6 +49,8 @@ final class ArrowTest {
       Map.of(
           "",
           "structures",
+          "backup",
+          "structures",
           "codec",
           "structures",
           "machine",

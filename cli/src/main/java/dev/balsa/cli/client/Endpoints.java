@@ -5,12 +5,9 @@ import dev.balsa.cli.Failure;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.server.client.ClientSettings;
-import dev.balsa.server.client.ClientTls;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.process.ExitCode;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Which client ports a command asks, and how long it waits. */
@@ -41,20 +38,7 @@ public final class Endpoints {
       description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
   private double timeoutSeconds = 10;
 
-  @Option(
-      names = "--cacert",
-      paramLabel = "FILE",
-      description = "Speak TLS with members whose certificate comes from this authority (PEM).")
-  private @Nullable Path trusted;
-
-  @Option(
-      names = "--cert",
-      paramLabel = "FILE",
-      description = "The certificate to show to members that demand one.")
-  private @Nullable Path certificate;
-
-  @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM).")
-  private @Nullable Path key;
+  @Mixin private ClientTlsArguments security = new ClientTlsArguments();
 
   /** Whether any were named on the command line. */
   public boolean areNamed() {
@@ -69,7 +53,11 @@ public final class Endpoints {
       Layout lab = FolderSettings.read(folder).layout(folder);
       return lab.nodes().stream().map(lab::client).toList();
     }
-    List<String> texts = named.isEmpty() ? List.of(variable.split(",", -1)) : named;
+    return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named);
+  }
+
+  /** Reads addresses as {@code HOST:PORT} or as URLs. */
+  public static List<InetSocketAddress> addresses(List<String> texts) {
     List<InetSocketAddress> addresses = new ArrayList<>();
     for (String text : texts) {
       // Other programs want the whole URL here, and people copy it.
@@ -91,7 +79,9 @@ public final class Endpoints {
   public GatewayClient impatientClient(InetSocketAddress address) {
     ClientSettings standard = ClientSettings.STANDARD;
     return new GatewayClient(
-        List.of(address), new ClientSettings(1_000, 2_000, standard.replyBytesMax(), true), tls());
+        List.of(address),
+        new ClientSettings(1_000, 2_000, standard.replyBytesMax(), true),
+        security.tls());
   }
 
   /** A client of some of them. */
@@ -109,21 +99,7 @@ public final class Endpoints {
             millis,
             standard.replyBytesMax(),
             true),
-        tls());
-  }
-
-  private @Nullable ClientTls tls() {
-    if (trusted == null) {
-      if (certificate != null || key != null) {
-        throw new IllegalArgumentException("--cert and --key need --cacert");
-      }
-      return null;
-    }
-    try {
-      return ClientTls.of(trusted, certificate, key);
-    } catch (CertificateFilesException e) {
-      throw new UncheckedIOException(e);
-    }
+        security.tls());
   }
 
   /**

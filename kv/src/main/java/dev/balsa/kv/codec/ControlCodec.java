@@ -17,6 +17,7 @@ import dev.balsa.kv.requests.LeaseRenewResponse;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.RevisionResponse;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TickResponse;
@@ -35,6 +36,7 @@ public final class ControlCodec {
   private static final int TICK = 5;
   private static final int ALARM = 6;
   private static final int MEMBER = 7;
+  private static final int RESTORE = 20;
   private static final int AUTH = 40;
 
   private ControlCodec() {}
@@ -49,6 +51,7 @@ public final class ControlCodec {
       case AuthRequest auth -> AuthCodec.writeRequest(auth, out.octet(AUTH));
       case TickRequest tick ->
           out.octet(TICK).varint(tick.fromMillis()).varint(tick.elapsedMillis());
+      case RestoreRequest restore -> out.octet(RESTORE);
       case AlarmRequest alarm -> {
         RequestCodec.constant(alarm.action(), out.octet(ALARM));
         RequestCodec.constant(alarm.type(), out.varint(alarm.memberId()));
@@ -84,6 +87,7 @@ public final class ControlCodec {
               RequestCodec.constant(in, AlarmRequest.Action.values()),
               in.varint("memberId"),
               RequestCodec.constant(in, Alarm.Type.values()));
+      case RESTORE -> new RestoreRequest();
       case MEMBER -> new MemberAttributesRequest(readMember(in));
       default -> throw in.malformed("has a control request of type " + type);
     };

@@ -8,5 +8,6 @@ public sealed interface ControlRequest extends Request
         LeaseRenewRequest,
         TickRequest,
         AlarmRequest,
+        RestoreRequest,
         AuthRequest,
         MemberAttributesRequest {}

@@ -6,22 +6,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /** Threads that work until they are stopped. Safe for use by many threads. */
-final class WorkerThreads {
+public final class WorkerThreads {
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicBoolean stopping = new AtomicBoolean();
 
   /** One more, which asks {@link #isStopping} between two pieces of its work. */
-  synchronized void start(String name, Runnable work) {
+  public synchronized void start(String name, Runnable work) {
     threads.add(Thread.ofPlatform().name(name).daemon().start(work));
   }
 
   /** Whether no more work is to be begun. */
-  boolean isStopping() {
+  public boolean isStopping() {
     return stopping.get();
   }
 
   /** Lets everything that was begun end. Idempotent. */
-  void finish() {
+  public void finish() {
     stopping.set(true);
     List<Thread> all;
     synchronized (this) {

@@ -1,12 +1,12 @@
 package dev.balsa.lab.script;
 
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.process.FileTrees;
 import dev.balsa.lab.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -100,7 +100,7 @@ final class OperatorErrors {
 
   private Path copy(long node) throws IOException {
     Path copy = labCluster.layout().hidden("old-node" + node);
-    delete(copy);
+    FileTrees.delete(copy);
     copy(labCluster.layout().store(node), copy);
     return copy;
   }
@@ -109,9 +109,9 @@ final class OperatorErrors {
   private void restore(long node, Path copy) throws IOException, InterruptedException {
     long former = labCluster.client(labCluster.leader().node()).voter(node);
     Path store = labCluster.layout().store(node);
-    delete(store);
+    FileTrees.delete(store);
     copy(copy, store);
-    delete(copy);
+    FileTrees.delete(copy);
     int exitCode = labCluster.cluster().start(node).exitCode(END_MILLIS);
     if (exitCode != RETIRED) {
       throw new IOException(
@@ -137,16 +137,6 @@ final class OperatorErrors {
     try (Stream<Path> all = Files.walk(from)) {
       for (Path each : all.toList()) {
         Files.copy(each, to.resolve(from.relativize(each)), StandardCopyOption.COPY_ATTRIBUTES);
-      }
-    }
-  }
-
-  private static void delete(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> all = Files.walk(folder)) {
-        for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(each);
-        }
       }
     }
   }

@@ -1,6 +1,10 @@
 package dev.balsa.net.wire;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +54,24 @@ public final class Frame {
   /** Belongs to the owner of the frame; payloads decoded from it are parts of this array. */
   public byte[] body() {
     return body;
+  }
+
+  /**
+   * Waits for the first frame of a stream. May take bytes behind it, but no more than the longest
+   * frame has in all.
+   *
+   * @throws IOException if the stream ends before, or as {@link #read}
+   */
+  public static Frame readFrom(InputStream in, int bodyBytesMax) throws IOException {
+    ByteBuf bytes = Unpooled.buffer(HEADER_BYTES + bodyBytesMax);
+    Frame frame = null;
+    while (frame == null) {
+      if (bytes.writeBytes(in, bytes.writableBytes()) < 0) {
+        throw new EOFException("the other side closed the connection");
+      }
+      frame = read(bytes, bodyBytesMax, new CRC32C());
+    }
+    return frame;
   }
 
   /**

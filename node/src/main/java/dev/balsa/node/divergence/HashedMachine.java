@@ -84,11 +84,13 @@ public final class HashedMachine implements StateMachine {
   @Override
   public @Nullable FrozenState freeze() {
     FrozenState state = machine.freeze();
-    if (state == null) {
-      return null;
-    }
-    long frozenHash = hash;
-    long frozenIndex = lastIndex;
+    return state == null ? null : withHash(state, lastIndex, hash);
+  }
+
+  /**
+   * A state behind the index of its last command and the hash there; both are 0 at the beginning.
+   */
+  public static FrozenState withHash(FrozenState state, long frozenIndex, long frozenHash) {
     return out -> {
       DataOutputStream head = new DataOutputStream(out);
       head.writeLong(MAGIC);

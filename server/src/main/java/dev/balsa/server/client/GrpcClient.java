@@ -67,9 +67,12 @@ public final class GrpcClient implements AutoCloseable {
         false);
   }
 
-  /** Sends a header, such as {@code token} or {@code hasleader}, with all later calls. */
-  public void header(String name, String value) {
-    metadata.put(name, value);
+  /**
+   * Sends a header, such as {@code token} or {@code hasleader}, with all later calls; null ends
+   * that.
+   */
+  public void header(String name, @Nullable String value) {
+    metadata.compute(name, (same, old) -> value);
   }
 
   /**

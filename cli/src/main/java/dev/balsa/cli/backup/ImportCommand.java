@@ -1,0 +1,195 @@
+package dev.balsa.cli.backup;
+
+import dev.balsa.cli.Failure;
+import dev.balsa.cli.client.ClientTlsArguments;
+import dev.balsa.cli.client.Endpoints;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.kv.StoreView;
+import dev.balsa.log.backup.NewMember;
+import dev.balsa.node.SnapshotContent;
+import dev.balsa.server.client.GrpcFailure;
+import dev.balsa.server.migration.EtcdImport;
+import dev.balsa.server.migration.EtcdMirror;
+import dev.balsa.server.migration.SourceCluster;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Makes a data directory from the data of etcd. */
+@SuppressWarnings("NullAway.Init")
+@Command(
+    name = "import",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Makes a member of a new cluster from the data of etcd.",
+      "Keeps keys, revisions, history, leases, users and roles, so watchers go on"
+          + " where they were. Run it for each member, with the same data and the same list"
+          + " of members."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  balsa import snap.db --data-dir new",
+      "  balsa import --from 10.0.0.1:2379 --follow --data-dir new",
+      "",
+      "Ends with 5 if the file is damaged, and with 7 if the cluster does not answer. See docs/migration.md."
+    })
+public final class ImportCommand implements Callable<Integer> {
+  /** Reads a store into memory. */
+  interface Reading {
+    EtcdImport.Result read() throws IOException;
+  }
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "A file from 'etcdctl snapshot save'.")
+  private @Nullable Path file;
+
+  @Mixin private NewMemberArguments target;
+
+  @Option(
+      names = "--skip-hash-check",
+      description = "FILE is member/snap/db of a stopped etcd, which has no SHA-256.")
+  private boolean skipsDigest;
+
+  @Option(
+      names = "--from",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "Instead of a file: the client ports of a running cluster.")
+  private List<String> endpoints = List.of();
+
+  @Option(
+      names = "--follow",
+      description = "Copy its writes until they stop, then compare both HashKV.")
+  private boolean follows;
+
+  @Option(
+      names = "--idle",
+      paramLabel = "SECONDS",
+      description = "The time without a write that ends --follow (default: ${DEFAULT-VALUE}).")
+  private int idleSeconds = 5;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME:PASSWORD",
+      defaultValue = "${env:ETCDCTL_USER}",
+      description = "A user of that cluster with the role root (default: ETCDCTL_USER).")
+  private @Nullable String user;
+
+  @Mixin private ClientTlsArguments tls;
+
+  @Option(names = "--json", description = "Print the result as one JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    if ((file == null) == endpoints.isEmpty() || (follows && file != null)) {
+      throw new IllegalArgumentException(
+          "name either a snapshot file, or a cluster with --from; --follow needs --from");
+    }
+    if (file != null && Files.isDirectory(file)) {
+      throw new IllegalArgumentException(
+          "name a file from 'etcdctl snapshot save'; " + file + " is a folder");
+    }
+    Check.range("--idle", idleSeconds, 1, 3600);
+    NewMember member = target.member();
+    EtcdImport.Result result = withinMemory(this::read);
+    StoreView view = result.view();
+    tell("Writing " + member.directory() + ".");
+    write(view, member, List.of());
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      out.println(
+          new JsonWriter()
+              .number("member", member.member())
+              .number("keys", view.keyCount())
+              .number("leases", view.leases().size())
+              .number("revision", view.revision())
+              .number("compactRevision", view.compactRevision())
+              .number("hashKV", result.hashKv())
+              .number("sizeBytes", view.sizeBytes())
+              .text("state", HexFormat.of().toHexDigits(view.stateHash()))
+              .end());
+    } else {
+      out.printf(
+          "Imported %s keys and %s leases at revision %s: HashKV %s, state %016x.%n",
+          view.keyCount(),
+          view.leases().size(),
+          view.revision(),
+          result.hashKv(),
+          view.stateHash());
+      out.printf("They take %s bytes of --quota-backend-bytes.%n", view.sizeBytes());
+      out.println(NewMemberArguments.next(member));
+    }
+    return ExitCode.DONE.number();
+  }
+
+  private EtcdImport.Result read() throws IOException {
+    if (file != null) {
+      tell("Reading a snapshot of " + Files.size(file) + " bytes.");
+      return EtcdImport.read(file, !skipsDigest).finish();
+    }
+    try (SourceCluster source =
+        new SourceCluster(Endpoints.addresses(endpoints), tls.tls(), user, this::tell)) {
+      EtcdImport copy = EtcdMirror.fetch(source);
+      return follows
+          ? EtcdMirror.follow(source, copy, Duration.ofSeconds(idleSeconds))
+          : copy.finish();
+    } catch (RuntimeException e) {
+      GrpcFailure failure = GrpcFailure.of(e);
+      String why = failure.text();
+      throw failure.isTransient()
+          ? new Failure(
+              ExitCode.UNAVAILABLE,
+              "Nothing was imported: the cluster does not answer ("
+                  + why
+                  + "). Check --from and --cacert.")
+          : new Failure(
+              ExitCode.FAILED,
+              "Nothing was imported: the cluster refuses ("
+                  + why
+                  + "). If it has users, name root with --user.");
+    }
+  }
+
+  private void tell(String line) {
+    spec.commandLine().getErr().println(line);
+  }
+
+  static EtcdImport.Result withinMemory(Reading reading) throws IOException {
+    try {
+      return reading.read();
+    } catch (OutOfMemoryError e) {
+      throw new Failure(
+          ExitCode.OUT_OF_MEMORY,
+          ("The data do not fit into a heap of %s MiB, and a member keeps them in memory,"
+                  + " too. Compact the history first, or use more memory.")
+              .formatted(Runtime.getRuntime().maxMemory() >> 20));
+    }
+  }
+
+  /** Writes the directory of a member that begins with a store, and then applies some commands. */
+  static void write(StoreView view, NewMember member, List<Bytes> commands) throws IOException {
+    member.beginWith(SnapshotContent.of(view)::writeTo, view.stateHash(), commands);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.balsa.cli.backup;
+
+import dev.balsa.Cluster;
+import dev.balsa.Member;
+import dev.balsa.backup.Backups;
+import dev.balsa.cli.etcd.InitialCluster;
+import dev.balsa.log.backup.NewMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The member whose data directory a command makes, in the words of the command that will start it.
+ */
+@SuppressWarnings("NullAway.Init")
+final class NewMemberArguments {
+  @Option(
+      names = "--data-dir",
+      required = true,
+      paramLabel = "DIR",
+      description = "The new data directory; it must be missing or empty.")
+  private Path directory;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "For 'balsa etcd': which member this is (default: default).")
+  private @Nullable String name;
+
+  @Option(
+      names = "--initial-cluster",
+      paramLabel = "NAME=URL,...",
+      description =
+          "For 'balsa etcd': all members with their peer URLs (default: this one alone, at http://localhost:2380).")
+  private @Nullable String initialCluster;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "For 'balsa node' or a program: which member this is.")
+  private @Nullable Long id;
+
+  @Option(
+      names = "--members",
+      split = ",",
+      paramLabel = "ID=HOST:PORT",
+      description = "For 'balsa node' or a program: all members with their addresses.")
+  private Map<Long, String> members = new LinkedHashMap<>();
+
+  @Option(
+      names = {"--cluster", "--initial-cluster-token"},
+      paramLabel = "NAME",
+      description =
+          "The name of the new cluster, which may be the former one (default: ${DEFAULT-VALUE}).")
+  private String clusterName = Cluster.NAME_STANDARD;
+
+  /** The member. Its directory is still empty. */
+  NewMember member() throws IOException {
+    if (id == null && members.isEmpty()) {
+      String own = Objects.requireNonNullElse(name, "default");
+      InitialCluster initial =
+          InitialCluster.parse(
+              Objects.requireNonNullElse(initialCluster, own + "=http://localhost:2380"));
+      return member(initial.members(), initial.number(own));
+    }
+    if (id == null || members.isEmpty() || name != null || initialCluster != null) {
+      throw new IllegalArgumentException(
+          "name the member with --name and --initial-cluster, or with --id and --members");
+    }
+    List<Member> all = new ArrayList<>();
+    members.forEach((each, address) -> all.add(Member.of(each, address)));
+    return member(all, id);
+  }
+
+  private NewMember member(List<Member> all, long number) throws IOException {
+    NewMember member =
+        Backups.member(Cluster.of(all).name(clusterName).directory(directory), number);
+    member.requireEmpty();
+    return member;
+  }
+
+  /** Tells the operator the next step. */
+  static String next(NewMember member) {
+    return "Member %s of %s is ready in %s. %s"
+        .formatted(
+            member.member(),
+            member.voters().size(),
+            member.directory(),
+            member.voters().size() == 1
+                ? "Start it with this directory."
+                : "Make the directories of the others from the same data, then start all.");
+  }
+}

@@ -1,0 +1,149 @@
+package dev.balsa.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.Cluster;
+import dev.balsa.Machine;
+import dev.balsa.backup.Backups;
+import dev.balsa.cli.Fixture;
+import dev.balsa.cli.Run;
+import dev.balsa.kv.requests.RestoreRequest;
+import dev.balsa.server.json.JsonValue;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupCommandsTest {
+  @TempDir Path folder;
+
+  /** A state machine that the command line does not know. */
+  public static final class Sum implements Machine<Long, Long, Long> {
+    private long sum;
+
+    @Override
+    public Long apply(Long command) {
+      sum += command;
+      return sum;
+    }
+
+    @Override
+    public Long save() {
+      return sum;
+    }
+
+    @Override
+    public void load(Long saved) {
+      sum = saved;
+    }
+  }
+
+  private String path(String name) {
+    return folder.resolve(name).toString();
+  }
+
+  private static String done(String... line) {
+    Run run = Run.of(line);
+    assertThat(run.code()).as(run.err()).isZero();
+    return run.out();
+  }
+
+  private static void refused(ExitCode code, String why, String... line) {
+    Run run = Run.of(line);
+    assertThat(run.err()).contains(why);
+    assertThat(run.code()).isEqualTo(code.number());
+  }
+
+  @Test
+  void aRunningProgramWithItsOwnStateMachineIsRestoredAsALargerCluster() throws Exception {
+    List<String> at = Fixture.freePorts(3).stream().map(port -> "127.0.0.1:" + port).toList();
+    long revision;
+    try (Balsa former =
+        Balsa.cluster(at.get(0)).machine(Sum::new).directory(folder.resolve("data")).start(1)) {
+      former.machine(Sum.class).apply(1L);
+      former.raftNode().takeSnapshot().get();
+      former.machine(Sum.class).apply(10L);
+      former.map("names", String.class).put("k", "saved");
+      revision = former.store().revision();
+      done("backup", path("backup"), "--data-dir", path("data"));
+      former.machine(Sum.class).apply(100L);
+    }
+    Cluster cluster = Balsa.cluster(at.get(1), at.get(2)).machine(Sum::new);
+    done(
+        "restore",
+        path("backup"),
+        "--data-dir",
+        path("1"),
+        "--id",
+        "1",
+        "--members",
+        "1=" + at.get(1) + ",2=" + at.get(2));
+    Backups.restore(folder.resolve("backup"), cluster.directory(folder.resolve("2")), 2);
+    try (Balsa one = cluster.directory(folder.resolve("1")).start(1);
+        Balsa two = cluster.directory(folder.resolve("2")).start(2)) {
+      assertThat(one.machine(Sum.class).apply(1000L)).isEqualTo(1011);
+      assertThat(two.map("names", String.class).get("k")).isEqualTo("saved");
+      assertThat(two.store().view().compactRevision())
+          .isEqualTo(revision + RestoreRequest.REVISION_BUMP);
+    }
+  }
+
+  @Test
+  void aMistakeIsUndoneAndAnImportKeepsIt() throws IOException {
+    long last;
+    try (Fixture member = Fixture.start(folder.resolve("data"))) {
+      member.run("set", "k", "right");
+      member.run("set", "k", "wrong");
+      last =
+          JsonValue.parse(done("backup", path("backup"), "--data-dir", path("data"), "--json"))
+              .get("lastIndex")
+              .number();
+      assertThat(
+              done(
+                  "import",
+                  "--from",
+                  "http://127.0.0.1:" + member.ports.get(1),
+                  "--data-dir",
+                  path("imported")))
+          .contains("1 keys and 0 leases at revision 3");
+    }
+    done(
+        "restore",
+        path("backup"),
+        "--data-dir",
+        path("restored"),
+        "--to-index",
+        Long.toString(last - 1));
+    try (Fixture restored = Fixture.start(folder.resolve("restored"));
+        Fixture imported = Fixture.start(folder.resolve("imported"))) {
+      assertThat(restored.run("get", "k").out()).isEqualTo("right\n");
+      assertThat(imported.run("get", "k").out()).isEqualTo("wrong\n");
+    }
+  }
+
+  @Test
+  void badInputHasAClearErrorAndLeavesNoDirectory() throws IOException {
+    String text = Files.writeString(folder.resolve("text"), "no snapshot").toString();
+    String target = "--data-dir=" + path("new");
+    refused(ExitCode.DAMAGED, "does not begin like a snapshot", "import", text, target);
+    refused(ExitCode.DAMAGED, "does not begin like a snapshot", "restore", text, target);
+    refused(ExitCode.DAMAGED, "it is no backup", "restore", path(""), target);
+    refused(ExitCode.USAGE, "There is no " + path("absent"), "import", path("absent"), target);
+    refused(ExitCode.USAGE, "new or empty folder", "import", text, "--data-dir", path(""));
+    refused(ExitCode.USAGE, "--follow needs --from", "import", text, "--follow", target);
+    refused(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
+    refused(ExitCode.USAGE, "There is no log", "backup", path("new"), "--data-dir", path(""));
+    refused(
+        ExitCode.UNAVAILABLE,
+        "does not answer",
+        "import",
+        "--from",
+        "127.0.0.1:" + Fixture.freePorts(1).getFirst(),
+        target);
+    assertThat(folder.resolve("new")).doesNotExist();
+  }
+}

@@ -1,0 +1,156 @@
+package dev.balsa.server.migration;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.core.ByteReader;
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.lease.StoredLease;
+import dev.balsa.kv.StoreBuilder;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.server.bbolt.BboltReader;
+import dev.balsa.server.rpc.Protos;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/** A store that is made from a snapshot of etcd, with etcd's revisions. For one thread. */
+public final class EtcdImport {
+  private static final int SECTOR_BYTES = 512;
+
+  private final StoreBuilder store = new StoreBuilder();
+  private final Map<Long, Long> ttlSecondsByLease = new HashMap<>();
+  private long revision = 1;
+
+  private EtcdImport() {}
+
+  /**
+   * Reads a snapshot into memory.
+   *
+   * @param checksDigest false for a file from etcd's data directory, which has no SHA-256
+   * @throws DamagedBackupException if the file is damaged, incomplete, or no snapshot of etcd
+   */
+  public static EtcdImport read(Path path, boolean checksDigest) throws IOException {
+    try (FileChannel file = FileChannel.open(path)) {
+      BboltReader buckets = new BboltReader(path, file);
+      if (checksDigest) {
+        checkDigest(path, file);
+      }
+      if (!buckets.has(KeyBucket.NAME) || !buckets.has(EtcdSchema.META)) {
+        throw new DamagedBackupException(path, "it is a bbolt file without the buckets of etcd");
+      }
+      EtcdImport imported = new EtcdImport();
+      imported.readBuckets(buckets);
+      return imported;
+    } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
+      throw new DamagedBackupException(
+          path, "it holds a record that etcd does not write (" + e.getMessage() + ")");
+    }
+  }
+
+  private static void checkDigest(Path path, FileChannel file) throws IOException {
+    if (file.size() % SECTOR_BYTES != EtcdSchema.DIGEST_BYTES) {
+      throw new DamagedBackupException(
+          path,
+          "it does not end with a SHA-256, so it is cut short, or it comes from a data"
+              + " directory and needs --skip-hash-check");
+    }
+    MessageDigest digest = EtcdSchema.digest();
+    InputStream in = Channels.newInputStream(file);
+    byte[] buffer = new byte[1 << 16];
+    for (long left = file.size() - EtcdSchema.DIGEST_BYTES; left > 0; left -= buffer.length) {
+      digest.update(buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
+    }
+    if (!Arrays.equals(digest.digest(), in.readNBytes(EtcdSchema.DIGEST_BYTES))) {
+      throw new DamagedBackupException(path, "its content does not match its SHA-256");
+    }
+  }
+
+  private void readBuckets(BboltReader buckets) throws IOException {
+    buckets.forEach(KeyBucket.NAME, this::readVersion);
+    buckets.forEach(
+        EtcdSchema.META,
+        (key, value) -> {
+          // A compaction that has only begun has deleted some versions already.
+          if (key.equals(EtcdSchema.SCHEDULED_COMPACTION)
+              || key.equals(EtcdSchema.FINISHED_COMPACTION)) {
+            compact(EtcdSchema.number(value));
+          }
+        });
+    buckets.forEach(
+        EtcdSchema.LEASE,
+        (key, value) -> {
+          StoredLease lease = StoredLease.parseFrom(Protos.bytes(value));
+          ttlSecondsByLease.put(lease.getID(), lease.getTTL());
+        });
+    store.auth(AuthBuckets.read(buckets));
+  }
+
+  private void readVersion(Bytes key, Bytes value) throws IOException {
+    ByteReader in = new ByteReader("a revision", key);
+    long main = in.anyLong("revision");
+    in.octet("separator");
+    int sub = Math.toIntExact(in.anyLong("sub"));
+    boolean isDeletion = key.length() > KeyBucket.REVISION_BYTES;
+    var pair =
+        dev.balsa.etcd.kv.KeyValue.parser()
+            .parseFrom(value.sharedArray(), value.sharedOffset(), value.length());
+    // etcdutl's --bump-revision leaves a version without a key, and compacts there.
+    if (!pair.getKey().isEmpty()) {
+      add(main, sub, pair, isDeletion);
+    }
+  }
+
+  /** Adds the next change. */
+  void add(long atRevision, int sub, dev.balsa.etcd.kv.KeyValue pair, boolean isDeletion) {
+    Bytes key = Protos.bytes(pair.getKey());
+    if (isDeletion) {
+      store.delete(key, atRevision, sub);
+    } else {
+      store.put(
+          new KeyValue(
+              key,
+              Protos.bytes(pair.getValue()),
+              pair.getCreateRevision(),
+              atRevision,
+              pair.getVersion(),
+              pair.getLease(),
+              sub));
+    }
+    revision = atRevision;
+  }
+
+  void compact(long compactRevision) {
+    store.compact(compactRevision);
+    revision = Math.max(revision, compactRevision);
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  /** The leases, which the caller may change. */
+  Map<Long, Long> ttlSecondsByLease() {
+    return ttlSecondsByLease;
+  }
+
+  /**
+   * An imported store.
+   *
+   * @param hashKv the number that {@code etcdctl endpoint hashkv} shows for it
+   */
+  public record Result(StoreView view, long hashKv) {}
+
+  /** Ends the import. Leases start with their full time. */
+  public Result finish() {
+    ttlSecondsByLease.forEach(store::lease);
+    StoreView view = store.build(0);
+    return new Result(view, Integer.toUnsignedLong(new KeyBucket(view).hash(view.revision())));
+  }
+}

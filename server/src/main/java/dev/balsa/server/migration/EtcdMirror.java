@@ -1,0 +1,269 @@
+package dev.balsa.server.migration;
+
+import static dev.balsa.server.migration.SourceCluster.call;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.etcd.kv.Event;
+import dev.balsa.etcd.rpc.AuthStatusRequest;
+import dev.balsa.etcd.rpc.AuthStatusResponse;
+import dev.balsa.etcd.rpc.HashKVRequest;
+import dev.balsa.etcd.rpc.HashKVResponse;
+import dev.balsa.etcd.rpc.LeaseLeasesRequest;
+import dev.balsa.etcd.rpc.LeaseLeasesResponse;
+import dev.balsa.etcd.rpc.LeaseStatus;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.etcd.rpc.SnapshotRequest;
+import dev.balsa.etcd.rpc.SnapshotResponse;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.server.client.GrpcClient;
+import dev.balsa.server.client.GrpcStream;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Copies a running cluster: its snapshot, then each later revision under its own number. For one
+ * thread.
+ */
+public final class EtcdMirror {
+  /** A watch is opened anew after this time, and the operator hears how far the copy is. */
+  private static final Duration ROUND = Duration.ofSeconds(10);
+
+  /** The copy drops the history that the source has compacted. Asking for it is dear. */
+  private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(5);
+
+  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+
+  private final SourceCluster source;
+  private final EtcdImport copy;
+  private long lastWriteNanos = System.nanoTime();
+
+  private EtcdMirror(SourceCluster source, EtcdImport copy) {
+    this.source = source;
+    this.copy = copy;
+  }
+
+  /**
+   * Fetches a snapshot through a temporary file, and reads it.
+   *
+   * @throws StatusRuntimeException if the cluster refuses or does not answer
+   */
+  public static EtcdImport fetch(SourceCluster source) throws IOException {
+    Path file = Files.createTempFile("balsa-import-", ".db");
+    file.toFile().deleteOnExit();
+    try {
+      long bytes = source.withMember(member -> download(member, file));
+      source.tell("Reading a snapshot of " + bytes + " bytes.");
+      return EtcdImport.read(file, true);
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  private static long download(GrpcClient member, Path file) throws IOException {
+    // After this read the member has every write that was answered.
+    revision(member);
+    try (OutputStream out = Files.newOutputStream(file);
+        GrpcStream<SnapshotResponse> stream =
+            member.open(
+                "etcdserverpb.Maintenance/Snapshot", SnapshotResponse.getDefaultInstance())) {
+      stream.send(SnapshotRequest.getDefaultInstance());
+      stream.halfClose();
+      for (SnapshotResponse piece = stream.next(SourceCluster.TIMEOUT);
+          piece != null;
+          piece = stream.next(SourceCluster.TIMEOUT)) {
+        piece.getBlob().writeTo(out);
+      }
+      if (!stream.hasEnded()) {
+        throw Status.DEADLINE_EXCEEDED
+            .withDescription("the snapshot has stalled")
+            .asRuntimeException();
+      }
+    }
+    return Files.size(file);
+  }
+
+  /**
+   * Adds the cluster's writes to a copy until there were none for some time. Then it takes over the
+   * cluster's leases and compaction, and compares both HashKV.
+   *
+   * @throws IOException if the hashes differ, or the cluster has compacted revisions that the copy
+   *     lacks
+   * @throws StatusRuntimeException if the cluster refuses or does not answer
+   */
+  public static EtcdImport.Result follow(SourceCluster source, EtcdImport copy, Duration idle)
+      throws IOException {
+    long expected = new EtcdMirror(source, copy).followUntil(idle);
+    EtcdImport.Result result = copy.finish();
+    if (result.hashKv() != expected) {
+      throw new IOException(
+          ("at revision %s the cluster has HashKV %s and the copy has %s, so nothing was"
+                  + " imported. Compare the members with 'etcdctl endpoint hashkv --cluster'")
+              .formatted(copy.revision(), expected, result.hashKv()));
+    }
+    source.tell(
+        "The cluster and the copy have the same HashKV at revision " + copy.revision() + ".");
+    source.tell(source.withMember(member -> compareUsers(member, result.view().auth().revision())));
+    return result;
+  }
+
+  /** Returns the cluster's HashKV. */
+  private long followUntil(Duration idle) throws IOException {
+    long compactedNanos = System.nanoTime();
+    while (true) {
+      source.tell("Following at revision " + copy.revision() + ", until the writes stop.");
+      if (source.withMember(member -> watch(member, idle))) {
+        OptionalLong hash = source.withMember(this::finalHash);
+        if (hash.isPresent()) {
+          return hash.getAsLong();
+        }
+        lastWriteNanos = System.nanoTime();
+      } else if (System.nanoTime() - compactedNanos > COMPACTION_INTERVAL.toNanos()) {
+        source.withMember(this::hashAndCompact);
+        compactedNanos = System.nanoTime();
+      }
+    }
+  }
+
+  /** Watches for one round, and returns whether the cluster is idle. */
+  private boolean watch(GrpcClient member, Duration idle) throws IOException {
+    long begun = System.nanoTime();
+    long first = copy.revision() + 1;
+    try (GrpcStream<WatchResponse> stream =
+        member.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+      WatchRequest.Builder request = WatchRequest.newBuilder();
+      request
+          .getCreateRequestBuilder()
+          .setKey(FIRST_KEY)
+          .setRangeEnd(FIRST_KEY)
+          .setStartRevision(first);
+      stream.send(request.build());
+      while (copy.revision() < first || System.nanoTime() - begun < ROUND.toNanos()) {
+        WatchResponse answer = stream.next(idle.minusNanos(System.nanoTime() - lastWriteNanos));
+        if (answer == null) {
+          if (stream.hasEnded()) {
+            throw Status.UNAVAILABLE.withDescription("the watch has ended").asRuntimeException();
+          }
+          if (revision(member) <= copy.revision()) {
+            return true;
+          }
+          lastWriteNanos = System.nanoTime();
+        } else {
+          add(answer);
+        }
+      }
+      return false;
+    }
+  }
+
+  /** An answer has whole revisions, and a watch of all keys has all their changes in order. */
+  private void add(WatchResponse answer) throws IOException {
+    if (answer.getCompactRevision() > 0) {
+      throw new IOException(
+          ("the cluster has compacted its history at revision %s, and the copy is at %s."
+                  + " Let it compact less often, and import again")
+              .formatted(answer.getCompactRevision(), copy.revision()));
+    }
+    if (answer.getCanceled()) {
+      throw new IOException(
+          "the cluster has refused to watch all keys: " + answer.getCancelReason());
+    }
+    int sub = 0;
+    for (Event event : answer.getEventsList()) {
+      long revision = event.getKv().getModRevision();
+      sub = revision == copy.revision() ? sub + 1 : 0;
+      copy.add(revision, sub, event.getKv(), event.getType() == Event.EventType.DELETE);
+      lastWriteNanos = System.nanoTime();
+    }
+  }
+
+  /** The cluster's HashKV, unless it has written again. */
+  private OptionalLong finalHash(GrpcClient member) {
+    copyLeases(member);
+    HashKVResponse hash = hashAndCompact(member);
+    long last = revision(member);
+    boolean isFinal = hash.getHeader().getRevision() == last && last <= copy.revision();
+    return isFinal ? OptionalLong.of(Integer.toUnsignedLong(hash.getHash())) : OptionalLong.empty();
+  }
+
+  private HashKVResponse hashAndCompact(GrpcClient member) {
+    HashKVResponse hash =
+        call(
+            member,
+            "Maintenance/HashKV",
+            HashKVRequest.getDefaultInstance(),
+            HashKVResponse.getDefaultInstance());
+    copy.compact(Math.min(hash.getCompactRevision(), copy.revision()));
+    return hash;
+  }
+
+  /** A watch does not show grants. */
+  private void copyLeases(GrpcClient member) {
+    LeaseLeasesResponse all =
+        call(
+            member,
+            "Lease/LeaseLeases",
+            LeaseLeasesRequest.getDefaultInstance(),
+            LeaseLeasesResponse.getDefaultInstance());
+    Set<Long> ids =
+        all.getLeasesList().stream().map(LeaseStatus::getID).collect(Collectors.toSet());
+    copy.ttlSecondsByLease().keySet().retainAll(ids);
+    for (long id : ids) {
+      copy.ttlSecondsByLease()
+          .computeIfAbsent(
+              id,
+              unknown -> {
+                LeaseTimeToLiveRequest request =
+                    LeaseTimeToLiveRequest.newBuilder().setID(id).build();
+                return Math.max(
+                    1,
+                    call(
+                            member,
+                            "Lease/LeaseTimeToLive",
+                            request,
+                            LeaseTimeToLiveResponse.getDefaultInstance())
+                        .getGrantedTTL());
+              });
+    }
+  }
+
+  /** The cluster's revision, by a linearizable read. */
+  private static long revision(GrpcClient member) {
+    RangeRequest request = RangeRequest.newBuilder().setKey(FIRST_KEY).build();
+    return call(member, "KV/Range", request, RangeResponse.getDefaultInstance())
+        .getHeader()
+        .getRevision();
+  }
+
+  private static String compareUsers(GrpcClient member, long authRevision) {
+    try {
+      AuthStatusResponse now =
+          call(
+              member,
+              "Auth/AuthStatus",
+              AuthStatusRequest.getDefaultInstance(),
+              AuthStatusResponse.getDefaultInstance());
+      return now.getAuthRevision() == authRevision
+          ? "Users and roles have not changed since the snapshot."
+          : "WARNING: users or roles have changed since the snapshot. The copy lacks these"
+              + " changes; repeat them on the new cluster.";
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw e;
+      }
+      return "Users and roles are those of the snapshot; an etcd before 3.5 does not tell"
+          + " whether they have changed since.";
+    }
+  }
+}

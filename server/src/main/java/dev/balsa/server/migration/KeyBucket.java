@@ -1,0 +1,130 @@
+package dev.balsa.server.migration;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Change;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.server.bbolt.Bucket;
+import dev.balsa.server.rpc.Protos;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The kept versions of all keys as etcd stores them: by revision and sub, each as a protobuf pair.
+ */
+final class KeyBucket implements Bucket {
+  static final String NAME = "key";
+
+  /** A key of this bucket: the revision, '_', and the sub. A deletion has a 't' behind them. */
+  static final int REVISION_BYTES = 17;
+
+  private final StoreView view;
+
+  /** The pairs from before the history, which compaction has kept. */
+  private final List<KeyValue> older = new ArrayList<>();
+
+  private final List<Change> changes;
+
+  /** Sorts references to the pairs of a store. */
+  KeyBucket(StoreView view) {
+    this.view = view;
+    this.changes = view.history().from(0);
+    view.scan(
+        KeyRange.ALL,
+        pair -> {
+          addIfOlder(pair);
+          return true;
+        });
+    changes.forEach(change -> addIfOlder(change.before()));
+    older.sort(Comparator.comparingLong(KeyValue::modRevision).thenComparingInt(KeyValue::sub));
+  }
+
+  private void addIfOlder(@Nullable KeyValue pair) {
+    if (pair != null && pair.modRevision() < view.compactRevision()) {
+      older.add(pair);
+    }
+  }
+
+  private Change change(int position) {
+    if (position >= older.size()) {
+      return changes.get(position - older.size());
+    }
+    KeyValue pair = older.get(position);
+    return new Change(pair.modRevision(), pair.sub(), pair.key(), null, pair);
+  }
+
+  @Override
+  public int size() {
+    return older.size() + changes.size();
+  }
+
+  @Override
+  public Bytes key(int position) {
+    Change change = change(position);
+    return revisionKey(change.revision(), change.sub(), change.after() == null);
+  }
+
+  @Override
+  public Bytes value(int position) {
+    return Bytes.wrap(message(change(position)).toByteArray());
+  }
+
+  @Override
+  public int valueBytes(int position) {
+    return message(change(position)).getSerializedSize();
+  }
+
+  private static dev.balsa.etcd.kv.KeyValue message(Change change) {
+    KeyValue pair = change.after();
+    return pair != null
+        ? Protos.pair(pair)
+        : dev.balsa.etcd.kv.KeyValue.newBuilder().setKey(Protos.bytes(change.key())).build();
+  }
+
+  static Bytes revisionKey(long revision, long sub, boolean isDeletion) {
+    ByteBuffer key = ByteBuffer.allocate(REVISION_BYTES + 1);
+    key.putLong(revision).put((byte) '_').putLong(sub).put((byte) 't');
+    return Bytes.wrap(key.array(), 0, isDeletion ? REVISION_BYTES + 1 : REVISION_BYTES);
+  }
+
+  /**
+   * The number that etcd's HashKV gives for the same history.
+   *
+   * @param revision from the latest compaction to the store's revision
+   */
+  int hash(long revision) {
+    // etcd leaves out a compacted version that was replaced by then, unless no key is left at all.
+    long compacted = view.compactRevision();
+    Set<KeyValue> replaced = new HashSet<>();
+    long keys = view.keyCount();
+    for (Change change : changes) {
+      KeyValue before = change.before();
+      if (change.revision() > revision) {
+        keys += (before == null ? 0 : 1) - (change.after() == null ? 0 : 1);
+      } else if (before != null && before.modRevision() <= compacted) {
+        replaced.add(before);
+      }
+    }
+    CRC32C hash = new CRC32C();
+    hash.update(Bytes.utf8(NAME).toArray());
+    for (int position = 0;
+        position < size() && change(position).revision() <= revision;
+        position++) {
+      Change change = change(position);
+      KeyValue pair = change.after();
+      if (change.revision() > compacted
+          || (pair != null && (keys == 0 || !replaced.contains(pair)))) {
+        hash.update(key(position).toArray());
+        hash.update(message(change).toByteArray());
+      }
+    }
+    return (int) hash.getValue();
+  }
+}

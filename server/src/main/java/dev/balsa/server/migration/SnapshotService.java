@@ -1,0 +1,145 @@
+package dev.balsa.server.migration;
+
+import dev.balsa.etcd.rpc.HashKVRequest;
+import dev.balsa.etcd.rpc.HashKVResponse;
+import dev.balsa.etcd.rpc.HashRequest;
+import dev.balsa.etcd.rpc.HashResponse;
+import dev.balsa.etcd.rpc.SnapshotRequest;
+import dev.balsa.etcd.rpc.SnapshotResponse;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.server.ApiError;
+import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.StoreAccess;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** The methods of Maintenance that read this member's whole store. They need no leader. */
+public final class SnapshotService {
+  /** A snapshot under way keeps its state in memory, also the pairs that were compacted since. */
+  static final int SNAPSHOTS_MAX = 4;
+
+  /** A client that takes no piece for this long loses its snapshot. */
+  private static final Duration STALL_MAX = Duration.ofMinutes(1);
+
+  /** Other calls of the event loop get their turn after this many pieces. */
+  private static final int PIECES_PER_TURN = 8;
+
+  private final StoreAccess store;
+  private final WorkerPool workers;
+  private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
+
+  public SnapshotService(StoreAccess store, WorkerPool workers) {
+    this.store = store;
+    this.workers = workers;
+  }
+
+  /** Adds Hash, HashKV and Snapshot. */
+  public void addTo(MethodTable methods) {
+    methods.add(
+        "Maintenance/Hash",
+        HashRequest.getDefaultInstance(),
+        (call, request) -> store.view(call, true, view -> hash(call, view)));
+    methods.add(
+        "Maintenance/HashKV",
+        HashKVRequest.getDefaultInstance(),
+        (call, request) ->
+            store.view(call, true, view -> hashKv(call, view, request.getRevision())));
+    methods.add(
+        "Maintenance/Snapshot",
+        SnapshotRequest.getDefaultInstance(),
+        (call, request) -> store.view(call, true, view -> snapshot(call, view)));
+  }
+
+  /** etcd hashes its whole file here, so only members of one kind can compare this number. */
+  private void hash(Call call, StoreView view) {
+    call.answer(
+        HashResponse.newBuilder()
+            .setHeader(store.header(view.revision()))
+            .setHash(Long.hashCode(view.stateHash()))
+            .build());
+  }
+
+  private void hashKv(Call call, StoreView view, long asked) {
+    long revision = asked == 0 ? view.revision() : asked;
+    if (revision > 0 && revision < view.compactRevision()) {
+      throw new KvException(KvError.COMPACTED);
+    }
+    if (revision > view.revision()) {
+      throw new KvException(KvError.FUTURE_REVISION);
+    }
+    HashKVResponse.Builder answer =
+        HashKVResponse.newBuilder()
+            .setHeader(store.header(view.revision()))
+            .setCompactRevision(view.compactRevision() == 0 ? -1 : view.compactRevision())
+            .setHashRevision(revision);
+    call.clearTimeout();
+    workers.run(
+        call, () -> call.answer(answer.setHash(new KeyBucket(view).hash(revision)).build()));
+  }
+
+  private void snapshot(Call call, StoreView view) {
+    if (!snapshots.tryAcquire()) {
+      call.answer(
+          ApiError.of(
+              ApiError.RESOURCE_EXHAUSTED,
+              "balsa: this member sends " + SNAPSHOTS_MAX + " snapshots already; try again later"));
+      return;
+    }
+    call.onEnd(snapshots::release);
+    CompletableFuture<SnapshotExport> planned = new CompletableFuture<>();
+    call.when(planned, export -> new Transfer(call, export).start());
+    workers.run(call, () -> planned.complete(new SnapshotExport(view)));
+  }
+
+  /** Sends one snapshot as fast as its client reads. For the event loop of the call. */
+  private static final class Transfer {
+    private final Call call;
+    private Iterator<SnapshotResponse> pieces;
+    private boolean hasMoved;
+
+    Transfer(Call call, SnapshotExport export) {
+      this.call = call;
+      this.pieces = export;
+    }
+
+    void start() {
+      long millis = STALL_MAX.toMillis();
+      var timer =
+          call.executor()
+              .scheduleWithFixedDelay(this::endIfStalled, millis, millis, TimeUnit.MILLISECONDS);
+      call.onEnd(() -> timer.cancel(false));
+      call.onReady(this::send);
+      send();
+    }
+
+    private void send() {
+      for (int sent = 0; sent < PIECES_PER_TURN && call.isReady() && pieces.hasNext(); sent++) {
+        call.send(pieces.next());
+        hasMoved = true;
+      }
+      if (!pieces.hasNext()) {
+        call.finish();
+      } else if (call.isReady()) {
+        call.executor().execute(() -> call.run(this::send));
+      }
+    }
+
+    private void endIfStalled() {
+      if (!hasMoved) {
+        call.answer(
+            ApiError.of(
+                ApiError.UNAVAILABLE, "balsa: the client has stopped reading the snapshot"));
+        pieces = Collections.emptyIterator();
+      }
+      hasMoved = false;
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.balsa.server.migration;
+
+import com.google.protobuf.Message;
+import dev.balsa.etcd.rpc.AuthenticateRequest;
+import dev.balsa.etcd.rpc.AuthenticateResponse;
+import dev.balsa.server.client.ClientTls;
+import dev.balsa.server.client.GrpcClient;
+import dev.balsa.server.client.GrpcFailure;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The running cluster that an import reads. It asks one member, and the next one after a failure.
+ * For one thread.
+ */
+public final class SourceCluster implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** Failures in a row, a second apart, after which the import gives up. */
+  private static final int FAILURES_MAX = 15;
+
+  /** Work with one member that may be repeated. */
+  interface Attempt<T> {
+    T run(GrpcClient member) throws IOException;
+  }
+
+  private final List<GrpcClient> members;
+  private final @Nullable AuthenticateRequest login;
+  private final Consumer<String> progress;
+  private int current;
+  private boolean hasAnswered;
+
+  /**
+   * Connects when it is used.
+   *
+   * @param user {@code NAME:PASSWORD}, or null
+   * @param progress receives lines for the operator
+   * @throws IllegalArgumentException if the user has no password
+   */
+  public SourceCluster(
+      List<InetSocketAddress> endpoints,
+      @Nullable ClientTls tls,
+      @Nullable String user,
+      Consumer<String> progress) {
+    this.login = user == null ? null : login(user);
+    this.members = endpoints.stream().map(each -> new GrpcClient(each, tls)).toList();
+    this.progress = progress;
+  }
+
+  private static AuthenticateRequest login(String user) {
+    String[] parts = user.split(":", 2);
+    if (parts.length < 2) {
+      throw new IllegalArgumentException("the user has no password; write NAME:PASSWORD");
+    }
+    return AuthenticateRequest.newBuilder().setName(parts[0]).setPassword(parts[1]).build();
+  }
+
+  void tell(String line) {
+    progress.accept(line);
+  }
+
+  /**
+   * Runs an attempt until a member has served it.
+   *
+   * @throws StatusRuntimeException if a member refuses it, or none answers
+   */
+  <T> T withMember(Attempt<T> attempt) throws IOException {
+    for (int failures = 1; ; failures++) {
+      GrpcClient member = members.get(current);
+      try {
+        if (login != null) {
+          member.header("token", null);
+          member.header(
+              "token",
+              call(member, "Auth/Authenticate", login, AuthenticateResponse.getDefaultInstance())
+                  .getToken());
+        }
+        T result = attempt.run(member);
+        hasAnswered = true;
+        return result;
+      } catch (StatusRuntimeException e) {
+        // If no member has ever answered, the addresses are wrong more likely than not.
+        if (!GrpcFailure.of(e).isTransient()
+            || failures >= (hasAnswered ? FAILURES_MAX : members.size())) {
+          throw e;
+        }
+        current = (current + 1) % members.size();
+        tell(
+            "A member has failed (" + e.getMessage() + "); trying endpoint " + (current + 1) + ".");
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      }
+    }
+  }
+
+  static <A extends Message> A call(GrpcClient member, String method, Message request, A answer) {
+    return member.call("etcdserverpb." + method, request, answer, TIMEOUT);
+  }
+
+  @Override
+  public void close() {
+    members.forEach(GrpcClient::close);
+  }
+}

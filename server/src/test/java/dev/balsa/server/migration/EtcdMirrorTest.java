@@ -1,0 +1,134 @@
+package dev.balsa.server.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.rpc.CompactionRequest;
+import dev.balsa.etcd.rpc.CompactionResponse;
+import dev.balsa.etcd.rpc.HashKVRequest;
+import dev.balsa.etcd.rpc.HashKVResponse;
+import dev.balsa.etcd.rpc.SnapshotRequest;
+import dev.balsa.etcd.rpc.SnapshotResponse;
+import dev.balsa.kv.Lease;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.server.EtcdCalls;
+import dev.balsa.server.RunningMember;
+import dev.balsa.server.client.GrpcStream;
+import dev.balsa.server.rpc.Protos;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member of Balsa stands for etcd here, so this tests its {@link SnapshotService}, too. */
+class EtcdMirrorTest {
+  private static final Duration IDLE = Duration.ofMillis(50);
+
+  @TempDir Path folder;
+  private RunningMember running;
+  private EtcdCalls calls;
+  private SourceCluster source;
+
+  @BeforeEach
+  void start() throws IOException {
+    running = new RunningMember(folder);
+    calls = new EtcdCalls(running.address());
+    source = new SourceCluster(List.of(running.address()), null, null, line -> {});
+  }
+
+  @AfterEach
+  void stop() {
+    source.close();
+    calls.close();
+    running.close();
+  }
+
+  private void compact(long revision) {
+    calls.call(
+        "etcdserverpb.KV/Compact",
+        CompactionRequest.newBuilder().setRevision(revision),
+        CompactionResponse.getDefaultInstance());
+  }
+
+  private HashKVResponse hash(long revision) {
+    return calls.call(
+        "etcdserverpb.Maintenance/HashKV",
+        HashKVRequest.newBuilder().setRevision(revision),
+        HashKVResponse.getDefaultInstance());
+  }
+
+  @Test
+  void theCopyGetsTheWritesLeasesAndCompactionsAfterItsSnapshot() throws IOException {
+    calls.grant(1, 600);
+    calls.put("a", "1", 1);
+    long revision = calls.put("b", "1", 1);
+    EtcdImport copy = EtcdMirror.fetch(source);
+    calls.revoke(1);
+    calls.grant(2, 700);
+    calls.put("c", "2", 2);
+    compact(revision);
+
+    StoreView view = EtcdMirror.follow(source, copy, IDLE).view();
+    assertThat(view.history().from(0)).isEqualTo(running.member.store().view().history().from(0));
+    assertThat(view.leases().all()).extracting(Lease::ttlSeconds).containsExactly(700L);
+    assertThatThrownBy(() -> hash(revision - 1)).hasMessageContaining("has been compacted");
+    assertThatThrownBy(() -> hash(view.revision() + 1)).hasMessageContaining("future revision");
+  }
+
+  @Test
+  void aCopyThatDiffersOrFallsBehindACompactionIsRefused() throws IOException {
+    EtcdImport wrong = EtcdMirror.fetch(source);
+    EtcdImport late = EtcdMirror.fetch(source);
+    long revision = calls.put("k", "right", 0);
+    wrong.add(
+        revision,
+        0,
+        Protos.pair(new KeyValue(Bytes.utf8("k"), Bytes.utf8("wrong"), revision, revision, 1, 0)),
+        false);
+    assertThatThrownBy(() -> EtcdMirror.follow(source, wrong, IDLE))
+        .hasMessageContaining(
+            "the cluster has HashKV " + Integer.toUnsignedLong(hash(0).getHash()));
+    compact(calls.put("k", "later", 0));
+    assertThatThrownBy(() -> EtcdMirror.follow(source, late, IDLE))
+        .hasMessageContaining("compacted its history at revision 3, and the copy is at 1");
+  }
+
+  @Test
+  void unreadSnapshotsAreLimitedAndGiveTheirPlaceBack() {
+    for (int key = 0; key < 12; key++) {
+      calls.put("k" + key, "x".repeat(1 << 20), 0);
+    }
+    List<EtcdCalls> stalled = new ArrayList<>();
+    try {
+      while (stalled.size() < SnapshotService.SNAPSHOTS_MAX - 1) {
+        stalled.add(new EtcdCalls(running.address()));
+        beginSnapshot(stalled.getLast());
+      }
+      try (var _ = beginSnapshot(calls);
+          EtcdCalls fifth = new EtcdCalls(running.address())) {
+        assertThatThrownBy(() -> beginSnapshot(fifth)).hasMessageContaining("snapshots already");
+      }
+      beginSnapshot(calls).close();
+    } finally {
+      stalled.forEach(EtcdCalls::close);
+    }
+  }
+
+  private static GrpcStream<SnapshotResponse> beginSnapshot(EtcdCalls client) {
+    GrpcStream<SnapshotResponse> stream =
+        client.open(
+            "etcdserverpb.Maintenance/Snapshot",
+            SnapshotRequest.newBuilder(),
+            SnapshotResponse.getDefaultInstance());
+    stream.halfClose();
+    EtcdCalls.next(stream);
+    return stream;
+  }
+}

@@ -1,0 +1,140 @@
+package dev.balsa.server.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.requests.RestoreRequest;
+import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.server.bbolt.BboltWriter;
+import dev.balsa.server.bbolt.Bucket;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The file is a snapshot of etcd 3.4.23 after these revisions: 2 puts k1 to k40; 3 puts k1; 4 puts
+ * k2 and deletes k3; 5 puts k2; 6 puts k4; 7 deletes all; 8 puts a key with a lease; 9 puts 9,000
+ * bytes. It was compacted at 4, and has one user.
+ */
+class EtcdSnapshotTest {
+  /** The answers of that etcd to HashKV, by revision. */
+  private static final Map<Long, Long> HASHES =
+      Map.of(5L, 2995933247L, 6L, 3058592292L, 7L, 140302570L, 8L, 346480197L, 9L, 3437965326L);
+
+  @TempDir Path folder;
+
+  private static byte[] recorded() throws IOException {
+    try (InputStream in =
+        new GZIPInputStream(EtcdSnapshotTest.class.getResourceAsStream("etcd-3.4.23.db.gz"))) {
+      return in.readAllBytes();
+    }
+  }
+
+  private StoreView read(byte[] file, boolean checksDigest) throws IOException {
+    return EtcdImport.read(Files.write(folder.resolve("snap.db"), file), checksDigest)
+        .finish()
+        .view();
+  }
+
+  private static byte[] export(StoreView view) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new SnapshotExport(view)
+        .forEachRemaining(piece -> out.writeBytes(piece.getBlob().toByteArray()));
+    return out.toByteArray();
+  }
+
+  @Test
+  void anImportHasEtcdsHashAtEachRevisionAlsoAfterARestart() throws IOException {
+    StoreView imported = read(recorded(), true);
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    imported.writeTo(snapshot);
+    Store restarted = new Store();
+    restarted.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+    for (StoreView view : List.of(imported, restarted.view())) {
+      HASHES.forEach((revision, hash) ->
+          assertThat(Integer.toUnsignedLong(new KeyBucket(view).hash(revision)))
+              .as("at %s", revision)
+              .isEqualTo(hash));
+    }
+  }
+
+  @Test
+  void anImportHasLeasesUsersAndRoles() throws IOException {
+    StoreView view = read(recorded(), true);
+    assertThat(view.revision()).isEqualTo(9);
+    assertThat(view.compactRevision()).isEqualTo(4);
+    assertThat(view.leases().all())
+        .singleElement()
+        .satisfies(lease -> {
+          assertThat(lease.remainingSeconds(view.logTimeMillis())).isEqualTo(600);
+          assertThat(view.leases().keys(lease.id())).containsExactly(Bytes.utf8("leased"));
+        });
+    assertThat(view.auth().requireUser("reader").roles()).containsExactly("readers");
+    assertThat(view.auth().requireUser("reader").passwordHash().utf8()).startsWith("$2a$");
+    assertThat(view.auth().requireRole("readers").permissions())
+        .containsExactly(new Permission(Permission.Type.READ, Bytes.utf8("l"), Bytes.utf8("m")));
+  }
+
+  @Test
+  void anExportKeepsTheWholeState() throws IOException {
+    StoreView imported = read(recorded(), true);
+    List<StoreView> views = new ArrayList<>(List.of(new Store().view(), imported));
+    views.add(imported.attempt(new RestoreRequest()).after());
+    for (long revision : HASHES.keySet()) {
+      views.add(imported.attempt(new CompactionRequest(revision)).after());
+    }
+    for (StoreView view : views) {
+      assertThat(read(export(view), true).stateHash()).isEqualTo(view.stateHash());
+    }
+  }
+
+  @Test
+  void aDamagedOrShortFileIsRefusedWithItsFault() throws IOException {
+    byte[] whole = recorded();
+    byte[] withoutDigest = Arrays.copyOf(whole, whole.length - 32);
+    assertThat(read(withoutDigest, false).revision()).isEqualTo(9);
+    refused(withoutDigest, true, "does not end with a SHA-256");
+    refused(
+        Arrays.copyOf(whole, whole.length / 2), false, "cut short: it has 30736 of 61440 bytes");
+    refused(new byte[0], true, "does not begin like a snapshot");
+    whole[whole.length - 100]++;
+    refused(whole, true, "does not match its SHA-256");
+  }
+
+  @Test
+  void anotherProgramsBboltFileIsRefused() {
+    Bucket strange = Bucket.of(Map.of(Bytes.utf8("a"), Bytes.utf8("b")));
+    refused(bbolt(Map.of("logs", strange)), false, "without the buckets of etcd");
+    refused(
+        bbolt(Map.of("key", strange, "meta", strange)), false, "a record that etcd does not write");
+  }
+
+  private static byte[] bbolt(Map<String, Bucket> buckets) {
+    BboltWriter writer = new BboltWriter(buckets);
+    byte[] file = new byte[(int) writer.sizeBytes()];
+    writer.fill(ByteBuffer.wrap(file));
+    return file;
+  }
+
+  private void refused(byte[] file, boolean checksDigest, String why) {
+    assertThatThrownBy(() -> read(file, checksDigest))
+        .isInstanceOf(DamagedBackupException.class)
+        .hasMessageContainingAll("snap.db", why);
+  }
+}
