@@ -170,11 +170,11 @@ public final class Snapshot {
   }
 
   static KeyValue readPair(SnapshotInput in, long revision, Bytes before) throws IOException {
-    Bytes key = in.bytes("a key");
+    Bytes key = in.key();
     if (key.compareTo(before) <= 0) {
       throw in.malformed("has the key " + key + " after the key " + before);
     }
-    Bytes value = in.bytes("a value");
+    Bytes value = in.value();
     long createRevision = in.varint("a create revision", 2, revision);
     long modRevision = in.varint("a mod revision", createRevision, revision);
     long version = in.varint("a version", 1, Long.MAX_VALUE);

@@ -2,6 +2,9 @@ package dev.balsa.kv;
 
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.TakeRequest;
 
 /**
  * Keeps a store within the memory that a command allows; see {@link StoreLimits#historyBytesMax()}.
@@ -25,16 +28,29 @@ final class StoreQuota {
     // A deletion also adds a change to the history, but it is the way out of a full store.
     boolean adds = draft.hasPut() || draft.liveBytes() > before.liveBytes();
     if (adds
-        && ((bytes > bytesBefore && bytes > command.storeBytesMax()) || isClosedByClient(before))) {
+        && ((bytes > bytesBefore && bytes - reserveBytes(command) > command.storeBytesMax())
+            || isClosedByClient(before))) {
       return false;
     }
-    if ((adds || bytes < bytesBefore) && bytes < command.storeBytesMax() / 100.0 * ALARM_PERCENT) {
+    if (!(command.request() instanceof AlarmRequest)
+        && bytes < command.storeBytesMax() / 100.0 * ALARM_PERCENT) {
       draft.control(draft.control().withAlarm(Alarm.QUOTA, false));
     }
     if (!keepsHistory && (adds || draft.revision() > before.revision())) {
       cutHistory(command, before, draft);
     }
     return true;
+  }
+
+  /**
+   * A consumer needs a lease and a marker before it can empty a queue that has filled the store.
+   */
+  private static long reserveBytes(Command command) {
+    boolean consumes =
+        command.request() instanceof TakeRequest || command.request() instanceof LeaseGrantRequest;
+    return consumes && command.historyBytesMax() != StoreLimits.HISTORY_UNLIMITED
+        ? command.storeBytesMax() / 64
+        : 0;
   }
 
   /** The store after a command that was not admitted. */
@@ -62,8 +78,11 @@ final class StoreQuota {
     long spare = Math.max(quota - draft.liveBytes(), quota / 16);
     long room = Math.max(0, Math.min(command.historyBytesMax(), spare));
     if (draft.history().sizeBytes() > room) {
-      draft.compact(
-          Math.min(before.revision(), draft.history().revisionThatLeaves(room - room / 8)));
+      // The changes of one large revision may be too much even without their old pairs.
+      long revision =
+          Math.max(
+              before.compactRevision() + 1, draft.history().revisionThatLeaves(room - room / 8));
+      draft.compact(Math.min(before.revision(), revision));
     }
   }
 }

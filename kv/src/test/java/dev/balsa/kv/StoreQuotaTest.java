@@ -14,10 +14,15 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRenewResponse;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutResponse;
+import dev.balsa.kv.requests.PutSequentialRequest;
+import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
 import java.util.List;
 import java.util.Random;
@@ -81,6 +86,45 @@ class StoreQuotaTest {
     assertThat(apply(new AlarmRequest(AlarmRequest.Action.DEACTIVATE, 3, Alarm.Type.NOSPACE)))
         .isEqualTo(one);
     assertThat(apply(PUT)).isInstanceOf(PutResponse.class);
+  }
+
+  @Test
+  void aQueueThatFillsTheStoreCanBeConsumed() {
+    limits = StoreLimits.STANDARD;
+    for (int i = 0; i < 100; i++) {
+      apply(new PutSequentialRequest(Some.bytes("q/"), PUT.value()));
+    }
+    limits = limits.withStoreBytes(log.store.view().liveBytes());
+    assertThat(apply(Some.put("a", ""))).isEqualTo(NO_SPACE);
+    apply(new LeaseGrantRequest(7, 10));
+    assertThat(
+            apply(new TakeRequest(Some.bytes("q/"), Some.bytes("taken/"), 7, Bytes.EMPTY))
+                .as(RangeResponse.class)
+                .kvs())
+        .hasSize(1);
+  }
+
+  @Test
+  void aMemberThatStartsWithALargerQuotaEndsTheAlarm() {
+    fillWith(PUT);
+    limits = limits.withStoreBytes(2 * QUOTA);
+    apply(new MemberAttributesRequest(new MemberAttributes(1, "a", List.of(), List.of())));
+    assertThat(log.store.view().alarms()).isEmpty();
+  }
+
+  @Test
+  void aDeletionLargerThanTheHistoryCanBeWatchedAndIsGoneTwoWritesLater() {
+    limits = limits.withHistoryBytes(1000);
+    for (int i = 0; i < 100; i++) {
+      apply(Some.put("k" + i, ""));
+    }
+    apply(Some.delete("k", "l"));
+    assertThat(log.store.view().history().from(102))
+        .hasSize(100)
+        .allMatch(change -> change.before() != null);
+    apply(Some.put("a", ""));
+    apply(Some.put("b", ""));
+    assertThat(log.store.view().history().sizeBytes()).isLessThan(1000);
   }
 
   @Test

@@ -15,6 +15,8 @@ public final class SnapshotInput {
   private final InputStream from;
   private final CRC32C checksum = new CRC32C();
   private final byte[] buffer = new byte[SnapshotOutput.BUFFER_BYTES];
+  private byte[] key = new byte[0];
+  private byte[] value = new byte[0];
   private int position;
   private int limit;
   private int summed;
@@ -49,15 +51,44 @@ public final class SnapshotInput {
   public long varint(String name, long least, long most) throws IOException {
     long value = varint();
     if (value < least || value > most) {
-      throw malformed("has " + value + " for " + name + ", which is not " + least + " to " + most);
+      throw outOfRange(name, value, least, most);
     }
     return value;
   }
 
+  private IOException outOfRange(String name, long number, long least, long most) {
+    return malformed("has " + number + " for " + name + ", which is not " + least + " to " + most);
+  }
+
+  /**
+   * A key that is valid until the next one is read. Pairs copy it, so a restore makes little
+   * garbage.
+   */
+  public Bytes key() throws IOException {
+    Bytes read = bytes("a key", key);
+    key = read.sharedArray();
+    return read;
+  }
+
+  /** A value that is valid until the next one is read. */
+  public Bytes value() throws IOException {
+    Bytes read = bytes("a value", value);
+    value = read.sharedArray();
+    return read;
+  }
+
   /** Bytes with an array of their own. */
   public Bytes bytes(String name) throws IOException {
-    int length = (int) varint("the length of " + name, 0, Snapshot.BYTES_MAX);
-    byte[] array = new byte[Math.min(length, buffer.length)];
+    return bytes(name, new byte[0]);
+  }
+
+  private Bytes bytes(String name, byte[] reused) throws IOException {
+    long announced = varint();
+    if (announced < 0 || announced > Snapshot.BYTES_MAX) {
+      throw outOfRange("the length of " + name, announced, 0, Snapshot.BYTES_MAX);
+    }
+    int length = (int) announced;
+    byte[] array = length <= reused.length ? reused : new byte[Math.min(length, buffer.length)];
     int read = 0;
     while (read < length) {
       if (position == limit && !more()) {
@@ -66,12 +97,12 @@ public final class SnapshotInput {
       if (read == array.length) {
         array = Arrays.copyOf(array, (int) Math.min(length, 2L * read));
       }
-      int part = Math.min(limit - position, array.length - read);
+      int part = Math.min(limit - position, Math.min(length, array.length) - read);
       System.arraycopy(buffer, position, array, read, part);
       position += part;
       read += part;
     }
-    return Bytes.wrap(array);
+    return Bytes.wrap(array, 0, length);
   }
 
   /** Reads the checksum of everything before it, and finds nothing after it. */
