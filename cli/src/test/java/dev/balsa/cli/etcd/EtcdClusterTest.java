@@ -1,0 +1,140 @@
+package dev.balsa.cli.etcd;
+
+import org.junit.jupiter.api.io.TempDir;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.balsa.cli.etcd.EtcdFixture.initialCluster;
+import dev.balsa.etcd.rpc.Member;
+import dev.balsa.etcd.rpc.MemberRemoveRequest;
+import dev.balsa.etcd.rpc.MemberRemoveResponse;
+import dev.balsa.etcd.rpc.MemberPromoteRequest;
+import dev.balsa.etcd.rpc.MemberPromoteResponse;
+import dev.balsa.etcd.rpc.MemberUpdateRequest;
+import dev.balsa.etcd.rpc.MemberUpdateResponse;
+import dev.balsa.etcd.rpc.MoveLeaderRequest;
+import dev.balsa.etcd.rpc.MoveLeaderResponse;
+
+@Timeout(180)
+class EtcdClusterTest {
+  private static final String EXISTING = "--initial-cluster-state=existing";
+
+  @TempDir Path folder;
+  private EtcdFixture a;
+  private EtcdFixture b;
+  private EtcdFixture c;
+
+  @BeforeEach
+  void choosePorts() throws IOException { List<EtcdFixture> all = EtcdFixture.of(folder, 3); a = all.get(0); b = all.get(1); c = all.get(2); }
+
+  @AfterEach
+  void stop() { List.of(c, b, a).forEach(EtcdFixture::close); }
+
+  @Test
+  void aClusterGrowsAndShrinksThroughItsFollowers() throws Exception {
+    a.start().ready();
+    Member added = a.add(b.peerUrl(), false);
+    assertThat(added.getName()).isEmpty();
+    // The new voter does not count before it runs.
+    a.put("k", "v");
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    assertThat(b.id()).isEqualTo(added.getID());
+    assertThat(b.status().getHeader().getClusterId()).isEqualTo(a.status().getHeader().getClusterId());
+
+    long learner = b.add(c.peerUrl(), true).getID();
+    assertThatThrownBy(() -> promote(b, learner)).hasMessageEndingWith("in sync with leader");
+    c.start(EXISTING, initialCluster(a, b, c)).ready();
+    assertThat(c.status().getIsLearner()).isTrue();
+    assertThat(c.http("GET /readyz")).contains(" 503 ", "[-]non_learner");
+    promote(b, learner);
+    assertThat(b.members()).extracting(each -> each.getName() + each.getClientURLs(0)).containsExactlyInAnyOrder("m0" + a.clientUrl(), "m1" + b.clientUrl(), "m2" + c.clientUrl());
+    assertThat(b.members()).noneMatch(Member::getIsLearner);
+
+    remove(a, a.id());
+    assertThat(b.members()).extracting(Member::getID).containsExactlyInAnyOrder(b.id(), learner);
+    c.close();
+    c.start("--initial-cluster=stale=http://127.0.0.1:1", "--initial-cluster-token=other").ready();
+    assertThat(c.get("k")).isEqualTo("v");
+  }
+
+  @Test
+  void wrongChangesAreRefusedInEtcdsWords() throws Exception {
+    a.start().ready();
+    assertThatThrownBy(() -> a.add("localhost:1", false)).hasMessage("INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
+    assertThatThrownBy(() -> a.add(a.peerUrl(), false)).hasMessage("FAILED_PRECONDITION: etcdserver: Peer URLs already exists");
+    assertThatThrownBy(() -> remove(a, -7)).hasMessage("NOT_FOUND: etcdserver: member not found");
+    assertThatThrownBy(() -> remove(a, a.id())).hasMessageEndingWith("not enough started members");
+    assertThatThrownBy(() -> promote(a, a.id())).hasMessageEndingWith("can only promote a learner member");
+    long learner = a.add(b.peerUrl(), true).getID();
+    assertThatThrownBy(() -> a.add(c.peerUrl(), true)).hasMessageEndingWith("too many learner members in cluster");
+    assertThatThrownBy(() -> moveLeader(a, learner)).hasMessageEndingWith("bad leader transferee");
+    assertThat(a.members()).hasSize(2);
+  }
+
+  @Test
+  void aMemberThatNeverStartedIsMovedAndRemoved() throws Exception {
+    a.start().ready();
+    long id = a.add(b.peerUrl(), false).getID();
+    for (List<String> urls : List.of(List.of(c.peerUrl()), List.of(c.peerUrl(), "https://[::1]:1"))) {
+      a.call("Cluster/MemberUpdate", MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls), MemberUpdateResponse.getDefaultInstance());
+      assertThat(a.members().getLast().getPeerURLsList()).containsExactlyElementsOf(urls);
+    }
+    remove(a, id);
+    assertThat(a.members()).hasSize(1);
+    assertThat(a.add(c.peerUrl(), false).getID()).isNotEqualTo(id);
+  }
+
+  @Test
+  void lostDataAreNoticedAndASurvivorGoesOnAlone() throws Exception {
+    String all = initialCluster(c, a, b);
+    a.start(all);
+    b.start(all).ready();
+    a.ready();
+    assertThatThrownBy(() -> remove(a, b.id())).hasMessageEndingWith("unhealthy cluster");
+    assertThatThrownBy(() -> c.start(all, "--initial-cluster-token=other")).hasMessageContaining("another token");
+    c.start(all, EXISTING).ready();
+    assertThat(c.id()).isEqualTo(3);
+    a.put("k", "v");
+
+    c.close();
+    c.directory = folder.resolve("empty");
+    assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
+    assertThat(c.directory).doesNotExist();
+
+    b.close();
+    a.close();
+    a.start(all, "--force-new-cluster").ready();
+    a.close();
+    a.start(all).ready();
+    assertThat(a.members()).extracting(Member::getName).containsExactly("m0");
+    a.add(c.peerUrl(), false);
+    c.start(EXISTING, initialCluster(a, c)).ready();
+    assertThat(c.get("k")).isEqualTo("v");
+  }
+
+  @Test
+  void largeRequestsReachFollowersAndOnlyTheLeaderMovesLeadership() throws Exception {
+    String large = "--max-request-bytes=10485760";
+    String patient = "--election-timeout=10000";
+    a.start(large, patient).ready();
+    a.add(b.peerUrl(), false);
+    b.start(large, patient, EXISTING, initialCluster(a, b)).ready();
+    b.put("k", "v".repeat(10_000_000));
+    assertThat(b.status().getDbSize()).isGreaterThan(10_000_000);
+    assertThatThrownBy(() -> moveLeader(b, b.id())).hasMessageEndingWith("etcdserver: not leader");
+    moveLeader(a, b.id());
+    assertThat(a.status().getLeader()).isEqualTo(b.id());
+  }
+
+  private static void remove(EtcdFixture asked, long id) { asked.call("Cluster/MemberRemove", MemberRemoveRequest.newBuilder().setID(id), MemberRemoveResponse.getDefaultInstance()); }
+
+  private static void promote(EtcdFixture asked, long id) { asked.call("Cluster/MemberPromote", MemberPromoteRequest.newBuilder().setID(id), MemberPromoteResponse.getDefaultInstance()); }
+
+  private static void moveLeader(EtcdFixture asked, long id) { asked.call("Maintenance/MoveLeader", MoveLeaderRequest.newBuilder().setTargetID(id), MoveLeaderResponse.getDefaultInstance()); }
+}
