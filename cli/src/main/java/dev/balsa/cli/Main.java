@@ -25,6 +25,7 @@ import dev.balsa.server.process.ExitCode;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,9 @@ public final class Main implements Runnable {
 
   /** Runs the command line and exits with its {@link ExitCode}. */
   public static void main(String[] args) {
-    if (args.length > 0 && (args[0].equals("node") || args[0].equals("etcd"))) {
+    if (args.length > 0
+        && (args[0].equals("node")
+            || (args[0].equals("etcd") && !List.of(args).contains("--version")))) {
       AsyncOutputStream.install();
     }
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);

@@ -1,14 +1,16 @@
 package dev.balsa.cli;
 
-import java.util.List;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+
 /** A real process, started and stopped as the suites of etcd's clients do it. */
 @Timeout(120)
 class EtcdProcessTest {
@@ -16,13 +18,25 @@ class EtcdProcessTest {
   void itSaysWhenItServesAndEndsOnSigterm(@TempDir Path folder) throws Exception {
     List<Integer> ports = Fixture.freePorts(3);
     List<String> command = new ArrayList<>(SpawnedMember.java(folder));
-    command.addAll(List.of("etcd", "--log-level", "error", "--listen-peer-urls", "http://127.0.0.1:" + ports.get(0)));
+    command.addAll(
+        List.of(
+            "etcd",
+            "--log-level",
+            "error",
+            "--listen-peer-urls",
+            "http://127.0.0.1:" + ports.get(0)));
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
-    builder.environment().put("ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:" + ports.get(1) + ",http://127.0.0.1:" + ports.get(2));
+    builder
+        .environment()
+        .put(
+            "ETCD_LISTEN_CLIENT_URLS",
+            "http://127.0.0.1:" + ports.get(1) + ",http://127.0.0.1:" + ports.get(2));
     Process process = builder.start();
     try (BufferedReader log = process.errorReader(StandardCharsets.UTF_8)) {
-      assertThat(log.lines().filter(line -> line.startsWith("{")).findFirst().orElseThrow()).endsWith("\"msg\":\"ready to serve client requests\"}");
-      assertThat(Run.of("set", "--endpoints", "127.0.0.1:" + ports.get(2), "k", "v").code()).isZero();
+      assertThat(log.lines().filter(line -> line.startsWith("{")).findFirst().orElseThrow())
+          .endsWith("\"msg\":\"ready to serve client requests\"}");
+      assertThat(Run.of("set", "--endpoints", "127.0.0.1:" + ports.get(2), "k", "v").code())
+          .isZero();
       process.toHandle().destroy();
       assertThat(process.waitFor()).isEqualTo(143);
       assertThat(log.lines()).anyMatch(line -> line.contains("this member stops"));

@@ -3,7 +3,6 @@ package dev.balsa.launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,39 +63,14 @@ public final class ProgramBuild {
     program.addResources(poms);
     program.describe(poms.manifest());
     program.write(output.resolve("balsa.jar"));
-    makeCache(progress);
+    CacheBuild.record(
+        output,
+        progress,
+        "-XX:+UseSerialGC",
+        "-jar",
+        output.resolve("balsa.jar").toString(),
+        "--help");
     early.join();
-  }
-
-  /**
-   * Classes read, verified and linked once, so that each start takes less. Starting works without
-   * the cache, only slower; so a failure is not one of the build. Moved into place when complete,
-   * so that no JVM maps half a file.
-   */
-  private void makeCache(Progress progress) throws IOException, InterruptedException {
-    progress.begin("preparing quick starts");
-    Path cache = output.resolve("balsa.aot");
-    Path fresh = output.resolve("balsa.aot.part");
-    Files.deleteIfExists(cache);
-    List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=deny",
-            "-XX:AOTCacheOutput=" + fresh,
-            "-jar",
-            output.resolve("balsa.jar").toString(),
-            "--help");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.resolve("cache.log").toFile())
-            .start();
-    if (process.waitFor() == 0 && Files.exists(fresh)) {
-      Files.move(fresh, cache, StandardCopyOption.ATOMIC_MOVE);
-    }
   }
 
   private void listLibraries() throws IOException, InterruptedException, BuildException {

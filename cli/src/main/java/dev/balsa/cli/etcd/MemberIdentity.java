@@ -75,9 +75,9 @@ record MemberIdentity(long clusterId, long number, List<Member> members, boolean
           ExitCode.WRONG_IDENTITY,
           "The directory "
               + directory
-              + " holds the data of etcd, and nothing was changed. Take a snapshot with "
-              + "'etcdctl snapshot save snap.db', and import it into a new directory; "
-              + "docs/etcd.md has the steps.");
+              + " holds the data of etcd, and nothing was changed. Run 'etcdctl snapshot save"
+              + " snap.db' against etcd, and then 'balsa import snap.db --data-dir NEW'; "
+              + "docs/migration.md has the steps.");
     }
   }
 

@@ -90,7 +90,7 @@ public final class MemberArguments {
       converter = SnapshotArguments.ByteCount.class,
       description =
           "Refuse writes that would make the store larger than this, such as 100MiB; at most a"
-              + " third of the heap (default: a quarter of the heap, 2GiB at most). The same on all"
+              + " third of a small heap (default: a quarter of the heap, 2GiB at most). The same on all"
               + " members is best.")
   private @Nullable Long quotaBytes;
 

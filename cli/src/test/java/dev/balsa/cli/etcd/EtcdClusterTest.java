@@ -1,25 +1,27 @@
 package dev.balsa.cli.etcd;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
-import java.nio.file.Path;
+import static dev.balsa.cli.etcd.EtcdFixture.TIMEOUT;
+import static dev.balsa.cli.etcd.EtcdFixture.initialCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static dev.balsa.cli.etcd.EtcdFixture.initialCluster;
+
 import dev.balsa.etcd.rpc.Member;
-import dev.balsa.etcd.rpc.MemberRemoveRequest;
-import dev.balsa.etcd.rpc.MemberRemoveResponse;
 import dev.balsa.etcd.rpc.MemberPromoteRequest;
 import dev.balsa.etcd.rpc.MemberPromoteResponse;
+import dev.balsa.etcd.rpc.MemberRemoveRequest;
+import dev.balsa.etcd.rpc.MemberRemoveResponse;
 import dev.balsa.etcd.rpc.MemberUpdateRequest;
 import dev.balsa.etcd.rpc.MemberUpdateResponse;
 import dev.balsa.etcd.rpc.MoveLeaderRequest;
 import dev.balsa.etcd.rpc.MoveLeaderResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class EtcdClusterTest {
@@ -31,10 +33,17 @@ class EtcdClusterTest {
   private EtcdFixture c;
 
   @BeforeEach
-  void choosePorts() throws IOException { List<EtcdFixture> all = EtcdFixture.of(folder, 3); a = all.get(0); b = all.get(1); c = all.get(2); }
+  void choosePorts() throws IOException {
+    List<EtcdFixture> all = EtcdFixture.of(folder, 3);
+    a = all.get(0);
+    b = all.get(1);
+    c = all.get(2);
+  }
 
   @AfterEach
-  void stop() { List.of(c, b, a).forEach(EtcdFixture::close); }
+  void stop() {
+    List.of(c, b, a).forEach(EtcdFixture::close);
+  }
 
   @Test
   void aClusterGrowsAndShrinksThroughItsFollowers() throws Exception {
@@ -45,7 +54,8 @@ class EtcdClusterTest {
     a.put("k", "v");
     b.start(EXISTING, initialCluster(a, b)).ready();
     assertThat(b.id()).isEqualTo(added.getID());
-    assertThat(b.status().getHeader().getClusterId()).isEqualTo(a.status().getHeader().getClusterId());
+    assertThat(b.status().getHeader().getClusterId())
+        .isEqualTo(a.status().getHeader().getClusterId());
 
     long learner = b.add(c.peerUrl(), true).getID();
     assertThatThrownBy(() -> promote(b, learner)).hasMessageEndingWith("in sync with leader");
@@ -53,7 +63,10 @@ class EtcdClusterTest {
     assertThat(c.status().getIsLearner()).isTrue();
     assertThat(c.http("GET /readyz")).contains(" 503 ", "[-]non_learner");
     promote(b, learner);
-    assertThat(b.members()).extracting(each -> each.getName() + each.getClientURLs(0)).containsExactlyInAnyOrder("m0" + a.clientUrl(), "m1" + b.clientUrl(), "m2" + c.clientUrl());
+    assertThat(b.members())
+        .extracting(each -> each.getName() + each.getClientURLs(0))
+        .containsExactlyInAnyOrder(
+            "m0" + a.clientUrl(), "m1" + b.clientUrl(), "m2" + c.clientUrl());
     assertThat(b.members()).noneMatch(Member::getIsLearner);
 
     remove(a, a.id());
@@ -66,13 +79,17 @@ class EtcdClusterTest {
   @Test
   void wrongChangesAreRefusedInEtcdsWords() throws Exception {
     a.start().ready();
-    assertThatThrownBy(() -> a.add("localhost:1", false)).hasMessage("INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
-    assertThatThrownBy(() -> a.add(a.peerUrl(), false)).hasMessage("FAILED_PRECONDITION: etcdserver: Peer URLs already exists");
+    assertThatThrownBy(() -> a.add("localhost:1", false))
+        .hasMessage("INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
+    assertThatThrownBy(() -> a.add(a.peerUrl(), false))
+        .hasMessage("FAILED_PRECONDITION: etcdserver: Peer URLs already exists");
     assertThatThrownBy(() -> remove(a, -7)).hasMessage("NOT_FOUND: etcdserver: member not found");
     assertThatThrownBy(() -> remove(a, a.id())).hasMessageEndingWith("not enough started members");
-    assertThatThrownBy(() -> promote(a, a.id())).hasMessageEndingWith("can only promote a learner member");
+    assertThatThrownBy(() -> promote(a, a.id()))
+        .hasMessageEndingWith("can only promote a learner member");
     long learner = a.add(b.peerUrl(), true).getID();
-    assertThatThrownBy(() -> a.add(c.peerUrl(), true)).hasMessageEndingWith("too many learner members in cluster");
+    assertThatThrownBy(() -> a.add(c.peerUrl(), true))
+        .hasMessageEndingWith("too many learner members in cluster");
     assertThatThrownBy(() -> moveLeader(a, learner)).hasMessageEndingWith("bad leader transferee");
     assertThat(a.members()).hasSize(2);
   }
@@ -81,8 +98,14 @@ class EtcdClusterTest {
   void aMemberThatNeverStartedIsMovedAndRemoved() throws Exception {
     a.start().ready();
     long id = a.add(b.peerUrl(), false).getID();
-    for (List<String> urls : List.of(List.of(c.peerUrl()), List.of(c.peerUrl(), "https://[::1]:1"))) {
-      a.call("Cluster/MemberUpdate", MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls), MemberUpdateResponse.getDefaultInstance());
+    for (List<String> urls :
+        List.of(List.of(c.peerUrl()), List.of(c.peerUrl(), "https://[::1]:1"))) {
+      a.grpc()
+          .call(
+              "etcdserverpb.Cluster/MemberUpdate",
+              MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build(),
+              MemberUpdateResponse.getDefaultInstance(),
+              TIMEOUT);
       assertThat(a.members().getLast().getPeerURLsList()).containsExactlyElementsOf(urls);
     }
     remove(a, id);
@@ -97,7 +120,8 @@ class EtcdClusterTest {
     b.start(all).ready();
     a.ready();
     assertThatThrownBy(() -> remove(a, b.id())).hasMessageEndingWith("unhealthy cluster");
-    assertThatThrownBy(() -> c.start(all, "--initial-cluster-token=other")).hasMessageContaining("another token");
+    assertThatThrownBy(() -> c.start(all, "--initial-cluster-token=other"))
+        .hasMessageContaining("another token");
     c.start(all, EXISTING).ready();
     assertThat(c.id()).isEqualTo(3);
     a.put("k", "v");
@@ -132,9 +156,33 @@ class EtcdClusterTest {
     assertThat(a.status().getLeader()).isEqualTo(b.id());
   }
 
-  private static void remove(EtcdFixture asked, long id) { asked.call("Cluster/MemberRemove", MemberRemoveRequest.newBuilder().setID(id), MemberRemoveResponse.getDefaultInstance()); }
+  private static void remove(EtcdFixture asked, long id) {
+    asked
+        .grpc()
+        .call(
+            "etcdserverpb.Cluster/MemberRemove",
+            MemberRemoveRequest.newBuilder().setID(id).build(),
+            MemberRemoveResponse.getDefaultInstance(),
+            TIMEOUT);
+  }
 
-  private static void promote(EtcdFixture asked, long id) { asked.call("Cluster/MemberPromote", MemberPromoteRequest.newBuilder().setID(id), MemberPromoteResponse.getDefaultInstance()); }
+  private static void promote(EtcdFixture asked, long id) {
+    asked
+        .grpc()
+        .call(
+            "etcdserverpb.Cluster/MemberPromote",
+            MemberPromoteRequest.newBuilder().setID(id).build(),
+            MemberPromoteResponse.getDefaultInstance(),
+            TIMEOUT);
+  }
 
-  private static void moveLeader(EtcdFixture asked, long id) { asked.call("Maintenance/MoveLeader", MoveLeaderRequest.newBuilder().setTargetID(id), MoveLeaderResponse.getDefaultInstance()); }
+  private static void moveLeader(EtcdFixture asked, long id) {
+    asked
+        .grpc()
+        .call(
+            "etcdserverpb.Maintenance/MoveLeader",
+            MoveLeaderRequest.newBuilder().setTargetID(id).build(),
+            MoveLeaderResponse.getDefaultInstance(),
+            TIMEOUT);
+  }
 }

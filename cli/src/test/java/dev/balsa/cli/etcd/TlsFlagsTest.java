@@ -1,35 +1,36 @@
 package dev.balsa.cli.etcd;
 
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.io.TempDir;
-import java.time.Instant;
-import dev.balsa.net.tls.TlsFiles;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import java.util.Arrays;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
-import java.util.Map;
-import java.util.stream.Stream;
-import dev.balsa.net.Security;
-import dev.balsa.net.tls.TlsRules;
-import dev.balsa.server.cluster.MemberUrl;
-import dev.balsa.net.tls.TrialAuthority;
-import java.util.Base64;
-import java.nio.file.Files;
-import dev.balsa.server.cluster.ClusterDescription;
-import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
+import static dev.balsa.cli.etcd.EtcdFixture.initialCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static dev.balsa.cli.etcd.EtcdFixture.initialCluster;
-import java.security.KeyPairGenerator;
+
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsRules;
+import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.server.cluster.ClusterDescription;
+import dev.balsa.server.cluster.MemberUrl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 @Timeout(120)
 class TlsFlagsTest {
-  private static final Instant NOW = Instant.now();
+  private final Instant now = Instant.now();
   private final TrialAuthority authority = authority();
 
   @TempDir Path folder;
@@ -37,34 +38,63 @@ class TlsFlagsTest {
   private EtcdFixture b;
 
   @BeforeEach
-  void choosePorts() throws IOException { List<EtcdFixture> all = EtcdFixture.of(folder, 2); a = all.get(0); b = all.get(1); }
+  void choosePorts() throws IOException {
+    List<EtcdFixture> all = EtcdFixture.of(folder, 2);
+    a = all.get(0);
+    b = all.get(1);
+  }
 
   @AfterEach
-  void stop() { List.of(b, a).forEach(EtcdFixture::close); }
+  void stop() {
+    List.of(b, a).forEach(EtcdFixture::close);
+  }
 
-  private static TrialAuthority authority() { return TrialAuthority.create("ca", NOW.minusSeconds(3600), NOW.plusSeconds(3600)); }
+  private TrialAuthority authority() {
+    return TrialAuthority.create("ca", now.minusSeconds(3600), now.plusSeconds(3600));
+  }
 
   /** Starts a member with a certificate for its host only. */
   private void startWithPeerTls(String... more) throws Exception {
     authority.write(folder.resolve("ca.crt"));
     issue(authority, "server", "127.0.0.1");
     a.peerScheme = "https";
-    a.start(Stream.concat(Stream.of("--peer-cert-file=" + folder.resolve("server.crt"), "--peer-key-file=" + folder.resolve("server.key"), "--peer-trusted-ca-file=" + folder.resolve("ca.crt")), Stream.of(more)).toArray(String[]::new));
+    a.start(
+        Stream.concat(
+                Stream.of(
+                    "--peer-cert-file=" + folder.resolve("server.crt"),
+                    "--peer-key-file=" + folder.resolve("server.key"),
+                    "--peer-trusted-ca-file=" + folder.resolve("ca.crt")),
+                Stream.of(more))
+            .toArray(String[]::new));
   }
 
-  private TrialAuthority.Issued issue(TrialAuthority issuer, String name, String host) throws IOException {
+  private TrialAuthority.Issued issue(TrialAuthority issuer, String name, String host)
+      throws IOException {
     TrialAuthority.Issued issued = issuer.issue(name, "", List.of(host));
     issued.write(folder, name);
     return issued;
   }
 
-  private boolean admits(String name) { return admits(name, "127.0.0.1", TlsRules.TLS_1_3); }
+  private boolean admits(String name) {
+    return admits(name, "127.0.0.1", TlsRules.TLS_1_3);
+  }
 
   private boolean admits(String name, String host, String protocol, String... suites) {
-    TlsRules rules = new TlsRules(List.of(protocol), List.of(suites), TlsRules.PeerName.HOST, List.of(), List.of());
-    TlsFiles files = new TlsFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"), folder.resolve("ca.crt"), null, rules);
+    TlsRules rules =
+        new TlsRules(
+            List.of(protocol), List.of(suites), TlsRules.PeerName.HOST, List.of(), List.of());
+    TlsFiles files =
+        new TlsFiles(
+            folder.resolve(name + ".crt"),
+            folder.resolve(name + ".key"),
+            folder.resolve("ca.crt"),
+            null,
+            rules);
     try {
-      return ClusterDescription.ask(new MemberUrl(true, host, a.peerPort), new Security.Tls(files), 30_000).members().isMember(1);
+      return ClusterDescription.ask(
+              new MemberUrl(true, host, a.peerPort), new Security.Tls(files), 30_000)
+          .members()
+          .isMember(1);
     } catch (IOException refused) {
       return false;
     }
@@ -75,20 +105,47 @@ class TlsFlagsTest {
     issue(authority, "good", "any");
     issue(authority, "other", "any");
     issue(authority(), "forged", "any");
-    String pem = authority.revoke(List.of(issue(authority, "revoked", "any").certificate()), NOW.minusSeconds(60), NOW.plusSeconds(3600));
-    Path der = Files.write(folder.resolve("crl"), Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", "")));
+    String pem =
+        authority.revoke(
+            List.of(issue(authority, "revoked", "any").certificate()),
+            now.minusSeconds(60),
+            now.plusSeconds(3600));
+    Path der =
+        Files.write(
+            folder.resolve("crl"),
+            Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", "")));
     startWithPeerTls("--peer-cert-allowed-cn=good,forged,revoked", "--peer-crl-file=" + der);
-    assertThat(Stream.of("good", "other", "forged", "revoked").filter(this::admits)).containsExactly("good");
-    assertThat(admits("good", "localhost", TlsRules.TLS_1_3)).as("a host that the server's certificate lacks").isFalse();
-    assertThatThrownBy(() -> ClusterDescription.ask(MemberUrl.parse(a.peerUrl()), new Security.UnsafePlaintext(), 30_000)).isInstanceOf(IOException.class);
+    assertThat(Stream.of("good", "other", "forged", "revoked").filter(this::admits))
+        .containsExactly("good");
+    assertThat(admits("good", "localhost", TlsRules.TLS_1_3))
+        .as("a host that the server's certificate lacks")
+        .isFalse();
+    assertThatThrownBy(() ->
+            ClusterDescription.ask(
+                MemberUrl.parse(a.peerUrl()), new Security.UnsafePlaintext(), 30_000))
+        .isInstanceOf(IOException.class);
   }
 
   @Test
   void aPeerNeedsAnAllowedHost() throws Exception {
-    Map<String, String> hosts = Map.of("exact", "a.example.org", "wild", "*.example.org", "address", "10.0.0.1", "wide", "*.org", "other", "b.example.org");
-    for (Map.Entry<String, String> each : hosts.entrySet()) { issue(authority, each.getKey(), each.getValue()); }
+    Map<String, String> hosts =
+        Map.of(
+            "exact",
+            "a.example.org",
+            "wild",
+            "*.example.org",
+            "address",
+            "10.0.0.1",
+            "wide",
+            "*.org",
+            "other",
+            "b.example.org");
+    for (Map.Entry<String, String> each : hosts.entrySet()) {
+      issue(authority, each.getKey(), each.getValue());
+    }
     startWithPeerTls("--peer-cert-allowed-hostname=a.example.org,10.0.0.1");
-    assertThat(hosts.keySet().stream().filter(this::admits)).containsExactlyInAnyOrder("exact", "wild", "address");
+    assertThat(hosts.keySet().stream().filter(this::admits))
+        .containsExactlyInAnyOrder("exact", "wild", "address");
   }
 
   @Test
@@ -96,7 +153,10 @@ class TlsFlagsTest {
     String suite = "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305";
     startWithPeerTls("--tls-max-version=TLS1.2", "--cipher-suites=" + suite);
     assertThat(admits("server", "127.0.0.1", TlsRules.TLS_1_2, suite + "_SHA256")).isTrue();
-    assertThat(admits("server", "127.0.0.1", TlsRules.TLS_1_2, "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")).isFalse();
+    assertThat(
+            admits(
+                "server", "127.0.0.1", TlsRules.TLS_1_2, "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))
+        .isFalse();
     assertThat(admits("server")).isFalse();
   }
 
@@ -104,8 +164,11 @@ class TlsFlagsTest {
   void aKeyWithoutTheEnvelopeOfPkcs8IsRead() throws Exception {
     byte[] pkcs8 = issue(authority, "bare", "any").key().getEncoded();
     // For P-256 the envelope is the first 28 bytes.
-    String bare = Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(pkcs8, 28, pkcs8.length));
-    Files.writeString(folder.resolve("bare.key"), "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted("EC PRIVATE KEY", bare));
+    String bare =
+        Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(pkcs8, 28, pkcs8.length));
+    Files.writeString(
+        folder.resolve("bare.key"),
+        "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted("EC PRIVATE KEY", bare));
     startWithPeerTls();
     assertThat(admits("bare")).isTrue();
   }
@@ -117,17 +180,29 @@ class TlsFlagsTest {
     a.start("--peer-auto-tls").ready();
     a.add(b.peerUrl(), false);
     b.start("--peer-auto-tls", "--initial-cluster-state=existing", initialCluster(a, b)).ready();
-    assertThat(b.members()).extracting(each -> each.getPeerURLs(0)).containsExactly(a.peerUrl(), b.peerUrl());
+    assertThat(b.members())
+        .extracting(each -> each.getPeerURLs(0))
+        .containsExactly(a.peerUrl(), b.peerUrl());
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--peer-client-cert-auth", "--peer-crl-file=x", "--peer-cert-allowed-cn=x", "--peer-cert-allowed-hostname=x", "--peer-trusted-ca-file=x"})
+  @ValueSource(
+      strings = {
+        "--peer-client-cert-auth",
+        "--peer-crl-file=x",
+        "--peer-cert-allowed-cn=x",
+        "--peer-cert-allowed-hostname=x",
+        "--peer-trusted-ca-file=x"
+      })
   void aFlagThatCannotProtectIsNeverSilentlyIgnored(String flag) throws IOException {
     Flags flags = Flags.of(a.arguments("--peer-auto-tls", flag), Map.of());
     String name = flag.replace("=x", "");
     List<String> warnings = new ArrayList<>();
     TlsFlags.PEER.security(flags, List.of(new MemberUrl(false, "127.0.0.1", 1)), warnings::add);
     assertThat(warnings).singleElement().asString().contains(name, "has no TLS");
-    assertThatThrownBy(() -> TlsFlags.PEER.security(flags, List.of(new MemberUrl(true, "127.0.0.1", 1)), warnings::add)).hasMessageContaining(name);
+    assertThatThrownBy(() ->
+            TlsFlags.PEER.security(
+                flags, List.of(new MemberUrl(true, "127.0.0.1", 1)), warnings::add))
+        .hasMessageContaining(name);
   }
 }
