@@ -9,6 +9,9 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -51,7 +54,10 @@ final class HttpPort implements AutoCloseable {
       Channel listening =
           new ServerBootstrap()
               .group(acceptors, loops)
-              .channel(NioServerSocketChannel.class)
+              .channel(
+                  Epoll.isAvailable()
+                      ? EpollServerSocketChannel.class
+                      : NioServerSocketChannel.class)
               .option(ChannelOption.SO_REUSEADDR, true)
               .option(ChannelOption.SO_BACKLOG, BACKLOG)
               .childOption(ChannelOption.TCP_NODELAY, true)
@@ -76,7 +82,9 @@ final class HttpPort implements AutoCloseable {
 
   private static EventLoopGroup group(int threads, String name) {
     return new MultiThreadIoEventLoopGroup(
-        threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        threads,
+        new DefaultThreadFactory(name, true),
+        Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
   InetSocketAddress firstAddress() {

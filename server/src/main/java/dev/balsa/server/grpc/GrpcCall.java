@@ -8,6 +8,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.ApiError;
 import dev.balsa.server.http.AnswerRoom;
+import dev.balsa.server.http.Connections;
 import dev.balsa.server.http.Reservation;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RpcMethod;
@@ -214,10 +215,7 @@ final class GrpcCall extends Call {
 
   @Override
   public void abort() {
-    // The handler of HTTP/2 would wait for the end of all streams, so this goes past it.
-    if (connection.channel.isOpen()) {
-      connection.channel.pipeline().firstContext().close();
-    }
+    Connections.abort(connection.channel);
   }
 
   @Override

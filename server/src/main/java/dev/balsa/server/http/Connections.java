@@ -1,6 +1,7 @@
 package dev.balsa.server.http;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ public final class Connections {
       count++;
     }
     if (former != null) {
-      former.channel.close();
+      abort(former.channel);
     }
     channel.closeFuture().addListener(closed -> remove(admitted));
     return admitted;
@@ -116,6 +117,19 @@ public final class Connections {
     synchronized (this) {
       byAddress.values().forEach(all::addAll);
     }
-    all.forEach(each -> each.channel.close());
+    all.forEach(each -> abort(each.channel));
+  }
+
+  /**
+   * Closes a connection now. The handler of HTTP/2 would wait for the end of all streams, so this
+   * goes past it.
+   */
+  public static void abort(Channel channel) {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    if (first == null) {
+      channel.close();
+    } else {
+      first.close();
+    }
   }
 }
