@@ -236,6 +236,16 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
+   * Proposes each command as {@link #propose} does, in one turn, so that they share a sync and
+   * their messages. Each succeeds or fails by itself.
+   *
+   * @return a future for each command, in their order
+   */
+  public List<CompletableFuture<Bytes>> proposeAll(List<Bytes> commands) {
+    return requests.proposeAll(commands);
+  }
+
+  /**
    * Proposes a command as {@link #propose} does, but without the answer of the state machine. So a
    * {@link Witness}, which has no state, can do this, too.
    */

@@ -8,6 +8,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
 import dev.balsa.node.timing.NodeTimings;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -20,10 +21,15 @@ public interface Replica {
   /** Proposes a command; completes with its result once it is applied here. */
   CompletableFuture<Bytes> propose(Bytes command);
 
+  /** Proposes several commands; as {@link RaftNode#proposeAll}. */
+  default List<CompletableFuture<Bytes>> proposeAll(List<Bytes> commands) {
+    return commands.stream().map(this::propose).toList();
+  }
+
   /** Asks the state once it holds every write that was answered before. */
   <T> CompletableFuture<T> read(Supplier<T> query);
 
-  /** Asks the state as it is here, which may be old. */
+  /** Asks the state as it is here, which may be old. The query may run on the calling thread. */
   <T> CompletableFuture<T> readLocal(Supplier<T> query);
 
   /** Changes the members; as {@link RaftNode#changeMembers}. */
@@ -54,62 +60,6 @@ public interface Replica {
 
   /** A node, asked as it is. */
   static Replica of(RaftNode node) {
-    return new Replica() {
-      @Override
-      public CompletableFuture<Bytes> propose(Bytes command) {
-        return node.propose(command);
-      }
-
-      @Override
-      public <T> CompletableFuture<T> read(Supplier<T> query) {
-        return node.read(query);
-      }
-
-      @Override
-      public <T> CompletableFuture<T> readLocal(Supplier<T> query) {
-        return node.readLocal(query);
-      }
-
-      @Override
-      public CompletableFuture<MembershipView> changeMembers(
-          UnaryOperator<MembershipTarget> change) {
-        return node.changeMembers(change);
-      }
-
-      @Override
-      public CompletableFuture<Long> transferLeadership(long to) {
-        return node.transferLeadership(to);
-      }
-
-      @Override
-      public CompletableFuture<Long> takeSnapshot() {
-        return node.takeSnapshot();
-      }
-
-      @Override
-      public long count(Counter counter) {
-        return node.count(counter);
-      }
-
-      @Override
-      public NodeTimings timings() {
-        return node.timings();
-      }
-
-      @Override
-      public NodeStatus status() {
-        return node.status();
-      }
-
-      @Override
-      public int electionTimeoutMillis() {
-        return node.settings().consensus().electionTimeoutMillis();
-      }
-
-      @Override
-      public CoreStatus coreStatus() {
-        return node.coreStatus();
-      }
-    };
+return new NodeReplica(node);
   }
 }

@@ -21,6 +21,8 @@ import dev.balsa.node.turns.Request.MemberChange;
 import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
 import dev.balsa.node.turns.Request.TransferLeadership;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -60,7 +62,33 @@ public final class RequestIntake {
     return propose(command, false);
   }
 
+  /** As {@link RaftNode#proposeAll}. */
+  public List<CompletableFuture<Bytes>> proposeAll(List<Bytes> commands) {
+    List<CompletableFuture<Bytes>> results = new ArrayList<>(commands.size());
+    Proposal last = null;
+    for (Bytes command : commands) {
+      results.add(admit(command, true));
+      if (results.getLast() instanceof Proposal proposal
+          && enqueue(mailboxes.consensus(), proposal)) {
+        last = proposal;
+      }
+    }
+    if (last != null) {
+      mailboxes.consensus().announce(last);
+    }
+    return results;
+  }
+
   private CompletableFuture<Bytes> propose(Bytes command, boolean needsState) {
+    CompletableFuture<Bytes> result = admit(command, needsState);
+    if (result instanceof Proposal proposal) {
+      hand(mailboxes.consensus(), proposal);
+    }
+    return result;
+  }
+
+  /** A {@link Proposal} if the command is within the limits, else a failed future. */
+  private CompletableFuture<Bytes> admit(Bytes command, boolean needsState) {
     int bytesMax = settings.consensus().commandBytesMax();
     if (command.length() > bytesMax) {
       return refuse(
@@ -81,9 +109,7 @@ public final class RequestIntake {
               + proposalBytes.most()
               + "; try again when some have been answered");
     }
-    Proposal proposal = new Proposal(command, needsState, deadlineNanos(), proposalBytes);
-    hand(mailboxes.consensus(), proposal);
-    return proposal;
+    return new Proposal(command, needsState, deadlineNanos(), proposalBytes);
   }
 
   /** As {@link RaftNode#read}. */
@@ -156,12 +182,20 @@ public final class RequestIntake {
   }
 
   private <R extends Request<?>> void hand(Mailbox<? super R> mailbox, R request) {
+    if (enqueue(mailbox, request)) {
+      mailbox.announce(request);
+    }
+  }
+
+  private <R extends Request<?>> boolean enqueue(Mailbox<? super R> mailbox, R request) {
     if (stateMachine instanceof Witness && request.needsState()) {
       request.fail(Witness.refusal(settings.member(), request));
-      return;
+      return false;
     }
-    switch (mailbox.offer(Mailbox.Lane.CLIENT, request, request.cost())) {
-      case TAKEN -> {}
+    switch (mailbox.enqueue(Mailbox.Lane.CLIENT, request, request.cost())) {
+      case TAKEN -> {
+        return true;
+      }
       case FULL ->
           request.fail(
               new NotDone(NotDone.Reason.OVERLOADED, "too many requests wait already; try later"));
@@ -169,6 +203,7 @@ public final class RequestIntake {
           request.fail(
               new NotDone(NotDone.Reason.STOPPED, lifecycle.reason() + "; ask another member"));
     }
+    return false;
   }
 
   private static <T extends @Nullable Object> CompletableFuture<T> refuse(

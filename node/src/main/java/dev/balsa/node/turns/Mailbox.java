@@ -142,6 +142,15 @@ public final class Mailbox<T> {
    * @param size its size in bytes
    */
   public Outcome offer(Lane lane, T mail, long size) {
+    Outcome outcome = enqueue(lane, mail, size);
+    if (outcome == Outcome.TAKEN) {
+      announce(mail);
+    }
+    return outcome;
+  }
+
+  /** As {@link #offer}, without waking the consumer: {@link #announce} must follow. */
+  public Outcome enqueue(Lane lane, T mail, long size) {
     Load load = lane == Lane.PEER ? peers : clients;
     synchronized (lock) {
       if (closed) {
@@ -152,13 +161,17 @@ public final class Mailbox<T> {
       }
       put(mail);
     }
+    return Outcome.TAKEN;
+  }
+
+  /** Wakes the consumer for mail of this kind that was enqueued, unless it holds the kind back. */
+  public void announce(T mail) {
     // Must be read after the mail is added: a consumer that ends the holding back at this moment
     // checks for mail after that.
     Predicate<? super T> waits = heldBack;
     if (waits == null || !waits.test(mail)) {
       wake(true);
     }
-    return Outcome.TAKEN;
   }
 
   /**

@@ -48,9 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServer implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(GrpcServer.class);
 
-  /** Any stranger can make grpc-java warn with a stack trace, as often as it likes. */
-  private static final java.util.logging.Logger TRANSPORT_LOG =
-      java.util.logging.Logger.getLogger("io.grpc.netty");
+  
 
   private static final Attributes.Key<GrpcConnection> CONNECTION =
       Attributes.Key.create("connection");
@@ -131,7 +129,7 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private Server start() {
-    TRANSPORT_LOG.setLevel(java.util.logging.Level.SEVERE);
+    
     GrpcSettings grpc = settings.grpc();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(LocalAddress.ANY)

@@ -113,15 +113,16 @@ public abstract class Exchange {
    * fails, so does the request.
    */
   public final <T> void when(CompletableFuture<T> future, Consumer<T> then) {
-    future.whenCompleteAsync(
-        (result, failure) -> {
-          if (failure == null) {
-            run(() -> then.accept(result));
-          } else {
-            fail(failure);
-          }
-        },
-        executor());
+    future.whenCompleteAsync((result, failure) -> resume(result, failure, then), executor());
+  }
+
+  /** As {@link #when}, for a future that has ended and on this thread. */
+  public final <T> void resume(T result, @Nullable Throwable failure, Consumer<T> then) {
+    if (failure == null) {
+      run(() -> then.accept(result));
+    } else {
+      fail(failure);
+    }
   }
 
   protected ApiError errorOf(Throwable failure) {

@@ -12,18 +12,20 @@ import dev.balsa.kv.requests.Response;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.server.ApiError;
 import dev.balsa.server.ApiException;
-import dev.balsa.server.Replica;
 import dev.balsa.server.ServedMember;
 import dev.balsa.server.http.Exchange;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The one way in which services write to the store and read it. Safe for use by many threads. */
 public final class StoreAccess {
   private final ServedMember member;
+  private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
   private final LongAdder pending = new LongAdder();
   private final LongAdder failed = new LongAdder();
 
@@ -45,7 +47,11 @@ public final class StoreAccess {
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
     }
-    CompletableFuture<Bytes> result = submit(command);
+    CompletableFuture<Bytes> result =
+        counted(
+            call.executor().inEventLoop()
+                ? batch(call).propose(command)
+                : member.replica().propose(command));
     call.when(
         first ? result : result.exceptionally(StoreAccess::failedMidway),
         encoded -> {
@@ -72,7 +78,8 @@ public final class StoreAccess {
    * @throws KvException if the request breaks a rule of the API or a limit
    */
   public CompletableFuture<Response> propose(Request request) {
-    return submit(Commands.encode(request, member.limits())).thenApply(Commands::decodeResponse);
+    return counted(member.replica().propose(Commands.encode(request, member.limits())))
+        .thenApply(Commands::decodeResponse);
   }
 
   /**
@@ -82,14 +89,21 @@ public final class StoreAccess {
    *     that was answered before
    */
   public void view(Call call, boolean serializable, Consumer<StoreView> then) {
-    Replica replica = member.replica();
-    Supplier<StoreView> query = member.store()::view;
-    call.when(
-        serializable ? replica.readLocal(query) : replica.read(query),
+    Consumer<StoreView> checked =
         view -> {
           call.checkAccess(view);
           then.accept(view);
-        });
+        };
+    if (serializable) {
+      call.when(member.replica().readLocal(member.store()::view), checked);
+    } else {
+      call.onLoop(() -> batch(call).read((view, failure) -> call.resume(view, failure, checked)));
+    }
+  }
+
+  private RequestBatch batch(Call call) {
+    return batches.computeIfAbsent(
+        call.executor(), loop -> new RequestBatch(member.replica(), member.store(), loop));
   }
 
   /**
@@ -140,9 +154,9 @@ public final class StoreAccess {
         .build();
   }
 
-  private CompletableFuture<Bytes> submit(Bytes command) {
+  private CompletableFuture<Bytes> counted(CompletableFuture<Bytes> result) {
     pending.increment();
-    CompletableFuture<Bytes> result = member.replica().propose(command);
+
     result.whenComplete((response, failure) -> {
       pending.decrement();
       if (failure != null) {

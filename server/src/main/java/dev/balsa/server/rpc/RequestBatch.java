@@ -1,0 +1,77 @@
+package dev.balsa.server.rpc;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
+import dev.balsa.server.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers the requests that an event loop reads in one round, and gives them to the node together.
+ * The thread that brings a request turns the core, so each request alone would cost a turn, and
+ * often a sync and messages of its own. It belongs to its event loop.
+ */
+final class RequestBatch {
+  private final Replica replica;
+  private final Store store;
+  private final Executor loop;
+  private final List<Bytes> commands = new ArrayList<>();
+  private final List<CompletableFuture<Bytes>> results = new ArrayList<>();
+  private final List<BiConsumer<StoreView, @Nullable Throwable>> readers = new ArrayList<>();
+
+  RequestBatch(Replica replica, Store store, Executor loop) {
+    this.replica = replica;
+    this.store = store;
+    this.loop = loop;
+  }
+
+  /** As {@link Replica#propose}. */
+  CompletableFuture<Bytes> propose(Bytes command) {
+    if (commands.isEmpty()) {
+      loop.execute(this::proposeAll);
+    }
+    commands.add(command);
+    results.add(new CompletableFuture<>());
+    return results.getLast();
+  }
+
+  private void proposeAll() {
+    List<Bytes> batch = List.copyOf(commands);
+    List<CompletableFuture<Bytes>> waiting = List.copyOf(results);
+    commands.clear();
+    results.clear();
+    List<CompletableFuture<Bytes>> proposals = replica.proposeAll(batch);
+    for (int i = 0; i < proposals.size(); i++) {
+      CompletableFuture<Bytes> result = waiting.get(i);
+      proposals
+          .get(i)
+          .handle((answer, failure) ->
+              failure == null ? result.complete(answer) : result.completeExceptionally(failure));
+    }
+  }
+
+  /**
+   * Gives a reader, on the event loop, a linearizable view or the failure. The read that it shares
+   * begins after this call.
+   */
+  void read(BiConsumer<StoreView, @Nullable Throwable> reader) {
+    if (readers.isEmpty()) {
+      loop.execute(this::readAll);
+    }
+    readers.add(reader);
+  }
+
+  private void readAll() {
+    List<BiConsumer<StoreView, @Nullable Throwable>> waiting = List.copyOf(readers);
+    readers.clear();
+    replica
+        .read(store::view)
+        .whenCompleteAsync(
+            (view, failure) -> waiting.forEach(reader -> reader.accept(view, failure)), loop);
+  }
+}
