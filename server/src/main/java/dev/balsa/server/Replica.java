@@ -60,6 +60,6 @@ public interface Replica {
 
   /** A node, asked as it is. */
   static Replica of(RaftNode node) {
-return new NodeReplica(node);
+    return new NodeReplica(node);
   }
 }

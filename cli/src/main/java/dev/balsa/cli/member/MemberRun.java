@@ -23,9 +23,18 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Runs a {@link MemberProcess} as the command line says, and tells people about it. */
 public final class MemberRun {
+  /** Any stranger can make grpc-java warn with a stack trace, as often as it likes. */
+  private static final Logger GRPC_TRANSPORT = Logger.getLogger("io.grpc.netty");
+
+  static {
+    GRPC_TRANSPORT.setLevel(Level.SEVERE);
+  }
+
   private MemberRun() {}
 
   /** Runs until the process is told to end, or the member cannot go on. */

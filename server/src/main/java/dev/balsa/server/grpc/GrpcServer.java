@@ -48,8 +48,6 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServer implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(GrpcServer.class);
 
-  
-
   private static final Attributes.Key<GrpcConnection> CONNECTION =
       Attributes.Key.create("connection");
 
@@ -129,7 +127,7 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private Server start() {
-    
+
     GrpcSettings grpc = settings.grpc();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(LocalAddress.ANY)
