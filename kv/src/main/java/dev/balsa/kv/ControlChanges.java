@@ -82,6 +82,7 @@ final class ControlChanges {
 
   private RevisionResponse restore() {
     draft.skipRevisions(RestoreRequest.REVISION_BUMP);
+    draft.control(draft.control().withAuth(before.auth().at(Long.MAX_VALUE)));
     before.alarms().forEach(alarm -> draft.control(draft.control().withAlarm(alarm, false)));
     for (long id : before.members().keys()) {
       draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));

@@ -3,11 +3,9 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.kv.auth.AuthState;
-import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
-import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,40 +13,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes a store outside of a cluster, from changes that have their revisions already: for an import
- * or a restore. Changes come in the order of revision and sub; leases may come at any time. For one
+ * Makes a store outside of a cluster, from changes that have their revisions already: for an
+ * import. Changes come in the order of revision and sub; leases may come at any time. For one
  * thread.
  */
 public final class StoreBuilder {
-  private Tree tree;
-  private History history;
-  private ControlState control;
-  private long revision;
+  private Tree tree = Tree.EMPTY;
+  private History history = History.EMPTY;
+  private ControlState control = ControlState.EMPTY;
+  private long revision = StoreView.EMPTY.revision();
   private int sub = Integer.MAX_VALUE;
   private final Map<Long, Long> ttlSecondsById = new TreeMap<>();
 
   /** Begins with an empty store. */
-  public StoreBuilder() {
-    this(StoreView.EMPTY);
-  }
-
-  /**
-   * Begins with the state of a store, without the alarms, tokens and members of its cluster. Leases
-   * get their full time again.
-   */
-  public StoreBuilder(StoreView view) {
-    tree = view.tree();
-    history = view.history();
-    revision = view.revision();
-    control = view.control().withAuth(view.auth().at(Long.MAX_VALUE));
-    for (Alarm alarm : view.alarms()) {
-      control = control.withAlarm(alarm, false);
-    }
-    for (long id : view.members().keys()) {
-      control = control.withMember(new MemberAttributes(id, "", List.of(), List.of()));
-    }
-    view.leases().all().forEach(lease -> ttlSecondsById.put(lease.id(), lease.ttlSeconds()));
-  }
+  public StoreBuilder() {}
 
   /**
    * Writes a pair at its own {@link KeyValue#modRevision} and {@link KeyValue#sub}.

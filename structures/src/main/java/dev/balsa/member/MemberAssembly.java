@@ -194,6 +194,7 @@ public record MemberAssembly(
       case Problem.IdentityMissing missing -> Kind.DAMAGED;
       case Problem.OtherVersion other -> Kind.DIRECTORY_UNUSABLE;
       case Problem.LogMissing missing -> Kind.DAMAGED;
+      case Problem.Unfinished unfinished -> Kind.DIRECTORY_UNUSABLE;
       case Problem.Empty empty -> Kind.DIRECTORY_UNUSABLE;
       case Problem.NotWritable unusable -> Kind.DIRECTORY_UNUSABLE;
     };

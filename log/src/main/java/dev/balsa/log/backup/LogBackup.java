@@ -2,6 +2,7 @@ package dev.balsa.log.backup;
 
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
+import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
@@ -65,7 +66,7 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
         LogBackup backup = verified(staged.path(), folder, new SecureRandom().nextLong(), now);
         Files.writeString(staged.path().resolve(MANIFEST), backup.manifest());
         sync(staged.path());
-        staged.publish(MANIFEST);
+        staged.publish();
         return backup;
       } catch (NoSuchFileException | DamagedLogException changedMeanwhile) {
         if (attempt == ATTEMPTS_MAX) {
@@ -81,9 +82,9 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
    * @throws DamagedBackupException if it is damaged, incomplete, of another format, or no backup
    */
   public static LogBackup open(Path folder) throws IOException {
-    if (!FileDisk.at(folder).list().contains(MANIFEST)) {
-      throw new DamagedBackupException(
-          folder, "it has no " + MANIFEST + ", so it is no backup or an unfinished one");
+    if (!FileDisk.at(folder).list().contains(MANIFEST)
+        || Files.exists(folder.resolve(DataDirectory.UNFINISHED))) {
+      throw new DamagedBackupException(folder, "it is no backup, or an unfinished one");
     }
     try (InputStream in = Files.newInputStream(folder.resolve(MANIFEST))) {
       Properties manifest = new Properties();

@@ -136,7 +136,7 @@ public record NewMember(
         filling.fill(log);
         log.sync();
       }
-      staged.publish("identity");
+      staged.publish();
     }
   }
 

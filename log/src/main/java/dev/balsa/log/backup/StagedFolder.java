@@ -2,11 +2,9 @@ package dev.balsa.log.backup;
 
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.segments.SegmentHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -16,19 +14,18 @@ import java.util.stream.Stream;
 final class StagedFolder implements AutoCloseable {
   /*
    * The files are made in a folder inside the target, because the target may be the root of a
-   * volume, which cannot be renamed. They move up with the one that vouches for the others last.
+   * volume, which cannot be renamed. Members and restores refuse a target that has that folder.
    */
-  private static final String NAME = "unfinished";
-
   private final Path target;
   private final Path staged;
   private final boolean existed;
+  private boolean isPublishing;
 
   /** Begins a folder. The target must be missing or empty. */
   StagedFolder(Path target) throws IOException {
     requireEmpty(target);
     this.target = target;
-    this.staged = target.resolve(NAME);
+    this.staged = target.resolve(DataDirectory.UNFINISHED);
     this.existed = Files.exists(target);
     DataDirectory.make(target.toAbsolutePath());
     Files.createDirectory(staged);
@@ -51,30 +48,21 @@ final class StagedFolder implements AutoCloseable {
     return staged;
   }
 
-  /**
-   * Moves the files to their place: first the segments, and last the files whose names begin with a
-   * prefix. A member refuses segments without an identity, so it never starts with a part.
-   */
-  void publish(String lastPrefix) throws IOException {
-    move(name -> SegmentHeader.idOf(name) > 0);
-    move(name -> !name.startsWith(lastPrefix));
-    move(name -> true);
-    Files.delete(staged);
-  }
-
-  private void move(Predicate<String> chosen) throws IOException {
+  /** Moves the files to their place, durably. */
+  void publish() throws IOException {
+    isPublishing = true;
     for (String name : FileDisk.at(staged).list()) {
-      if (chosen.test(name)) {
-        Files.move(staged.resolve(name), target.resolve(name));
-      }
+      Files.move(staged.resolve(name), target.resolve(name));
     }
+    FileDisk.at(target).sync();
+    Files.delete(staged);
     FileDisk.at(target).sync();
   }
 
-  /** Deletes the files that were not published. */
+  /** Deletes the files, unless some may have moved already. */
   @Override
   public void close() throws IOException {
-    if (Files.exists(staged)) {
+    if (!isPublishing) {
       for (String name : FileDisk.at(staged).list()) {
         Files.delete(staged.resolve(name));
       }

@@ -32,6 +32,9 @@ public final class DataDirectory implements AutoCloseable {
   /** The folder for the journal of all groups. */
   static final String JOURNAL = "journal";
 
+  /** The folder in which a restore or an import makes the files, until they are complete. */
+  public static final String UNFINISHED = "unfinished";
+
   private static final String MADE = ".made";
   private static final String REFUSED = ".refused";
 

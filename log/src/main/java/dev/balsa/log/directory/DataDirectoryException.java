@@ -26,6 +26,9 @@ public final class DataDirectoryException extends IOException {
     /** It contains no data of a member. */
     record Empty() implements Problem {}
 
+    /** A restore or an import into it has not ended. */
+    record Unfinished() implements Problem {}
+
     /** Its identity cannot be read. */
     record Damaged(String file, String why) implements Problem {}
 
@@ -89,6 +92,9 @@ public final class DataDirectoryException extends IOException {
               "belongs to member %d, and this is member %d. Two members must not share a log:"
                   + " check the path, or use an empty directory.",
               wrong.actual(), wrong.expected());
+      case Problem.Unfinished unfinished ->
+          "holds a restore or an import that has not ended. If that was interrupted, empty the"
+              + " directory and repeat it.";
       case Problem.Empty() ->
           "holds nothing of a member. Check the path; if it lies on a disk of its own, see whether"
               + " that is mounted.";

@@ -47,6 +47,9 @@ final class DirectoryLock implements AutoCloseable {
    * @throws DataDirectoryException if a process has the lock
    */
   static DirectoryLock acquire(Path directory) throws IOException {
+    if (Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
+      throw new DataDirectoryException(directory, new DataDirectoryException.Problem.Unfinished());
+    }
     Path real = directory.toRealPath();
     if (!HELD.add(real)) {
       throw new DataDirectoryException(directory, us());
@@ -118,6 +121,9 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   private static DirectoryLock acquire(Path directory, Path real) throws IOException {
+    if (Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
+      throw new DataDirectoryException(directory, new DataDirectoryException.Problem.Unfinished());
+    }
     Path file = real.resolve(NAME);
     if (!Files.exists(file)) {
       FileDisk.at(real).createEmpty(NAME);

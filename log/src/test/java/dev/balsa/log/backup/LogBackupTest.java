@@ -193,6 +193,17 @@ class LogBackupTest {
   }
 
   @Test
+  void noMemberStartsInAnUnfinishedDirectory() throws IOException {
+    Path path = newFolder();
+    NewMember.Content meanwhile =
+        out ->
+            assertThatThrownBy(() -> DataDirectory.open(path, 1, 1, Bootstrap.JOINING))
+                .hasMessageContaining("has not ended");
+    member(path).beginWith(meanwhile, 0, List.of());
+    DataDirectory.open(path, 1, 1, Bootstrap.JOINING).close();
+  }
+
+  @Test
   void aFailureLeavesNoDirectoryAndNoDataAreOverwritten() {
     Path path = newFolder();
     NewMember.Content failing =

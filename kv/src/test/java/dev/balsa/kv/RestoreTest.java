@@ -1,0 +1,52 @@
+package dev.balsa.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.ErrorResponse;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RestoreRequest;
+import dev.balsa.kv.requests.TickRequest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RestoreTest {
+  private final Store store = new Store();
+
+  private void apply(Request request) {
+    Bytes command = Commands.encode(request, StoreLimits.STANDARD);
+    Bytes answer = store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
+    assertThat(Commands.decodeResponse(answer)).isNotInstanceOf(ErrorResponse.class);
+  }
+
+  @Test
+  void aRestoreKeepsKeysAndLeasesAndForgetsTheFormerCluster() {
+    Bytes key = Bytes.utf8("k");
+    apply(PutRequest.of(key, key));
+    apply(new LeaseGrantRequest(7, 10));
+    apply(new TickRequest(0, TickRequest.ELAPSED_MILLIS_MAX));
+    apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.CORRUPT));
+    apply(new MemberAttributesRequest(new MemberAttributes(3, "former", List.of(), List.of())));
+    apply(new RestoreRequest());
+
+    StoreView view = store.view();
+    assertThat(view.revision()).isEqualTo(1_000_000_002).isEqualTo(view.compactRevision());
+    assertThat(view.get(key)).isEqualTo(new KeyValue(key, key, 2, 2, 1, 0));
+    assertThat(view.leases().all().getFirst().remainingSeconds(view.logTimeMillis())).isEqualTo(10);
+    assertThat(view.alarms()).isEmpty();
+    assertThat(view.members().keys()).isEmpty();
+    apply(PutRequest.of(key, key));
+    assertThat(store.view().history().from(0))
+        .extracting(Change::revision)
+        .containsExactly(1_000_000_003L);
+  }
+}
