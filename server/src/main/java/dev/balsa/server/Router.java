@@ -72,7 +72,7 @@ public final class Router {
       Page page =
           new Page(
               "POST", exchange -> new JsonCall(method, exchange, workers, depthMax).start(methods));
-      GatewayPaths.of(method).forEach(path -> pages.put(path, page));
+      GatewayPaths.of(method.name()).forEach(path -> pages.put(path, page));
     }
     MemberService members = new MemberService(member);
     pages.put("/balsa/members", new Page("GET, HEAD", members::list));

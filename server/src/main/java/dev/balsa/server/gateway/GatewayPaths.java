@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 public final class GatewayPaths {
   private GatewayPaths() {}
 
-  /** All paths of a method; none if it is for gRPC only. */
-  public static List<String> of(RpcMethod method) {
-    return endings(method.name()).stream()
+  /** All paths of a method such as {@code KV/Put}; none if it is for gRPC only. */
+  public static List<String> of(String method) {
+return endings(method).stream()
         .flatMap(ending -> Stream.of("/v3/" + ending, "/v3beta/" + ending))
         .toList();
   }

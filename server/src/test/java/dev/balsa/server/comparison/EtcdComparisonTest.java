@@ -1,0 +1,62 @@
+package dev.balsa.server.comparison;
+
+import dev.balsa.server.auth.AuthSettings;
+import java.util.function.BiConsumer;
+import java.nio.file.Path;
+import dev.balsa.server.RunningMember;
+import dev.balsa.server.ServerSettings;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+/**
+ * Balsa answers as a real etcd does, but for ids, times and the {@link KnownDifferences}. System
+ * properties: {@code balsa.etcd} names the program, {@code balsa.comparison.seed} the seed, and
+ * {@code balsa.comparison.steps} the number of steps of each test.
+ */
+final class EtcdComparisonTest {
+  private static final long SEED = Long.getLong("balsa.comparison.seed", 1);
+  private static final int STEPS = Integer.getInteger("balsa.comparison.steps", 2000);
+
+  @TempDir Path directory;
+
+  @Test
+  void keysHistoryLeasesAndWatchesAreAsInEtcd() throws Exception {
+    compare((servers, random) -> new KeyWorkload(servers, random).run(STEPS));
+  }
+
+  @Test
+  void usersAndRolesAreAsInEtcd() throws Exception {
+    compare((servers, random) -> new AuthWorkload(servers, random).administer(STEPS / 4));
+  }
+
+  @Test
+  void rolesPermitTheSameCallsAsInEtcd() throws Exception {
+    compare((servers, random) -> {
+      new AuthWorkload(servers, random).matrix(STEPS);
+      assertThat(servers.outcomes().get("etcdserver: permission denied")).isGreaterThan(STEPS / 5);
+    });
+  }
+
+  @Test
+  void aDifferentValueFailsTheComparison() throws Exception {
+compare((servers, random) -> {
+servers.clients(Comparison.ANONYMOUS).etcd().done("KV/Put", "key:'k' value:'1'");
+servers.clients(Comparison.ANONYMOUS).balsa().done("KV/Put", "key:'k' value:'2'");
+assertThatThrownBy(() -> servers.ask(Comparison.ANONYMOUS, "KV/Range", "key:'k'")).hasMessageContaining("only Balsa: [kvs.0.value=Mg==]");
+});
+  }
+
+  private void compare(BiConsumer<Comparison, RandomRequests> workload) throws Exception {
+    ServerSettings settings = ServerSettings.STANDARD.with(new AuthSettings(null, 300, 4, false));
+    try (EtcdProcess etcd = new EtcdProcess(directory);
+        RunningMember balsa = new RunningMember(directory.resolve("balsa"), settings);
+        Comparison servers = new Comparison(etcd.address, balsa.address())) {
+      System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
+      workload.accept(servers, new RandomRequests(SEED, servers));
+      int answers = servers.outcomes().values().stream().mapToInt(count -> count).sum();
+      System.out.println(answers + " answers, " + (servers.outcomes().size() - 1) + " kinds of errors; excused: " + servers.known.version);
+      assertThat(servers.outcomes().get("")).as("answers without an error").isGreaterThan(answers / 5);
+    }
+  }
+}
