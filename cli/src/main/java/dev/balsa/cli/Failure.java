@@ -1,5 +1,6 @@
 package dev.balsa.cli;
 
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.BalsaStartException;
 import dev.balsa.log.backup.DamagedBackupException;
 import dev.balsa.net.InsecureListenException;
@@ -67,7 +68,7 @@ public final class Failure extends RuntimeException {
           new Failure(
               ExitCode.FAILED,
               Faq.REFUSED,
-              "Refused: " + sentence(refused) + " Nothing happened.",
+              "Refused: " + sentence(refused) + " Nothing happened." + (KvError.USER_EMPTY.text().equals(refused.getMessage()) ? " Log in with --user NAME:PASSWORD." : ""),
               refused);
       case RequestException.NotDone nothing ->
           make(ExitCode.UNAVAILABLE, nothing, sentence(nothing));

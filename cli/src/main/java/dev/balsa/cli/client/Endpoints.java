@@ -1,5 +1,7 @@
 package dev.balsa.cli.client;
 
+import org.jspecify.annotations.Nullable;
+import dev.balsa.server.client.GatewayException;
 import dev.balsa.Member;
 import dev.balsa.cli.Failure;
 import dev.balsa.lab.LabNodeArguments;
@@ -39,6 +41,8 @@ public final class Endpoints {
   private double timeoutSeconds = 10;
 
   @Mixin private ClientTlsArguments security = new ClientTlsArguments();
+@Option(names = "--user", paramLabel = "NAME:PASSWORD", defaultValue = "${env:BALSA_USER}", description = "Log in as this user (default: BALSA_USER, which other processes cannot see).")
+private @Nullable String user;
 
   /** Whether any were named on the command line. */
   public boolean areNamed() {
@@ -86,6 +90,23 @@ public final class Endpoints {
 
   /** A client of some of them. */
   GatewayClient client(List<InetSocketAddress> addresses) {
+if (user != null && !user.isEmpty() && !user.contains(":")) {
+throw new IllegalArgumentException("--user has no password; write NAME:PASSWORD");
+}
+GatewayClient client = anonymousClient(addresses);
+if (user != null && !user.isEmpty()) {
+String[] parts = user.split(":", 2);
+try {
+client.login(parts[0], parts[1]);
+} catch (GatewayException failed) {
+client.close();
+throw failed;
+}
+}
+return client;
+}
+
+private GatewayClient anonymousClient(List<InetSocketAddress> addresses) {
     if (!(timeoutSeconds >= 0.001 && timeoutSeconds <= 3600)) {
       throw new IllegalArgumentException(
           "--timeout is " + timeoutSeconds + "; it must be from 0.001 to 3600 seconds");

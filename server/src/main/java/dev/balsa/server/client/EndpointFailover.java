@@ -33,6 +33,7 @@ final class EndpointFailover implements AutoCloseable {
   private final LongConsumer pauseNanos;
   private final List<IdleConnections> idle;
   private volatile int preferred;
+volatile @Nullable String token;
 
   EndpointFailover(
       List<InetSocketAddress> endpoints,
@@ -53,6 +54,7 @@ final class EndpointFailover implements AutoCloseable {
     this.pauseNanos = other.pauseNanos;
     this.idle = other.idle;
     this.preferred = other.preferred;
+this.token = other.token;
   }
 
   /** The same endpoints and connections with other settings. */
@@ -101,7 +103,7 @@ final class EndpointFailover implements AutoCloseable {
     HttpConnection kept = idle.get(endpoint).take();
     HttpConnection connection = kept == null ? open(endpoints.get(endpoint), deadlineNanos) : kept;
     try {
-      connection.send("POST", path, body);
+      connection.send("POST", path, body, token);
       HttpReply reply = connection.receive(patienceNanos);
       idle.get(endpoint).give(connection);
       return reply;

@@ -1,5 +1,7 @@
 package dev.balsa.server.client;
 
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
@@ -89,7 +91,17 @@ public final class GatewayClient implements AutoCloseable {
     return new GatewayClient(this, settings);
   }
 
-  /** Writes a key. */
+  /** Logs in, and sends the token with all later requests. Does nothing while authentication is off. */
+public void login(String user, String password) {
+String body = new JsonWriter().text("name", user).text("password", password).end();
+try {
+failover.token = wrote(failover.ask("/v3/auth/authenticate", body, false), json -> JsonValue.parse(json).get("token").text());
+} catch (GatewayException.Refused refused) {
+if (!KvError.AUTH_NOT_ENABLED.text().equals(refused.getMessage())) { throw refused; }
+}
+}
+
+/** Writes a key. */
   public ServerReply<PutResponse> put(PutRequest request) {
     return kv("/v3/kv/put", RequestJson.put(request), true, ResponseJson::put);
   }
@@ -231,7 +243,7 @@ public final class GatewayClient implements AutoCloseable {
   public void events(
       InetSocketAddress endpoint, long after, boolean heartbeats, Predicate<String> reader) {
     try (HttpConnection connection = failover.open(endpoint, failover.deadlineNanos())) {
-      connection.send("GET", "/events?after=" + after + "&heartbeats=" + heartbeats, "");
+      connection.send("GET", "/events?after=" + after + "&heartbeats=" + heartbeats, "", failover.token);
       HttpReply reply = connection.lines(failover.deadlineNanos(), reader);
       if (reply.status() != 200) {
         throw EndpointFailover.notDone(endpoint, true, reply.text());
@@ -302,7 +314,7 @@ public final class GatewayClient implements AutoCloseable {
   private HttpReply once(InetSocketAddress endpoint, String path) {
     long deadlineNanos = failover.deadlineNanos();
     try (HttpConnection connection = failover.open(endpoint, deadlineNanos)) {
-      connection.send("GET", path, "");
+      connection.send("GET", path, "", failover.token);
       return connection.receive(deadlineNanos);
     } catch (IOException e) {
       throw EndpointFailover.notDone(endpoint, false, String.valueOf(e.getMessage()));

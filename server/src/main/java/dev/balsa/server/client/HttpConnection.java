@@ -107,7 +107,7 @@ final class HttpConnection implements AutoCloseable {
    * Sends a request. A failure is told by {@link #receive}, because a server may refuse a long
    * request before it has read it all.
    */
-  void send(String method, String path, String body) {
+  void send(String method, String path, String body, @Nullable String token) {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
     String head =
         method
@@ -115,7 +115,8 @@ final class HttpConnection implements AutoCloseable {
             + path
             + " HTTP/1.1\r\nHost: "
             + host
-            + "\r\nContent-Type: application/json\r\nContent-Length: "
+            + (token == null ? "" : "\r\nAuthorization: " + token)
++ "\r\nContent-Type: application/json\r\nContent-Length: "
             + bytes.length
             + "\r\n\r\n";
     byte[] headBytes = head.getBytes(StandardCharsets.ISO_8859_1);

@@ -35,7 +35,7 @@ public final class KvRequests {
         Protos.bytes(range.getKey()),
         Protos.bytes(range.getRangeEnd()),
         range.getLimit(),
-        Math.max(0, range.getRevision()),
+        range.getRevision(),
         switch (range.getSortOrder()) {
           case NONE -> RangeRequest.SortOrder.NONE;
           case ASCEND -> RangeRequest.SortOrder.ASCEND;

@@ -62,19 +62,20 @@ final class AuthWorkload {
         servers.ask(ROOT, "Lease/LeaseGrant", "ID:1 TTL:100000");
         servers.ask(ROOT, "KV/Put", random.key() + " lease:1");
       }
-      call("ann");
+      boolean sent;
+do { sent = call("ann"); } while (!sent);
     }
   }
 
-  private void call(String user) {
+  private boolean call(String user) { return
     switch (random.below(16)) {
       case 0, 1, 2, 3 -> ask(user, "KV/Range", random.range());
       case 4, 5, 6 -> ask(user, "KV/Put", random.put());
       case 7, 8 -> ask(user, "KV/DeleteRange", random.delete());
       case 9 -> ask(user, "Lease/LeaseRevoke", "ID:1");
-      case 10, 11 -> servers.ask(user, "Watch/Watch", "create_request{" + random.key() + random.rangeEnd() + "}");
+      case 10, 11 -> ask(user, "Watch/Watch", "create_request{" + random.key() + random.rangeEnd() + "}");
       default -> ask(user, "KV/Txn", txn());
-    }
+    };
   }
 
   private String txn() {
@@ -111,7 +112,7 @@ final class AuthWorkload {
     return random.oneOf("key:'\\000' range_end:'a'", "key:'a'", "key:'a\\000' range_end:'b'", "key:'a/' range_end:'c'", "key:'b' range_end:'\\000'", "key:'\\377'");
   }
 
-  private void ask(String user, String method, String request) {
-    if (random.chance(10)) { servers.askJson(user, method, request); } else { servers.ask(user, method, request); }
+  private boolean ask(String user, String method, String request) {
+return servers.offer(user, method, request, !method.equals("Watch/Watch") && random.chance(10)) != null;
   }
 }

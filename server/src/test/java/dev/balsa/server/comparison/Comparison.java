@@ -53,8 +53,10 @@ final class Comparison implements AutoCloseable {
     return compare(user, method, request, clients(user).etcd().ask(method, request), clients(user).balsa().ask(method, request));
   }
 
-  Answer askJson(String user, String method, String request) {
-    return compare(user, method, request, clients(user).etcd().askJson(method, request), clients(user).balsa().askJson(method, request));
+  /** As {@link #ask}, for a random request; null if it is one of those that are known to differ. */
+@Nullable Answer offer(String user, String method, String request, boolean json) {
+if (known.avoids(user, method, request)) { return null; }
+return json ? compare(user, method, request, clients(user).etcd().askJson(method, request), clients(user).balsa().askJson(method, request)) : ask(user, method, request);
   }
 
   void login(String user, String password) {
@@ -79,7 +81,7 @@ final class Comparison implements AutoCloseable {
     outcomes.merge(expected.error(), 1, Integer::sum);
     normalize(expected);
     normalize(actual);
-    known.excuse(method, request, expected, actual);
+    if (!expected.equals(actual)) { known.excuse(method, request, expected, actual); }
     if (!expected.equals(actual)) {
       if (Boolean.getBoolean("explore")) { System.out.println("DIFF " + method + " E" + only(expected, actual) + " B" + only(actual, expected) + " @@ " + recent.getLast()); if (expected.number("header.revision") == actual.number("header.revision") || expected.number("header.revision") * actual.number("header.revision") == 0) { return expected; } }
       throw new AssertionError(String.join("\n", recent) + "\nonly etcd:  " + only(expected, actual) + "\nonly Balsa: " + only(actual, expected));

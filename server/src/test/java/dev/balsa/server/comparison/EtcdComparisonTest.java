@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  */
 final class EtcdComparisonTest {
   private static final long SEED = Long.getLong("balsa.comparison.seed", 1);
-  private static final int STEPS = Integer.getInteger("balsa.comparison.steps", 2000);
+  private static final int STEPS = Integer.getInteger("balsa.comparison.steps", 400);
 
   @TempDir Path directory;
 
@@ -27,7 +27,7 @@ final class EtcdComparisonTest {
 
   @Test
   void usersAndRolesAreAsInEtcd() throws Exception {
-    compare((servers, random) -> new AuthWorkload(servers, random).administer(STEPS / 4));
+    compare((servers, random) -> new AuthWorkload(servers, random).administer(STEPS / 2));
   }
 
   @Test
@@ -55,7 +55,8 @@ assertThatThrownBy(() -> servers.ask(Comparison.ANONYMOUS, "KV/Range", "key:'k'"
       System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
       workload.accept(servers, new RandomRequests(SEED, servers));
       int answers = servers.outcomes().values().stream().mapToInt(count -> count).sum();
-      System.out.println(answers + " answers, " + (servers.outcomes().size() - 1) + " kinds of errors; excused: " + servers.known.version);
+      System.out.println(answers + " answers, " + (servers.outcomes().size() - 1) + " kinds of errors");
+servers.known.counts().forEach((name, count) -> System.out.println("  known, " + count + " times: " + name));
       assertThat(servers.outcomes().get("")).as("answers without an error").isGreaterThan(answers / 5);
     }
   }

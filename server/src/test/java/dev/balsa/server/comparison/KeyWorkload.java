@@ -8,7 +8,7 @@ final class KeyWorkload {
   private final Comparison servers;
   private final RandomRequests random;
   private final Deque<WatchPair> watches = new ArrayDeque<>();
-  long compacted = -1;
+  private long compacted = Long.MIN_VALUE;
 
   KeyWorkload(Comparison servers, RandomRequests random) { this.servers = servers; this.random = random; }
 
@@ -40,15 +40,17 @@ final class KeyWorkload {
   }
 
   private void history() {
-    long revision = random.revision();
-    switch (random.below(5)) {
+    long revision = random.revision() + (random.chance(20) ? 2 : 0);
+int kind = random.below(5);
+if (kind > 0 && servers.known.avoidsRevision(revision, compacted)) { return; }
+switch (kind) {
       case 0 -> {
         // Whether a compaction overtakes a watcher depends on time.
         finishWatches();
-        if (ask("KV/Compact", "physical:true revision:" + revision).error().isEmpty()) { compacted = revision; }
+        if (ask("KV/Compact", "physical:true revision:" + revision)) { compacted = revision; }
       }
       case 1, 2 -> servers.ask(Comparison.ANONYMOUS, "Maintenance/HashKV", random.maybe(70, "revision:" + revision));
-      default -> watches.add(new WatchPair(servers, random, random.chance(30) ? 0 : Math.max(0, revision + random.below(3))));
+      default -> watches.add(new WatchPair(servers, random, random.chance(30) ? 0 : Math.max(0, revision)));
     }
   }
 
@@ -57,7 +59,9 @@ final class KeyWorkload {
     watches.clear();
   }
 
-  private TextClient.Answer ask(String method, String request) {
-    return random.chance(15) ? servers.askJson(Comparison.ANONYMOUS, method, request) : servers.ask(Comparison.ANONYMOUS, method, request);
+  /** Returns whether the request was done. */
+private boolean ask(String method, String request) {
+TextClient.Answer answer = servers.offer(Comparison.ANONYMOUS, method, request, random.chance(15));
+return answer != null && answer.error().isEmpty();
   }
 }

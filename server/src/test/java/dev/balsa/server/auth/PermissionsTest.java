@@ -1,0 +1,158 @@
+package dev.balsa.server.auth;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import dev.balsa.server.gateway.GatewayPaths;
+import dev.balsa.server.client.GrpcStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import com.google.protobuf.Message;
+import java.nio.file.Path;
+import java.util.Set;
+import dev.balsa.kv.Store;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import dev.balsa.server.TextClient;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.assertj.core.api.Assertions.assertThat;
+/** No method and no path gives a client more than its roles allow. */
+final class PermissionsTest {
+  private static final String DENIED = "etcdserver: permission denied";
+  private static final String NO_USER = "etcdserver: user name is empty";
+  private static final Set<String> OPEN = Set.of("Auth/Authenticate", "Auth/AuthStatus");
+  private static final Set<String> FOR_EVERY_USER = Set.of("Lease/LeaseGrant", "Cluster/MemberList", "Maintenance/Status");
+
+  @TempDir Path directory;
+  private SecuredMember member;
+  private TextClient root;
+
+  @BeforeEach
+  void start() throws IOException {
+    member = new SecuredMember(directory, SecuredMember.QUICK);
+    root = member.login("root");
+    root.done("Lease/LeaseGrant", "ID:7 TTL:1000");
+    root.done("KV/Put", "key:'secret/7' value:'v' lease:7");
+  }
+
+  @AfterEach
+  void stop() { member.close(); }
+
+  /** A request for root's key or lease, if the method can name one. */
+  private static String attack(String method) {
+    return switch (method) {
+      case "KV/Range", "KV/RangeStream", "KV/Put", "KV/DeleteRange", "Lock/Unlock" -> "key:'secret/7'";
+      case "KV/Txn" -> "success{request_txn{compare{key:'secret/7'}}}";
+      case "Watch/Watch" -> "create_request{key:'a' range_end:'\\000'}";
+      case "Lease/LeaseGrant" -> "TTL:1000";
+      case "Lease/LeaseRevoke", "Lease/LeaseKeepAlive" -> "ID:7";
+      case "Lease/LeaseTimeToLive" -> "ID:7 keys:true";
+      case "Lock/Lock", "Election/Campaign", "Election/Leader", "Election/Observe" -> "name:'secret'";
+      case "Election/Proclaim", "Election/Resign" -> "leader{name:'a' key:'secret/7' rev:2}";
+      case "Maintenance/Alarm" -> "action:ACTIVATE alarm:NOSPACE";
+      case "Auth/Authenticate", "Auth/UserChangePassword" -> "name:'ann' password:'p'";
+      default -> "";
+    };
+  }
+
+  @Test
+  void everyMethodRefusesStrangersAndUsersWithoutThePermission() {
+    TextClient ann = member.login("ann");
+    TextClient forger = member.client(member.running.address(), null, "forged");
+    assertThat(TextClient.METHODS).hasSize(49);
+    for (String method : TextClient.METHODS.keySet()) {
+      boolean open = OPEN.contains(method);
+      expect(member.anonymous, method, open ? "" : NO_USER);
+      expect(forger, method, open ? "" : "etcdserver: invalid auth token");
+      expect(ann, method, open || FOR_EVERY_USER.contains(method) ? "" : DENIED);
+    }
+    assertEquals(2, member.running.member.store().revision());
+  }
+
+  private static void expect(TextClient client, String method, String error) {
+    assertEquals(error, text(client.ask(method, attack(method))), method);
+    if (!GatewayPaths.of(method).isEmpty()) {
+      assertEquals(error, text(client.askJson(method, attack(method))), method + " by JSON");
+    }
+  }
+
+  private static String text(TextClient.Answer answer) { return answer.error().replaceFirst("^rpc error: code = \\w+ desc = ", ""); }
+
+  @Test
+  void balsasOwnPathsNeedRoot() {
+    TextClient ann = member.login("ann");
+    for (String path : List.of("members/add", "members/promote", "members/remove", "members/replace", "members/move", "snapshot", "transfer")) {
+      assertEquals(NO_USER, member.anonymous.http("POST", "/balsa/" + path, "{}").error(), path);
+      assertEquals(DENIED, ann.http("POST", "/balsa/" + path, "{}").error(), path);
+    }
+    assertEquals(DENIED, ann.http("GET", "/events", "").error());
+    assertEquals(200, root.http("GET", "/events", "").number("http"));
+    assertEquals("true", member.anonymous.http("GET", "/health", "").get("health"));
+  }
+
+  @Test
+  void aMemberThatDoesNotKnowOfAuthenticationYetLetsNoStrangerIn() throws IOException {
+    Store lagging = new Store();
+    TextClient stranger = member.client(member.laggingPort(lagging), null, null);
+    for (String method : List.of("KV/Put", "KV/Range", "KV/RangeStream", "KV/Txn", "KV/Compact", "Lease/LeaseRevoke", "Lease/LeaseTimeToLive", "Election/Leader", "Auth/AuthDisable", "Auth/UserList", "Cluster/MemberAdd", "Cluster/MemberRemove", "Maintenance/MoveLeader", "Maintenance/Alarm")) {
+      SecuredMember.copy(new Store().view(), lagging);
+      assertEquals(NO_USER, stranger.ask(method, attack(method)).error(), method);
+    }
+    SecuredMember.copy(new Store().view(), lagging);
+    assertEquals(NO_USER, stranger.http("POST", "/balsa/members/add", "{}").error());
+    SecuredMember.copy(new Store().view(), lagging);
+    try (var watch = open(stranger, "Watch/Watch", attack("Watch/Watch"))) {
+      SecuredMember.copy(member.running.member.store().view(), lagging);
+      assertEquals(NO_USER, text(TextClient.next(watch)));
+    }
+  }
+
+  @Test
+  void aNewTokenIsGoodAtAMemberThatIsBehind() throws IOException {
+    Store lagging = new Store();
+    SecuredMember.copy(member.running.member.store().view(), lagging);
+    InetSocketAddress port = member.laggingPort(lagging);
+    member.client(port, null, member.token("ann")).done("KV/Range", "key:'a' serializable:true");
+    try (var watch = member.client(port, null, member.token("ann")).open("Watch/Watch", TextClient.request("Watch/Watch", "create_request{key:'a' watch_id:1}"))) {
+      watch.send(TextClient.request("Watch/Watch", "cancel_request{watch_id:1}"));
+      assertThat(TextClient.next(watch).fields()).containsKey("created").doesNotContainKey("canceled");
+      assertThat(TextClient.next(watch).fields()).containsKey("canceled");
+    }
+  }
+
+  @Test
+  void streamsOutliveTheirTokenAndEndWithTheirPermission() {
+    TextClient ann = member.login("ann");
+    root.done("KV/Put", "key:'a/1'");
+    try (var watch = open(ann, "Watch/Watch", "create_request{key:'a/1'}"); var observer = open(ann, "Election/Observe", "name:'a'")) {
+      root.done("Auth/UserChangePassword", "name:'ann' password:'q'");
+      root.done("KV/Put", "key:'a/1'");
+      assertEquals(2, TextClient.next(watch).number("events.0.kv.version"));
+      assertEquals(2, TextClient.next(observer).number("kv.version"));
+      root.done("Auth/RoleRevokePermission", "role:'ann' " + SecuredMember.ANNS_KEYS);
+      root.done("KV/Put", "key:'a/1'");
+      assertEquals(DENIED, text(TextClient.next(watch)));
+      assertEquals(DENIED, text(TextClient.next(observer)));
+    }
+  }
+
+  @Test
+  void aUserLocksAndKeepsLeasesWithinItsKeys() {
+    TextClient ann = member.login("ann");
+    ann.done("Lease/LeaseGrant", "ID:8 TTL:1000");
+    ann.done("Lock/Lock", "name:'a' lease:8");
+    assertEquals(1000, ann.done("Lease/LeaseKeepAlive", "ID:8").number("TTL"));
+    ann.done("Lease/LeaseTimeToLive", "ID:8 keys:true");
+    ann.done("Lock/Unlock", "key:'a/8'");
+    assertEquals(DENIED, ann.ask("Lock/Lock", "name:'a' lease:7").error());
+    assertEquals("ann", ann.done("Auth/UserGet", "name:'ann'").get("roles.0"));
+    ann.done("Auth/RoleGet", "role:'ann'");
+  }
+
+  /** A stream whose first answer has come. */
+  private static GrpcStream<Message> open(TextClient client, String method, String request) {
+    GrpcStream<Message> stream = client.open(method, TextClient.request(method, request));
+    assertEquals("", TextClient.next(stream).error());
+    return stream;
+  }
+}
