@@ -1,7 +1,7 @@
 package dev.balsa.cli;
 
-import dev.balsa.kv.requests.KvError;
 import dev.balsa.BalsaStartException;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.backup.DamagedBackupException;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.tls.CertificateFilesException;
@@ -68,7 +68,12 @@ public final class Failure extends RuntimeException {
           new Failure(
               ExitCode.FAILED,
               Faq.REFUSED,
-              "Refused: " + sentence(refused) + " Nothing happened." + (KvError.USER_EMPTY.text().equals(refused.getMessage()) ? " Log in with --user NAME:PASSWORD." : ""),
+              "Refused: "
+                  + sentence(refused)
+                  + " Nothing happened."
+                  + (KvError.USER_EMPTY.text().equals(refused.getMessage())
+                      ? " Log in with --user NAME:PASSWORD."
+                      : ""),
               refused);
       case RequestException.NotDone nothing ->
           make(ExitCode.UNAVAILABLE, nothing, sentence(nothing));

@@ -1,14 +1,16 @@
 package dev.balsa.cli;
 
-import java.net.http.HttpClient;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Balsa's own commands against a member with authentication. */
 final class LoginTest {
   @Test
@@ -20,7 +22,8 @@ final class LoginTest {
       post(member, "enable", "{}");
       assertThat(member.run("get", "k").err()).contains("Log in with --user");
       assertThat(member.run("get", "--user", "root", "k").err()).contains("NAME:PASSWORD");
-      assertThat(member.run("get", "--user", "root:x", "k").err()).contains("authentication failed");
+      assertThat(member.run("get", "--user", "root:x", "k").err())
+          .contains("authentication failed");
       assertThat(member.run("get", "--user", "root:p:q", "k").out()).contains("secret");
       assertEquals(1, member.run("snapshot").code());
       assertEquals(0, member.run("snapshot", "--user", "root:p:q").code());
@@ -29,7 +32,10 @@ final class LoginTest {
   }
 
   private static void post(Fixture member, String path, String body) throws Exception {
-    HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + member.endpoint() + "/v3/auth/" + path)).POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))).build();
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + member.endpoint() + "/v3/auth/" + path))
+            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+            .build();
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       assertEquals(200, http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode());
     }

@@ -1,56 +1,69 @@
 package dev.balsa.server;
 
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.balsa.server.client.ClientTls;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import dev.balsa.etcd.election.ElectionProto;
-import dev.balsa.server.gateway.GatewayPaths;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcStream;
-import java.net.http.HttpClient;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import com.google.protobuf.util.JsonFormat;
-import dev.balsa.server.json.JsonValue;
-import dev.balsa.core.json.JsonWriter;
-import dev.balsa.etcd.lock.LockProto;
-import java.util.Map;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import com.google.protobuf.TextFormat;
+import com.google.protobuf.util.JsonFormat;
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.etcd.election.ElectionProto;
+import dev.balsa.etcd.lock.LockProto;
 import dev.balsa.etcd.rpc.RpcAuthProto;
 import dev.balsa.etcd.rpc.RpcClusterProto;
 import dev.balsa.etcd.rpc.RpcLeaseProto;
 import dev.balsa.etcd.rpc.RpcMaintenanceProto;
 import dev.balsa.etcd.rpc.RpcProto;
 import dev.balsa.etcd.rpc.RpcWatchProto;
-import java.util.SortedMap;
+import dev.balsa.server.client.ClientTls;
+import dev.balsa.server.client.GrpcClient;
+import dev.balsa.server.client.GrpcStream;
+import dev.balsa.server.gateway.GatewayPaths;
+import dev.balsa.server.json.JsonValue;
 import io.grpc.StatusRuntimeException;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.net.URI;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.TextFormat;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** Calls any method of etcd's API by its name, with a request in protobuf's text format. */
 public final class TextClient implements AutoCloseable {
   /** All methods of the proto files, by names such as KV/Put. */
   public static final Map<String, MethodDescriptor> METHODS =
-      Stream.of(RpcProto.getDescriptor(), RpcAuthProto.getDescriptor(), RpcClusterProto.getDescriptor(), RpcLeaseProto.getDescriptor(), RpcMaintenanceProto.getDescriptor(), RpcWatchProto.getDescriptor(), LockProto.getDescriptor(), ElectionProto.getDescriptor())
-      .flatMap(file -> file.getServices().stream()).flatMap(service -> service.getMethods().stream())
-      .collect(Collectors.toUnmodifiableMap(method -> method.getService().getName() + "/" + method.getName(), method -> method));
+      Stream.of(
+              RpcProto.getDescriptor(),
+              RpcAuthProto.getDescriptor(),
+              RpcClusterProto.getDescriptor(),
+              RpcLeaseProto.getDescriptor(),
+              RpcMaintenanceProto.getDescriptor(),
+              RpcWatchProto.getDescriptor(),
+              LockProto.getDescriptor(),
+              ElectionProto.getDescriptor())
+          .flatMap(file -> file.getServices().stream())
+          .flatMap(service -> service.getMethods().stream())
+          .collect(
+              Collectors.toUnmodifiableMap(
+                  method -> method.getService().getName() + "/" + method.getName(),
+                  method -> method));
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** The fields of a message by paths such as kvs.0.key. An error has the fields code and message. */
+  /**
+   * The fields of a message by paths such as kvs.0.key. An error has the fields code and message.
+   */
   public record Answer(SortedMap<String, String> fields) {
     static Answer of(String json) {
       Answer answer = new Answer(new TreeMap<>());
@@ -60,9 +73,14 @@ public final class TextClient implements AutoCloseable {
 
     private void add(String path, JsonValue value) {
       switch (value) {
-        case JsonValue.Obj object when !object.members().isEmpty() -> object.members().forEach((name, member) -> add(path.isEmpty() ? name : path + "." + name, member));
+        case JsonValue.Obj object when !object.members().isEmpty() ->
+            object
+                .members()
+                .forEach((name, member) -> add(path.isEmpty() ? name : path + "." + name, member));
         case JsonValue.Array array -> {
-          for (int i = 0; i < array.elements().size(); i++) { add(path + "." + i, array.elements().get(i)); }
+          for (int i = 0; i < array.elements().size(); i++) {
+            add(path + "." + i, array.elements().get(i));
+          }
         }
         case JsonValue.Text text -> fields.put(path, text.value());
         case JsonValue.Num number -> fields.put(path, number.literal());
@@ -71,13 +89,20 @@ public final class TextClient implements AutoCloseable {
       }
     }
 
-    public String get(String path) { return fields.getOrDefault(path, ""); }
+    public String get(String path) {
+      return fields.getOrDefault(path, "");
+    }
 
-    public long number(String path) { return Long.parseLong(fields.getOrDefault(path, "0")); }
+    public long number(String path) {
+      return Long.parseLong(fields.getOrDefault(path, "0"));
+    }
 
     /** The text of the error, or the reason for which a watch was cancelled; else empty. */
     public String error() {
-      return get("message") + get("cancel_reason") + get("error.message") + get("result.cancel_reason");
+      return get("message")
+          + get("cancel_reason")
+          + get("error.message")
+          + get("result.cancel_reason");
     }
   }
 
@@ -89,7 +114,9 @@ public final class TextClient implements AutoCloseable {
     this.address = address;
     this.token = token;
     grpc = new GrpcClient(address, tls);
-    if (token != null) { grpc.header("token", token); }
+    if (token != null) {
+      grpc.header("token", token);
+    }
   }
 
   /** The first answer, by gRPC. */
@@ -112,9 +139,14 @@ public final class TextClient implements AutoCloseable {
 
   public GrpcStream<Message> open(String method, Message request) {
     MethodDescriptor described = describe(method);
-    GrpcStream<Message> stream = grpc.open(described.getService().getFullName() + "/" + described.getName(), DynamicMessage.getDefaultInstance(described.getOutputType()));
+    GrpcStream<Message> stream =
+        grpc.open(
+            described.getService().getFullName() + "/" + described.getName(),
+            DynamicMessage.getDefaultInstance(described.getOutputType()));
     stream.send(request);
-    if (!described.isClientStreaming()) { stream.halfClose(); }
+    if (!described.isClientStreaming()) {
+      stream.halfClose();
+    }
     return stream;
   }
 
@@ -123,7 +155,11 @@ public final class TextClient implements AutoCloseable {
       return Answer.of(json(EtcdCalls.next(stream)));
     } catch (StatusRuntimeException failed) {
       io.grpc.Status status = failed.getStatus();
-      return Answer.of(new JsonWriter().number("code", status.getCode().value()).text("message", String.valueOf(status.getDescription())).end());
+      return Answer.of(
+          new JsonWriter()
+              .number("code", status.getCode().value())
+              .text("message", String.valueOf(status.getDescription()))
+              .end());
     }
   }
 
@@ -134,23 +170,32 @@ public final class TextClient implements AutoCloseable {
 
   /** The first line of an answer in JSON, with its status under the path http. */
   public Answer http(String method, String path, String body) {
-try {
-// The JDK's newer client fails on the trailers that etcd sends.
-var http = (java.net.HttpURLConnection) URI.create("http://127.0.0.1:" + address.getPort() + path).toURL().openConnection();
-http.setReadTimeout((int) TIMEOUT.toMillis());
-if (token != null) { http.setRequestProperty("Authorization", token); }
-if (method.equals("POST")) {
-http.setDoOutput(true);
-http.getOutputStream().write(body.getBytes(UTF_8));
-}
-int status = http.getResponseCode();
-try (BufferedReader lines = new BufferedReader(new InputStreamReader(status == 200 ? http.getInputStream() : http.getErrorStream(), UTF_8))) {
-Answer answer = Answer.of(lines.readLine());
-answer.fields().put("http", Integer.toString(status));
-return answer;
-}
-} catch (IOException e) { throw new UncheckedIOException(e); }
-}
+    try {
+      // The JDK's newer client fails on the trailers that etcd sends.
+      var http =
+          (java.net.HttpURLConnection)
+              URI.create("http://127.0.0.1:" + address.getPort() + path).toURL().openConnection();
+      http.setReadTimeout((int) TIMEOUT.toMillis());
+      if (token != null) {
+        http.setRequestProperty("Authorization", token);
+      }
+      if (method.equals("POST")) {
+        http.setDoOutput(true);
+        http.getOutputStream().write(body.getBytes(UTF_8));
+      }
+      int status = http.getResponseCode();
+      try (BufferedReader lines =
+          new BufferedReader(
+              new InputStreamReader(
+                  status == 200 ? http.getInputStream() : http.getErrorStream(), UTF_8))) {
+        Answer answer = Answer.of(lines.readLine());
+        answer.fields().put("http", Integer.toString(status));
+        return answer;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   public static Message request(String method, String text) {
     DynamicMessage.Builder request = DynamicMessage.newBuilder(describe(method).getInputType());
@@ -162,7 +207,9 @@ return answer;
     return request.build();
   }
 
-  private static MethodDescriptor describe(String method) { return Objects.requireNonNull(METHODS.get(method), method); }
+  private static MethodDescriptor describe(String method) {
+    return Objects.requireNonNull(METHODS.get(method), method);
+  }
 
   private static String json(Message message) {
     try {
@@ -173,5 +220,7 @@ return answer;
   }
 
   @Override
-  public void close() { grpc.close(); }
+  public void close() {
+    grpc.close();
+  }
 }

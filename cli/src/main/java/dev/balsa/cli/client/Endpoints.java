@@ -1,7 +1,5 @@
 package dev.balsa.cli.client;
 
-import org.jspecify.annotations.Nullable;
-import dev.balsa.server.client.GatewayException;
 import dev.balsa.Member;
 import dev.balsa.cli.Failure;
 import dev.balsa.lab.LabNodeArguments;
@@ -9,6 +7,7 @@ import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
+import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.process.ExitCode;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -41,8 +41,13 @@ public final class Endpoints {
   private double timeoutSeconds = 10;
 
   @Mixin private ClientTlsArguments security = new ClientTlsArguments();
-@Option(names = "--user", paramLabel = "NAME:PASSWORD", defaultValue = "${env:BALSA_USER}", description = "Log in as this user (default: BALSA_USER, which other processes cannot see).")
-private @Nullable String user;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME:PASSWORD",
+      defaultValue = "${env:BALSA_USER}",
+      description = "Log in as this user (default: BALSA_USER, which other processes cannot see).")
+  private @Nullable String user;
 
   /** Whether any were named on the command line. */
   public boolean areNamed() {
@@ -90,23 +95,23 @@ private @Nullable String user;
 
   /** A client of some of them. */
   GatewayClient client(List<InetSocketAddress> addresses) {
-if (user != null && !user.isEmpty() && !user.contains(":")) {
-throw new IllegalArgumentException("--user has no password; write NAME:PASSWORD");
-}
-GatewayClient client = anonymousClient(addresses);
-if (user != null && !user.isEmpty()) {
-String[] parts = user.split(":", 2);
-try {
-client.login(parts[0], parts[1]);
-} catch (GatewayException failed) {
-client.close();
-throw failed;
-}
-}
-return client;
-}
+    if (user != null && !user.isEmpty() && !user.contains(":")) {
+      throw new IllegalArgumentException("--user has no password; write NAME:PASSWORD");
+    }
+    GatewayClient client = anonymousClient(addresses);
+    if (user != null && !user.isEmpty()) {
+      String[] parts = user.split(":", 2);
+      try {
+        client.login(parts[0], parts[1]);
+      } catch (GatewayException failed) {
+        client.close();
+        throw failed;
+      }
+    }
+    return client;
+  }
 
-private GatewayClient anonymousClient(List<InetSocketAddress> addresses) {
+  private GatewayClient anonymousClient(List<InetSocketAddress> addresses) {
     if (!(timeoutSeconds >= 0.001 && timeoutSeconds <= 3600)) {
       throw new IllegalArgumentException(
           "--timeout is " + timeoutSeconds + "; it must be from 0.001 to 3600 seconds");

@@ -33,7 +33,7 @@ final class EndpointFailover implements AutoCloseable {
   private final LongConsumer pauseNanos;
   private final List<IdleConnections> idle;
   private volatile int preferred;
-volatile @Nullable String token;
+  volatile @Nullable String token;
 
   EndpointFailover(
       List<InetSocketAddress> endpoints,
@@ -54,7 +54,7 @@ volatile @Nullable String token;
     this.pauseNanos = other.pauseNanos;
     this.idle = other.idle;
     this.preferred = other.preferred;
-this.token = other.token;
+    this.token = other.token;
   }
 
   /** The same endpoints and connections with other settings. */

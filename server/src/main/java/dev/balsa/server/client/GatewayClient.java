@@ -1,11 +1,11 @@
 package dev.balsa.server.client;
 
-import dev.balsa.core.json.JsonWriter;
-import dev.balsa.kv.requests.KvError;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutResponse;
 import dev.balsa.kv.requests.RangeRequest;
@@ -91,17 +91,24 @@ public final class GatewayClient implements AutoCloseable {
     return new GatewayClient(this, settings);
   }
 
-  /** Logs in, and sends the token with all later requests. Does nothing while authentication is off. */
-public void login(String user, String password) {
-String body = new JsonWriter().text("name", user).text("password", password).end();
-try {
-failover.token = wrote(failover.ask("/v3/auth/authenticate", body, false), json -> JsonValue.parse(json).get("token").text());
-} catch (GatewayException.Refused refused) {
-if (!KvError.AUTH_NOT_ENABLED.text().equals(refused.getMessage())) { throw refused; }
-}
-}
+  /**
+   * Logs in, and sends the token with all later requests. Does nothing while authentication is off.
+   */
+  public void login(String user, String password) {
+    String body = new JsonWriter().text("name", user).text("password", password).end();
+    try {
+      failover.token =
+          wrote(
+              failover.ask("/v3/auth/authenticate", body, false),
+              json -> JsonValue.parse(json).get("token").text());
+    } catch (GatewayException.Refused refused) {
+      if (!KvError.AUTH_NOT_ENABLED.text().equals(refused.getMessage())) {
+        throw refused;
+      }
+    }
+  }
 
-/** Writes a key. */
+  /** Writes a key. */
   public ServerReply<PutResponse> put(PutRequest request) {
     return kv("/v3/kv/put", RequestJson.put(request), true, ResponseJson::put);
   }
@@ -243,7 +250,8 @@ if (!KvError.AUTH_NOT_ENABLED.text().equals(refused.getMessage())) { throw refus
   public void events(
       InetSocketAddress endpoint, long after, boolean heartbeats, Predicate<String> reader) {
     try (HttpConnection connection = failover.open(endpoint, failover.deadlineNanos())) {
-      connection.send("GET", "/events?after=" + after + "&heartbeats=" + heartbeats, "", failover.token);
+      connection.send(
+          "GET", "/events?after=" + after + "&heartbeats=" + heartbeats, "", failover.token);
       HttpReply reply = connection.lines(failover.deadlineNanos(), reader);
       if (reply.status() != 200) {
         throw EndpointFailover.notDone(endpoint, true, reply.text());

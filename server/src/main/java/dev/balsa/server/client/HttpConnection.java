@@ -116,7 +116,7 @@ final class HttpConnection implements AutoCloseable {
             + " HTTP/1.1\r\nHost: "
             + host
             + (token == null ? "" : "\r\nAuthorization: " + token)
-+ "\r\nContent-Type: application/json\r\nContent-Length: "
+            + "\r\nContent-Type: application/json\r\nContent-Length: "
             + bytes.length
             + "\r\n\r\n";
     byte[] headBytes = head.getBytes(StandardCharsets.ISO_8859_1);

@@ -1,6 +1,5 @@
 package dev.balsa.server.gateway;
 
-import dev.balsa.server.rpc.RpcMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -11,7 +10,7 @@ public final class GatewayPaths {
 
   /** All paths of a method such as {@code KV/Put}; none if it is for gRPC only. */
   public static List<String> of(String method) {
-return endings(method).stream()
+    return endings(method).stream()
         .flatMap(ending -> Stream.of("/v3/" + ending, "/v3beta/" + ending))
         .toList();
   }

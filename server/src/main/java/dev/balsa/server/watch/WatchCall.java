@@ -231,7 +231,10 @@ final class WatchCall
           message.setCreated(true).setCanceled(true).setCancelReason(refused.reason());
       case WatchResponse.Canceled _ -> message.setCanceled(true).setCancelReason(cancelReason);
       case WatchResponse.Compacted end ->
-          message.setCanceled(true).setCompactRevision(end.compactRevision()).setHeader(store.header(0));
+          message
+              .setCanceled(true)
+              .setCompactRevision(end.compactRevision())
+              .setHeader(store.header(0));
       case WatchResponse.Progress _, WatchResponse.Events _ -> {}
     }
     cancelReason = "";

@@ -1,43 +1,45 @@
 package dev.balsa.server.auth;
 
-import java.util.Base64;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.server.ServedMember;
+import dev.balsa.server.TextClient;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.ClientTls;
-import dev.balsa.kv.Commands;
-import java.time.Duration;
-import java.nio.file.Files;
 import dev.balsa.server.client.GatewayClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Instant;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import dev.balsa.kv.requests.KvError;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.Request;
-import dev.balsa.net.Security;
-import dev.balsa.server.ServedMember;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import dev.balsa.server.TextClient;
-import dev.balsa.kv.requests.TickRequest;
-import dev.balsa.net.tls.TlsFiles;
-import dev.balsa.net.tls.TrialAuthority;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.security.spec.ECGenParameterSpec;
+
 /** Passwords, both kinds of tokens, and certificates. */
 final class CredentialsTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
@@ -54,10 +56,19 @@ final class CredentialsTest {
     assertNull(jwt.verify(token, NOW.plusSeconds(300)));
     String[] parts = token.split("\\.", 3);
     String asRoot = encode("{\"username\":\"root\",\"revision\":5}");
-    for (String forged : List.of("", "..", "a.b.!", token + ".", parts[0] + "." + asRoot + "." + parts[2], encode("{\"alg\":\"none\"}") + "." + asRoot + ".", parts[0] + "." + asRoot + "." + "A".repeat(parts[2].length()))) {
+    for (String forged :
+        List.of(
+            "",
+            "..",
+            "a.b.!",
+            token + ".",
+            parts[0] + "." + asRoot + "." + parts[2],
+            encode("{\"alg\":\"none\"}") + "." + asRoot + ".",
+            parts[0] + "." + asRoot + "." + "A".repeat(parts[2].length()))) {
       assertNull(jwt.verify(forged, NOW), forged);
     }
-    JsonWebTokens publicKeyAsSecret = JsonWebTokens.read("HS256", directory.resolve("public"), null, Duration.ofMinutes(5));
+    JsonWebTokens publicKeyAsSecret =
+        JsonWebTokens.read("HS256", directory.resolve("public"), null, Duration.ofMinutes(5));
     assertNull(jwt.verify(Objects.requireNonNull(publicKeyAsSecret.sign(ANN, NOW)), NOW));
   }
 
@@ -65,21 +76,30 @@ final class CredentialsTest {
   void keysThatDoNotBelongTogetherAreRefused() throws Exception {
     jwt("ES256");
     Path other = Files.move(directory.resolve("public"), directory.resolve("other"));
-    assertThatThrownBy(() -> JsonWebTokens.read("none", null, other, Duration.ZERO)).hasMessageContaining("sign-method");
+    assertThatThrownBy(() -> JsonWebTokens.read("none", null, other, Duration.ZERO))
+        .hasMessageContaining("sign-method");
     jwt("ES256");
-    assertThatThrownBy(() -> JsonWebTokens.read("ES256", directory.resolve("private"), other, Duration.ZERO)).hasMessageContaining("is not the public key of");
+    assertThatThrownBy(
+            () -> JsonWebTokens.read("ES256", directory.resolve("private"), other, Duration.ZERO))
+        .hasMessageContaining("is not the public key of");
   }
 
   @Test
   void aSignedTokenServesUntilUsersOrRolesChange() throws Exception {
-    try (SecuredMember member = new SecuredMember(directory, new AuthSettings(jwt("ES256"), 300, 4, false))) {
+    try (SecuredMember member =
+        new SecuredMember(directory, new AuthSettings(jwt("ES256"), 300, 4, false))) {
       TextClient ann = member.login("ann");
       ann.done("KV/Put", "key:'a'");
       assertEquals("", ann.askJson("KV/Range", "key:'a'").error());
       member.login("root").done("Auth/RoleAdd", "name:'other'");
       assertEquals(KvError.AUTH_OLD_REVISION.text(), ann.ask("KV/Put", "key:'a'").error());
       assertEquals(KvError.AUTH_OLD_REVISION.text(), ann.ask("KV/Range", "key:'a'").error());
-      assertEquals(16, member.client(member.running.address(), null, "a.b.c").ask("KV/Range", "key:'a'").number("code"));
+      assertEquals(
+          16,
+          member
+              .client(member.running.address(), null, "a.b.c")
+              .ask("KV/Range", "key:'a'")
+              .number("code"));
     }
   }
 
@@ -101,20 +121,26 @@ final class CredentialsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theCommonNameIsTheUserIfTheMemberIsToldSo(boolean told) throws Exception {
-    TrialAuthority authority = TrialAuthority.create("ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
+    TrialAuthority authority =
+        TrialAuthority.create(
+            "ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
     Path ca = directory.resolve("ca.crt");
     authority.write(ca);
     authority.issue("ann", "", List.of("localhost", "127.0.0.1")).write(directory, "ann");
     TlsFiles files = TlsFiles.of(directory.resolve("ann.crt"), directory.resolve("ann.key"), ca);
     ClientTls tls = ClientTls.of(ca, files.certificate(), files.key());
-    try (SecuredMember member = new SecuredMember(directory, new AuthSettings(null, 300, 4, told))) {
-      InetSocketAddress port = member.running.server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), new Security.Tls(files));
+    try (SecuredMember member =
+        new SecuredMember(directory, new AuthSettings(null, 300, 4, told))) {
+      InetSocketAddress port =
+          member.running.server.listen(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), new Security.Tls(files));
       TextClient ann = member.client(port, tls, null);
       assertEquals(told ? 0 : 3, ann.ask("KV/Put", "key:'a'").number("code"));
       assertEquals(told ? 7 : 3, ann.ask("KV/Put", "key:'b'").number("code"));
       assertEquals(16, member.client(port, tls, "forged").ask("KV/Put", "key:'a'").number("code"));
       try (GatewayClient json = new GatewayClient(List.of(port), ClientSettings.STANDARD, tls)) {
-        assertThatThrownBy(() -> json.range(RangeRequest.of(Bytes.utf8("a")))).hasMessage(KvError.USER_EMPTY.text());
+        assertThatThrownBy(() -> json.range(RangeRequest.of(Bytes.utf8("a"))))
+            .hasMessage(KvError.USER_EMPTY.text());
       }
     }
   }
@@ -126,23 +152,46 @@ final class CredentialsTest {
     assertThat(hash.utf8()).startsWith("$2a$04$");
     assertTrue(passwords.matches("p", hash, 0));
     assertEquals(false, passwords.matches("q", hash, 0));
-    for (Bytes other : List.of(passwords.hash("q"), Bytes.EMPTY, Bytes.utf8("$2a$99$" + "a".repeat(53)), Bytes.utf8("$2a$04$" + "!".repeat(53)), hash.slice(0, 20))) {
+    for (Bytes other :
+        List.of(
+            passwords.hash("q"),
+            Bytes.EMPTY,
+            Bytes.utf8("$2a$99$" + "a".repeat(53)),
+            Bytes.utf8("$2a$04$" + "!".repeat(53)),
+            hash.slice(0, 20))) {
       assertEquals(false, passwords.matches("p", other, 0));
     }
-    assertTrue(passwords.matches(Passwords.significant("x".repeat(100)), passwords.hash("x".repeat(72)), 0));
+    assertTrue(
+        passwords.matches(
+            Passwords.significant("x".repeat(100)), passwords.hash("x".repeat(72)), 0));
   }
 
   private JsonWebTokens jwt(String method) throws Exception {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance(method.startsWith("HS") ? "EC" : new SignMethod(method).keyAlgorithm());
-    if (generator.getAlgorithm().equals("EC")) { generator.initialize(new ECGenParameterSpec("secp256r1")); }
-    if (generator.getAlgorithm().equals("RSA")) { generator.initialize(1024); }
+    KeyPairGenerator generator =
+        KeyPairGenerator.getInstance(
+            method.startsWith("HS") ? "EC" : new SignMethod(method).keyAlgorithm());
+    if (generator.getAlgorithm().equals("EC")) {
+      generator.initialize(new ECGenParameterSpec("secp256r1"));
+    }
+    if (generator.getAlgorithm().equals("RSA")) {
+      generator.initialize(1024);
+    }
     KeyPair pair = generator.generateKeyPair();
-    return JsonWebTokens.read(method, pem("private", pair.getPrivate().getEncoded()), pem("public", pair.getPublic().getEncoded()), Duration.ofMinutes(5));
+    return JsonWebTokens.read(
+        method,
+        pem("private", pair.getPrivate().getEncoded()),
+        pem("public", pair.getPublic().getEncoded()),
+        Duration.ofMinutes(5));
   }
 
   private Path pem(String kind, byte[] key) throws IOException {
-    return Files.writeString(directory.resolve(kind), "-----BEGIN %1$S KEY-----\n%2$s\n-----END %1$S KEY-----\n".formatted(kind, Base64.getEncoder().encodeToString(key)));
+    return Files.writeString(
+        directory.resolve(kind),
+        "-----BEGIN %1$S KEY-----\n%2$s\n-----END %1$S KEY-----\n"
+            .formatted(kind, Base64.getEncoder().encodeToString(key)));
   }
 
-  private static String encode(String json) { return Base64.getUrlEncoder().withoutPadding().encodeToString(json.getBytes(UTF_8)); }
+  private static String encode(String json) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(json.getBytes(UTF_8));
+  }
 }

@@ -1,27 +1,30 @@
 package dev.balsa.server.auth;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import dev.balsa.server.gateway.GatewayPaths;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.Message;
+import dev.balsa.kv.Store;
+import dev.balsa.server.TextClient;
 import dev.balsa.server.client.GrpcStream;
+import dev.balsa.server.gateway.GatewayPaths;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
-import com.google.protobuf.Message;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
-import dev.balsa.kv.Store;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import dev.balsa.server.TextClient;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+
 /** No method and no path gives a client more than its roles allow. */
 final class PermissionsTest {
   private static final String DENIED = "etcdserver: permission denied";
   private static final String NO_USER = "etcdserver: user name is empty";
   private static final Set<String> OPEN = Set.of("Auth/Authenticate", "Auth/AuthStatus");
-  private static final Set<String> FOR_EVERY_USER = Set.of("Lease/LeaseGrant", "Cluster/MemberList", "Maintenance/Status");
+  private static final Set<String> FOR_EVERY_USER =
+      Set.of("Lease/LeaseGrant", "Cluster/MemberList", "Maintenance/Status");
 
   @TempDir Path directory;
   private SecuredMember member;
@@ -36,18 +39,22 @@ final class PermissionsTest {
   }
 
   @AfterEach
-  void stop() { member.close(); }
+  void stop() {
+    member.close();
+  }
 
   /** A request for root's key or lease, if the method can name one. */
   private static String attack(String method) {
     return switch (method) {
-      case "KV/Range", "KV/RangeStream", "KV/Put", "KV/DeleteRange", "Lock/Unlock" -> "key:'secret/7'";
+      case "KV/Range", "KV/RangeStream", "KV/Put", "KV/DeleteRange", "Lock/Unlock" ->
+          "key:'secret/7'";
       case "KV/Txn" -> "success{request_txn{compare{key:'secret/7'}}}";
       case "Watch/Watch" -> "create_request{key:'a' range_end:'\\000'}";
       case "Lease/LeaseGrant" -> "TTL:1000";
       case "Lease/LeaseRevoke", "Lease/LeaseKeepAlive" -> "ID:7";
       case "Lease/LeaseTimeToLive" -> "ID:7 keys:true";
-      case "Lock/Lock", "Election/Campaign", "Election/Leader", "Election/Observe" -> "name:'secret'";
+      case "Lock/Lock", "Election/Campaign", "Election/Leader", "Election/Observe" ->
+          "name:'secret'";
       case "Election/Proclaim", "Election/Resign" -> "leader{name:'a' key:'secret/7' rev:2}";
       case "Maintenance/Alarm" -> "action:ACTIVATE alarm:NOSPACE";
       case "Auth/Authenticate", "Auth/UserChangePassword" -> "name:'ann' password:'p'";
@@ -76,12 +83,22 @@ final class PermissionsTest {
     }
   }
 
-  private static String text(TextClient.Answer answer) { return answer.error().replaceFirst("^rpc error: code = \\w+ desc = ", ""); }
+  private static String text(TextClient.Answer answer) {
+    return answer.error().replaceFirst("^rpc error: code = \\w+ desc = ", "");
+  }
 
   @Test
   void balsasOwnPathsNeedRoot() {
     TextClient ann = member.login("ann");
-    for (String path : List.of("members/add", "members/promote", "members/remove", "members/replace", "members/move", "snapshot", "transfer")) {
+    for (String path :
+        List.of(
+            "members/add",
+            "members/promote",
+            "members/remove",
+            "members/replace",
+            "members/move",
+            "snapshot",
+            "transfer")) {
       assertEquals(NO_USER, member.anonymous.http("POST", "/balsa/" + path, "{}").error(), path);
       assertEquals(DENIED, ann.http("POST", "/balsa/" + path, "{}").error(), path);
     }
@@ -94,7 +111,22 @@ final class PermissionsTest {
   void aMemberThatDoesNotKnowOfAuthenticationYetLetsNoStrangerIn() throws IOException {
     Store lagging = new Store();
     TextClient stranger = member.client(member.laggingPort(lagging), null, null);
-    for (String method : List.of("KV/Put", "KV/Range", "KV/RangeStream", "KV/Txn", "KV/Compact", "Lease/LeaseRevoke", "Lease/LeaseTimeToLive", "Election/Leader", "Auth/AuthDisable", "Auth/UserList", "Cluster/MemberAdd", "Cluster/MemberRemove", "Maintenance/MoveLeader", "Maintenance/Alarm")) {
+    for (String method :
+        List.of(
+            "KV/Put",
+            "KV/Range",
+            "KV/RangeStream",
+            "KV/Txn",
+            "KV/Compact",
+            "Lease/LeaseRevoke",
+            "Lease/LeaseTimeToLive",
+            "Election/Leader",
+            "Auth/AuthDisable",
+            "Auth/UserList",
+            "Cluster/MemberAdd",
+            "Cluster/MemberRemove",
+            "Maintenance/MoveLeader",
+            "Maintenance/Alarm")) {
       SecuredMember.copy(new Store().view(), lagging);
       assertEquals(NO_USER, stranger.ask(method, attack(method)).error(), method);
     }
@@ -113,9 +145,16 @@ final class PermissionsTest {
     SecuredMember.copy(member.running.member.store().view(), lagging);
     InetSocketAddress port = member.laggingPort(lagging);
     member.client(port, null, member.token("ann")).done("KV/Range", "key:'a' serializable:true");
-    try (var watch = member.client(port, null, member.token("ann")).open("Watch/Watch", TextClient.request("Watch/Watch", "create_request{key:'a' watch_id:1}"))) {
+    try (var watch =
+        member
+            .client(port, null, member.token("ann"))
+            .open(
+                "Watch/Watch",
+                TextClient.request("Watch/Watch", "create_request{key:'a' watch_id:1}"))) {
       watch.send(TextClient.request("Watch/Watch", "cancel_request{watch_id:1}"));
-      assertThat(TextClient.next(watch).fields()).containsKey("created").doesNotContainKey("canceled");
+      assertThat(TextClient.next(watch).fields())
+          .containsKey("created")
+          .doesNotContainKey("canceled");
       assertThat(TextClient.next(watch).fields()).containsKey("canceled");
     }
   }
@@ -124,7 +163,8 @@ final class PermissionsTest {
   void streamsOutliveTheirTokenAndEndWithTheirPermission() {
     TextClient ann = member.login("ann");
     root.done("KV/Put", "key:'a/1'");
-    try (var watch = open(ann, "Watch/Watch", "create_request{key:'a/1'}"); var observer = open(ann, "Election/Observe", "name:'a'")) {
+    try (var watch = open(ann, "Watch/Watch", "create_request{key:'a/1'}");
+        var observer = open(ann, "Election/Observe", "name:'a'")) {
       root.done("Auth/UserChangePassword", "name:'ann' password:'q'");
       root.done("KV/Put", "key:'a/1'");
       assertEquals(2, TextClient.next(watch).number("events.0.kv.version"));

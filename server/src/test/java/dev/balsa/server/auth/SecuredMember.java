@@ -1,27 +1,31 @@
 package dev.balsa.server.auth;
 
-import java.util.ArrayList;
-import dev.balsa.server.BalsaServer;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import dev.balsa.core.Bytes;
-import dev.balsa.server.client.ClientTls;
-import dev.balsa.server.events.EventHub;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
+import dev.balsa.server.BalsaServer;
 import dev.balsa.server.Replica;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.ServedMember;
 import dev.balsa.server.ServerSettings;
-import dev.balsa.kv.Store;
-import dev.balsa.kv.StoreView;
 import dev.balsa.server.TextClient;
+import dev.balsa.server.client.ClientTls;
+import dev.balsa.server.events.EventHub;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
-/** A member with the users root and ann, whose password is p. Ann may read and write the keys that begin with a. */
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member with the users root and ann, whose password is p. Ann may read and write the keys that
+ * begin with a.
+ */
 final class SecuredMember implements AutoCloseable {
   static final AuthSettings QUICK = new AuthSettings(null, 300, 4, false);
   static final String ANNS_KEYS = "key:'a' range_end:'b'";
@@ -39,13 +43,18 @@ final class SecuredMember implements AutoCloseable {
       anonymous.done("Auth/RoleAdd", "name:'" + name + "'");
       anonymous.done("Auth/UserGrantRole", "user:'" + name + "' role:'" + name + "'");
     }
-    anonymous.done("Auth/RoleGrantPermission", "name:'ann' perm{permType:READWRITE " + ANNS_KEYS + "}");
+    anonymous.done(
+        "Auth/RoleGrantPermission", "name:'ann' perm{permType:READWRITE " + ANNS_KEYS + "}");
     anonymous.done("Auth/AuthEnable", "");
   }
 
-  String token(String user) { return anonymous.done("Auth/Authenticate", "name:'" + user + "' password:'p'").get("token"); }
+  String token(String user) {
+    return anonymous.done("Auth/Authenticate", "name:'" + user + "' password:'p'").get("token");
+  }
 
-  TextClient login(String user) { return client(running.address(), null, token(user)); }
+  TextClient login(String user) {
+    return client(running.address(), null, token(user));
+  }
 
   TextClient client(InetSocketAddress address, @Nullable ClientTls tls, @Nullable String token) {
     TextClient client = new TextClient(address, tls, token);
@@ -53,17 +62,34 @@ final class SecuredMember implements AutoCloseable {
     return client;
   }
 
-  ServedMember served() { return ServedMember.of(running.member, new EventHub(1, Bytes::utf8)); }
+  ServedMember served() {
+    return ServedMember.of(running.member, new EventHub(1, Bytes::utf8));
+  }
 
-  /** A port whose store catches up only for a linearizable read, as that of a slow follower does. */
+  /**
+   * A port whose store catches up only for a linearizable read, as that of a slow follower does.
+   */
   InetSocketAddress laggingPort(Store lagging) throws IOException {
     ServedMember real = served();
-    Replica replica = (Replica) Proxy.newProxyInstance(Replica.class.getClassLoader(), new Class<?>[] {Replica.class}, (proxy, method, arguments) -> {
-      if (method.getName().equals("read")) { copy(real.store().view(), lagging); }
-      return method.invoke(real.replica(), arguments);
-    });
-    ServedMember behind = new ServedMember(real.who(), replica, lagging, real.limits(), real.links(), real.events());
-    BalsaServer server = BalsaServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), behind, ServerSettings.STANDARD);
+    Replica replica =
+        (Replica)
+            Proxy.newProxyInstance(
+                Replica.class.getClassLoader(),
+                new Class<?>[] {Replica.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("read")) {
+                    copy(real.store().view(), lagging);
+                  }
+                  return method.invoke(real.replica(), arguments);
+                });
+    ServedMember behind =
+        new ServedMember(
+            real.who(), replica, lagging, real.limits(), real.links(), real.events(), real.calls());
+    BalsaServer server =
+        BalsaServer.start(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            behind,
+            ServerSettings.STANDARD);
     closers.add(server::close);
     return server.boundAddress();
   }
@@ -75,5 +101,7 @@ final class SecuredMember implements AutoCloseable {
   }
 
   @Override
-  public void close() { closers.reversed().forEach(Runnable::run); }
+  public void close() {
+    closers.reversed().forEach(Runnable::run);
+  }
 }

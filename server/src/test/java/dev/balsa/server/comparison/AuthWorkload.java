@@ -1,7 +1,8 @@
 package dev.balsa.server.comparison;
 
-import java.util.function.BiConsumer;
 import java.util.List;
+import java.util.function.BiConsumer;
+
 /** Random requests for users and roles, and calls of users with random permissions. */
 final class AuthWorkload {
   private static final String ROOT = "root";
@@ -11,12 +12,17 @@ final class AuthWorkload {
   private final RandomRequests random;
   private boolean enabled;
 
-  AuthWorkload(Comparison servers, RandomRequests random) { this.servers = servers; this.random = random; }
+  AuthWorkload(Comparison servers, RandomRequests random) {
+    this.servers = servers;
+    this.random = random;
+  }
 
   /** Administers users and roles, by turns with authentication off and on. */
   void administer(int steps) {
     for (int i = 1; i <= steps; i++) {
-      if (i % 200 == 50) { enable(); }
+      if (i % 200 == 50) {
+        enable();
+      }
       administerAs(!enabled ? Comparison.ANONYMOUS : random.chance(75) ? ROOT : user());
       if (i % 200 == 0) {
         servers.ask(ROOT, "Auth/AuthDisable", "");
@@ -29,9 +35,20 @@ final class AuthWorkload {
     String user = user();
     String role = random.oneOf("r0", "r1", "r0", "r1", ROOT, "");
     String password = user.equals(ROOT) ? "p" : random.oneOf("p", "p", "ü");
-    BiConsumer<String, String> ask = (method, request) -> ask(caller, "Auth/" + method, request.replace("USER", "'" + user + "'").replace("ROLE", "'" + role + "'"));
+    BiConsumer<String, String> ask =
+        (method, request) ->
+            ask(
+                caller,
+                "Auth/" + method,
+                request.replace("USER", "'" + user + "'").replace("ROLE", "'" + role + "'"));
     switch (random.below(21)) {
-      case 0, 1 -> ask.accept("UserAdd", "name:USER password:'" + password + "'" + random.maybe(user.equals(ROOT) ? 0 : 15, "options{no_password:true}"));
+      case 0, 1 ->
+          ask.accept(
+              "UserAdd",
+              "name:USER password:'"
+                  + password
+                  + "'"
+                  + random.maybe(user.equals(ROOT) ? 0 : 15, "options{no_password:true}"));
       case 2 -> ask.accept("UserDelete", "name:USER");
       case 3 -> {
         ask.accept("UserChangePassword", "name:USER password:'" + password + "'");
@@ -50,7 +67,10 @@ final class AuthWorkload {
     }
   }
 
-  /** The matrix of roles, ranges and calls: one user has two roles, which are drawn anew again and again. */
+  /**
+   * The matrix of roles, ranges and calls: one user has two roles, which are drawn anew again and
+   * again.
+   */
   void matrix(int cases) {
     enable();
     servers.ask(ROOT, "Auth/UserAdd", "name:'ann' password:'p'");
@@ -63,25 +83,35 @@ final class AuthWorkload {
         servers.ask(ROOT, "KV/Put", random.key() + " lease:1");
       }
       boolean sent;
-do { sent = call("ann"); } while (!sent);
+      do {
+        sent = call("ann");
+      } while (!sent);
     }
   }
 
-  private boolean call(String user) { return
-    switch (random.below(16)) {
+  private boolean call(String user) {
+    return switch (random.below(16)) {
       case 0, 1, 2, 3 -> ask(user, "KV/Range", random.range());
       case 4, 5, 6 -> ask(user, "KV/Put", random.put());
       case 7, 8 -> ask(user, "KV/DeleteRange", random.delete());
       case 9 -> ask(user, "Lease/LeaseRevoke", "ID:1");
-      case 10, 11 -> ask(user, "Watch/Watch", "create_request{" + random.key() + random.rangeEnd() + "}");
+      case 10, 11 ->
+          ask(user, "Watch/Watch", "create_request{" + random.key() + random.rangeEnd() + "}");
       default -> ask(user, "KV/Txn", txn());
     };
   }
 
   private String txn() {
     String keys = random.key() + random.rangeEnd();
-    String operation = random.oneOf("request_range{" + keys + "}", "request_put{" + random.key() + "}", "request_delete_range{" + keys + random.maybe(50, "prev_kv:true") + "}");
-    return random.maybe(60, "compare{" + random.key() + random.rangeEnd() + "} ") + random.oneOf("success{", "failure{") + operation + "}";
+    String operation =
+        random.oneOf(
+            "request_range{" + keys + "}",
+            "request_put{" + random.key() + "}",
+            "request_delete_range{" + keys + random.maybe(50, "prev_kv:true") + "}");
+    return random.maybe(60, "compare{" + random.key() + random.rangeEnd() + "} ")
+        + random.oneOf("success{", "failure{")
+        + operation
+        + "}";
   }
 
   private void drawRole(String role) {
@@ -94,8 +124,11 @@ do { sent = call("ann"); } while (!sent);
   }
 
   private void enable() {
-    List<String> repairs = List.of("UserAdd name:'root' password:'p'", "UserGrantRole user:'root' role:'root'");
-    for (int i = 0; !servers.ask(Comparison.ANONYMOUS, "Auth/AuthEnable", "").error().isEmpty(); i++) {
+    List<String> repairs =
+        List.of("UserAdd name:'root' password:'p'", "UserGrantRole user:'root' role:'root'");
+    for (int i = 0;
+        !servers.ask(Comparison.ANONYMOUS, "Auth/AuthEnable", "").error().isEmpty();
+        i++) {
       String[] repair = repairs.get(i).split(" ", 2);
       servers.ask(Comparison.ANONYMOUS, "Auth/" + repair[0], repair[1]);
     }
@@ -103,16 +136,27 @@ do { sent = call("ann"); } while (!sent);
     enabled = true;
   }
 
-  private String user() { return random.oneOf("ann", "bob", "ann", "bob", ROOT, ""); }
+  private String user() {
+    return random.oneOf("ann", "bob", "ann", "bob", ROOT, "");
+  }
 
-  private String permission() { return "perm{permType:" + random.below(3) + " " + keys() + "}"; }
+  private String permission() {
+    return "perm{permType:" + random.below(3) + " " + keys() + "}";
+  }
 
   /** Ranges that touch, overlap and leave gaps. */
   private String keys() {
-    return random.oneOf("key:'\\000' range_end:'a'", "key:'a'", "key:'a\\000' range_end:'b'", "key:'a/' range_end:'c'", "key:'b' range_end:'\\000'", "key:'\\377'");
+    return random.oneOf(
+        "key:'\\000' range_end:'a'",
+        "key:'a'",
+        "key:'a\\000' range_end:'b'",
+        "key:'a/' range_end:'c'",
+        "key:'b' range_end:'\\000'",
+        "key:'\\377'");
   }
 
   private boolean ask(String user, String method, String request) {
-return servers.offer(user, method, request, !method.equals("Watch/Watch") && random.chance(10)) != null;
+    return servers.offer(user, method, request, !method.equals("Watch/Watch") && random.chance(10))
+        != null;
   }
 }

@@ -1,29 +1,34 @@
 package dev.balsa.server.comparison;
 
+import dev.balsa.server.TextClient;
+import dev.balsa.server.TextClient.Answer;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.net.InetSocketAddress;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.SortedMap;
-import dev.balsa.server.TextClient;
 import java.util.TreeMap;
-import dev.balsa.server.TextClient.Answer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /** Two servers that get the same requests. The first unequal answer fails the test. */
 final class Comparison implements AutoCloseable {
   /** The name of the client without a token. */
   static final String ANONYMOUS = "";
 
   private static final int RECENT_MAX = 8;
-  private static final Pattern DRAWN = Pattern.compile("(?:.*\\.)?(?:cluster_id|member_id|raft_term|token)");
+  private static final Pattern DRAWN =
+      Pattern.compile("(?:.*\\.)?(?:cluster_id|member_id|raft_term|token)");
 
   /** A connection to each server. */
   record Clients(TextClient etcd, TextClient balsa) {
-    void close() { etcd.close(); balsa.close(); }
+    void close() {
+      etcd.close();
+      balsa.close();
+    }
   }
 
   final KnownDifferences known;
@@ -38,25 +43,47 @@ final class Comparison implements AutoCloseable {
     this.etcd = etcd;
     this.balsa = balsa;
     connect(ANONYMOUS, null, null);
-    known = new KnownDifferences(clients(ANONYMOUS).etcd().done("Maintenance/Status", "").get("version"));
+    known =
+        new KnownDifferences(
+            clients(ANONYMOUS).etcd().done("Maintenance/Status", "").get("version"));
   }
 
   /** A user who has not logged in is anonymous. */
-  Clients clients(String user) { return Objects.requireNonNull(clients.getOrDefault(user, clients.get(ANONYMOUS))); }
+  Clients clients(String user) {
+    return Objects.requireNonNull(clients.getOrDefault(user, clients.get(ANONYMOUS)));
+  }
 
-  long revision() { return revision; }
+  long revision() {
+    return revision;
+  }
 
   /** How often each error came; the empty text counts successes. */
-  Map<String, Integer> outcomes() { return outcomes; }
+  Map<String, Integer> outcomes() {
+    return outcomes;
+  }
 
   Answer ask(String user, String method, String request) {
-    return compare(user, method, request, clients(user).etcd().ask(method, request), clients(user).balsa().ask(method, request));
+    return compare(
+        user,
+        method,
+        request,
+        clients(user).etcd().ask(method, request),
+        clients(user).balsa().ask(method, request));
   }
 
   /** As {@link #ask}, for a random request; null if it is one of those that are known to differ. */
-@Nullable Answer offer(String user, String method, String request, boolean json) {
-if (known.avoids(user, method, request)) { return null; }
-return json ? compare(user, method, request, clients(user).etcd().askJson(method, request), clients(user).balsa().askJson(method, request)) : ask(user, method, request);
+  @Nullable Answer offer(String user, String method, String request, boolean json) {
+    if (known.avoids(user, method, request)) {
+      return null;
+    }
+    return json
+        ? compare(
+            user,
+            method,
+            request,
+            clients(user).etcd().askJson(method, request),
+            clients(user).balsa().askJson(method, request))
+        : ask(user, method, request);
   }
 
   void login(String user, String password) {
@@ -64,33 +91,52 @@ return json ? compare(user, method, request, clients(user).etcd().askJson(method
     String request = "name:'" + user + "' password:'" + password + "'";
     Answer expected = clients(ANONYMOUS).etcd().ask(method, request);
     Answer actual = clients(ANONYMOUS).balsa().ask(method, request);
-    if (expected.error().isEmpty()) { connect(user, expected.get("token"), actual.get("token")); }
+    if (expected.error().isEmpty()) {
+      connect(user, expected.get("token"), actual.get("token"));
+    }
     compare(ANONYMOUS, method, request, expected, actual);
   }
 
   private void connect(String user, @Nullable String etcdToken, @Nullable String balsaToken) {
-    Clients old = clients.put(user, new Clients(new TextClient(etcd, null, etcdToken), new TextClient(balsa, null, balsaToken)));
-    if (old != null) { old.close(); }
+    Clients old =
+        clients.put(
+            user,
+            new Clients(
+                new TextClient(etcd, null, etcdToken), new TextClient(balsa, null, balsaToken)));
+    if (old != null) {
+      old.close();
+    }
   }
 
   /** Returns etcd's answer. */
   Answer compare(String user, String method, String request, Answer expected, Answer actual) {
     recent.add("at revision " + revision + " " + user + " " + method + " " + request);
-    if (recent.size() > RECENT_MAX) { recent.remove(); }
+    if (recent.size() > RECENT_MAX) {
+      recent.remove();
+    }
     revision = Math.max(revision, expected.number("header.revision"));
     outcomes.merge(expected.error(), 1, Integer::sum);
     normalize(expected);
     normalize(actual);
-    if (!expected.equals(actual)) { known.excuse(method, request, expected, actual); }
     if (!expected.equals(actual)) {
-      if (Boolean.getBoolean("explore")) { System.out.println("DIFF " + method + " E" + only(expected, actual) + " B" + only(actual, expected) + " @@ " + recent.getLast()); if (expected.number("header.revision") == actual.number("header.revision") || expected.number("header.revision") * actual.number("header.revision") == 0) { return expected; } }
-      throw new AssertionError(String.join("\n", recent) + "\nonly etcd:  " + only(expected, actual) + "\nonly Balsa: " + only(actual, expected));
+      known.excuse(method, request, expected, actual);
+    }
+    if (!expected.equals(actual)) {
+
+      throw new AssertionError(
+          String.join("\n", recent)
+              + "\nonly etcd:  "
+              + only(expected, actual)
+              + "\nonly Balsa: "
+              + only(actual, expected));
     }
     return expected;
   }
 
   private static List<Map.Entry<String, String>> only(Answer answer, Answer other) {
-    return answer.fields().entrySet().stream().filter(field -> !other.fields().entrySet().contains(field)).toList();
+    return answer.fields().entrySet().stream()
+        .filter(field -> !other.fields().entrySet().contains(field))
+        .toList();
   }
 
   /** Hides the values of ids and times, and the order of lists that etcd takes from a hash map. */
@@ -108,5 +154,7 @@ return json ? compare(user, method, request, clients(user).etcd().askJson(method
   }
 
   @Override
-  public void close() { clients.values().forEach(Clients::close); }
+  public void close() {
+    clients.values().forEach(Clients::close);
+  }
 }

@@ -1,14 +1,16 @@
 package dev.balsa.server.comparison;
 
-import dev.balsa.server.auth.AuthSettings;
-import java.util.function.BiConsumer;
-import java.nio.file.Path;
-import dev.balsa.server.RunningMember;
-import dev.balsa.server.ServerSettings;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.server.RunningMember;
+import dev.balsa.server.ServerSettings;
+import dev.balsa.server.auth.AuthSettings;
+import java.nio.file.Path;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /**
  * Balsa answers as a real etcd does, but for ids, times and the {@link KnownDifferences}. System
  * properties: {@code balsa.etcd} names the program, {@code balsa.comparison.seed} the seed, and
@@ -40,11 +42,12 @@ final class EtcdComparisonTest {
 
   @Test
   void aDifferentValueFailsTheComparison() throws Exception {
-compare((servers, random) -> {
-servers.clients(Comparison.ANONYMOUS).etcd().done("KV/Put", "key:'k' value:'1'");
-servers.clients(Comparison.ANONYMOUS).balsa().done("KV/Put", "key:'k' value:'2'");
-assertThatThrownBy(() -> servers.ask(Comparison.ANONYMOUS, "KV/Range", "key:'k'")).hasMessageContaining("only Balsa: [kvs.0.value=Mg==]");
-});
+    compare((servers, random) -> {
+      servers.clients(Comparison.ANONYMOUS).etcd().done("KV/Put", "key:'k' value:'1'");
+      servers.clients(Comparison.ANONYMOUS).balsa().done("KV/Put", "key:'k' value:'2'");
+      assertThatThrownBy(() -> servers.ask(Comparison.ANONYMOUS, "KV/Range", "key:'k'"))
+          .hasMessageContaining("only Balsa: [kvs.0.value=Mg==]");
+    });
   }
 
   private void compare(BiConsumer<Comparison, RandomRequests> workload) throws Exception {
@@ -55,9 +58,15 @@ assertThatThrownBy(() -> servers.ask(Comparison.ANONYMOUS, "KV/Range", "key:'k'"
       System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
       workload.accept(servers, new RandomRequests(SEED, servers));
       int answers = servers.outcomes().values().stream().mapToInt(count -> count).sum();
-      System.out.println(answers + " answers, " + (servers.outcomes().size() - 1) + " kinds of errors");
-servers.known.counts().forEach((name, count) -> System.out.println("  known, " + count + " times: " + name));
-      assertThat(servers.outcomes().get("")).as("answers without an error").isGreaterThan(answers / 5);
+      System.out.println(
+          answers + " answers, " + (servers.outcomes().size() - 1) + " kinds of errors");
+      servers
+          .known
+          .counts()
+          .forEach((name, count) -> System.out.println("  known, " + count + " times: " + name));
+      assertThat(servers.outcomes().get(""))
+          .as("answers without an error")
+          .isGreaterThan(answers / 5);
     }
   }
 }

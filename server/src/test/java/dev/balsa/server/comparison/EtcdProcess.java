@@ -1,25 +1,38 @@
 package dev.balsa.server.comparison;
 
-import java.nio.file.Files;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.balsa.server.RunningMember;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import dev.balsa.server.RunningMember;
 import java.util.concurrent.TimeUnit;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 /** A real etcd of one member, on free ports. */
 final class EtcdProcess implements AutoCloseable {
   private static final String PROGRAM = System.getProperty("balsa.etcd", "etcd");
 
-  final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), RunningMember.freePort());
+  final InetSocketAddress address =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), RunningMember.freePort());
   private final Process process;
 
   /** Returns when etcd serves; skips the test if there is no etcd and none was named. */
   EtcdProcess(Path directory) throws IOException, InterruptedException {
     String url = "http://127.0.0.1:" + address.getPort();
     Path log = directory.resolve("etcd.log");
-    ProcessBuilder command = new ProcessBuilder(PROGRAM, "--data-dir=" + directory.resolve("etcd"), "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--listen-peer-urls=http://127.0.0.1:0", "--bcrypt-cost=4", "--unsafe-no-fsync", "--heartbeat-interval=20", "--election-timeout=200");
+    ProcessBuilder command =
+        new ProcessBuilder(
+            PROGRAM,
+            "--data-dir=" + directory.resolve("etcd"),
+            "--listen-client-urls=" + url,
+            "--advertise-client-urls=" + url,
+            "--listen-peer-urls=http://127.0.0.1:0",
+            "--bcrypt-cost=4",
+            "--unsafe-no-fsync",
+            "--heartbeat-interval=20",
+            "--election-timeout=200");
     try {
       process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     } catch (IOException missing) {
@@ -36,5 +49,7 @@ final class EtcdProcess implements AutoCloseable {
   }
 
   @Override
-  public void close() { process.destroyForcibly().onExit().join(); }
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
 }

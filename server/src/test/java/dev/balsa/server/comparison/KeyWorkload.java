@@ -1,8 +1,9 @@
 package dev.balsa.server.comparison;
 
+import dev.balsa.server.TextClient;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import dev.balsa.server.TextClient;
+
 /** Random requests for keys, history, leases and watches. */
 final class KeyWorkload {
   private final Comparison servers;
@@ -10,7 +11,10 @@ final class KeyWorkload {
   private final Deque<WatchPair> watches = new ArrayDeque<>();
   private long compacted = Long.MIN_VALUE;
 
-  KeyWorkload(Comparison servers, RandomRequests random) { this.servers = servers; this.random = random; }
+  KeyWorkload(Comparison servers, RandomRequests random) {
+    this.servers = servers;
+    this.random = random;
+  }
 
   void run(int steps) {
     for (int i = 0; i < steps; i++) {
@@ -27,7 +31,9 @@ final class KeyWorkload {
     servers.ask(Comparison.ANONYMOUS, "Maintenance/HashKV", "");
   }
 
-  /** The leases outlive the test, because two servers would not end one between the same requests. */
+  /**
+   * The leases outlive the test, because two servers would not end one between the same requests.
+   */
   private void lease() {
     String id = "ID:" + random.lease();
     switch (random.below(8)) {
@@ -35,22 +41,33 @@ final class KeyWorkload {
       case 1, 2 -> ask("Lease/LeaseTimeToLive", id + random.maybe(70, "keys:true"));
       case 3 -> ask("Lease/LeaseLeases", "");
       case 4 -> ask("Lease/LeaseKeepAlive", id);
-      default -> ask("Lease/LeaseGrant", id + " TTL:" + random.oneOf("100000", "200000", "9000000000", "9000000001"));
+      default ->
+          ask(
+              "Lease/LeaseGrant",
+              id + " TTL:" + random.oneOf("100000", "200000", "9000000000", "9000000001"));
     }
   }
 
   private void history() {
     long revision = random.revision() + (random.chance(20) ? 2 : 0);
-int kind = random.below(5);
-if (kind > 0 && servers.known.avoidsRevision(revision, compacted)) { return; }
-switch (kind) {
+    int kind = random.below(5);
+    if (kind > 0 && servers.known.avoidsRevision(revision, compacted)) {
+      return;
+    }
+    switch (kind) {
       case 0 -> {
         // Whether a compaction overtakes a watcher depends on time.
         finishWatches();
-        if (ask("KV/Compact", "physical:true revision:" + revision)) { compacted = revision; }
+        if (ask("KV/Compact", "physical:true revision:" + revision)) {
+          compacted = revision;
+        }
       }
-      case 1, 2 -> servers.ask(Comparison.ANONYMOUS, "Maintenance/HashKV", random.maybe(70, "revision:" + revision));
-      default -> watches.add(new WatchPair(servers, random, random.chance(30) ? 0 : Math.max(0, revision)));
+      case 1, 2 ->
+          servers.ask(
+              Comparison.ANONYMOUS, "Maintenance/HashKV", random.maybe(70, "revision:" + revision));
+      default ->
+          watches.add(
+              new WatchPair(servers, random, random.chance(30) ? 0 : Math.max(0, revision)));
     }
   }
 
@@ -60,8 +77,9 @@ switch (kind) {
   }
 
   /** Returns whether the request was done. */
-private boolean ask(String method, String request) {
-TextClient.Answer answer = servers.offer(Comparison.ANONYMOUS, method, request, random.chance(15));
-return answer != null && answer.error().isEmpty();
+  private boolean ask(String method, String request) {
+    TextClient.Answer answer =
+        servers.offer(Comparison.ANONYMOUS, method, request, random.chance(15));
+    return answer != null && answer.error().isEmpty();
   }
 }

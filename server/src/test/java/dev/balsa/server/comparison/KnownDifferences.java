@@ -1,12 +1,16 @@
 package dev.balsa.server.comparison;
 
-import java.util.function.Consumer;
+import dev.balsa.server.TextClient.Answer;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.TreeMap;
-import dev.balsa.server.TextClient.Answer;
-/** Every difference that the comparison allows. Where releases of etcd differ, Balsa follows the newest. */
+
+/**
+ * Every difference that the comparison allows. Where releases of etcd differ, Balsa follows the
+ * newest.
+ */
 final class KnownDifferences {
   private static final String DENIED = "etcdserver: permission denied";
   private static final Pattern RANGE = Pattern.compile("key:'([^']*)' +range_end:'([^']*)'");
@@ -14,40 +18,88 @@ final class KnownDifferences {
   final String version;
   private final Map<String, Integer> counts = new TreeMap<>();
 
-  KnownDifferences(String version) { this.version = version; }
+  KnownDifferences(String version) {
+    this.version = version;
+  }
 
   /** How often each difference was met. */
-  Map<String, Integer> counts() { return counts; }
+  Map<String, Integer> counts() {
+    return counts;
+  }
 
   /** Whether a request is not sent at all, because the two stores could differ after it. */
   boolean avoids(String user, String method, String request) {
-    return met("etcd panics if a txn deletes a key and then keeps its value or lease", request.matches(".*request_delete_range\\{[^}]*range_end:'\\\\000'.*ignore_.*"))
-        || met("etcd permits a range that ends before it starts by the shape of a tree", !user.isEmpty() && hasBackwardRange(request))
-        || met("etcd counts a compaction at revision 0 as its first", method.equals("KV/Compact") && request.endsWith("revision:0"));
+    return met(
+            "etcd panics if a txn deletes a key and then keeps its value or lease",
+            request.matches(".*request_delete_range\\{[^}]*range_end:'\\\\000'.*ignore_.*"))
+        || met(
+            "etcd permits a range that ends before it starts by the shape of a tree",
+            !user.isEmpty() && hasBackwardRange(request))
+        || met(
+            "etcd counts a compaction at revision 0 as its first",
+            method.equals("KV/Compact") && request.endsWith("revision:0"));
   }
 
   /** Whether a watch or a hash at this revision is left out. */
   boolean avoidsRevision(long revision, long compactRevision) {
-    return met("before 3.6 the compact revision has no hash and loses its deletions", isBefore(6) && revision == compactRevision);
+    return met(
+        "before 3.6 the compact revision has no hash and loses its deletions",
+        isBefore(6) && revision == compactRevision);
   }
 
   /** Removes the fields that may differ from two unequal answers. */
   void excuse(String method, String request, Answer etcd, Answer balsa) {
-    Consumer<String> drop = paths -> Stream.of(etcd, balsa).forEach(answer -> answer.fields().keySet().removeIf(path -> path.matches(paths)));
-    if (met("before 3.5 FAILED_PRECONDITION is HTTP 412", isBefore(5) && etcd.number("http") == 412 && balsa.number("http") == 400)) {
+    Consumer<String> drop =
+        paths ->
+            Stream.of(etcd, balsa)
+                .forEach(answer -> answer.fields().keySet().removeIf(path -> path.matches(paths)));
+    if (met(
+        "before 3.5 FAILED_PRECONDITION is HTTP 412",
+        isBefore(5) && etcd.number("http") == 412 && balsa.number("http") == 400)) {
       drop.accept("http");
     }
-    if (met("before 3.5 the role root does not show its permission for all keys", isBefore(5) && method.equals("Auth/RoleGet") && request.equals("role:'root'"))) {
+    if (met(
+        "before 3.5 the role root does not show its permission for all keys",
+        isBefore(5) && method.equals("Auth/RoleGet") && request.equals("role:'root'"))) {
       drop.accept("perm\\..*");
     }
-    if (met("before 3.6 there is no hash_revision", isBefore(6) && balsa.fields().containsKey("hash_revision"))) {
+    if (met(
+        "before 3.6 there is no hash_revision",
+        isBefore(6) && balsa.fields().containsKey("hash_revision"))) {
       drop.accept("hash_revision");
     }
-    if (met("before 3.7 the reader of one key may watch all keys from it on (GHSA-xg4h-6gfc-h4m8)", isBefore(7) && method.equals("Watch/Watch") && request.contains("range_end:'\\000'") && etcd.error().isEmpty() && balsa.error().endsWith(DENIED))) {
+    if (met(
+        "before 3.7 the reader of one key may watch all keys from it on (GHSA-xg4h-6gfc-h4m8)",
+        isBefore(7)
+            && method.equals("Watch/Watch")
+            && request.contains("range_end:'\\000'")
+            && etcd.error().isEmpty()
+            && balsa.error().endsWith(DENIED))) {
       drop.accept("cancel_reason|canceled|watch_id");
     }
-    if (met("etcd takes an anonymous client for the user with the empty name", method.equals("Auth/UserGet") && request.equals("name:''") && are(etcd, "user name not found", balsa, "user name is empty"))
-        || met("before 3.6 a txn checks the key of a put before its lease", isBefore(6) && method.equals("KV/Txn") && request.contains("ignore_value") && are(etcd, "key not found", balsa, "lease not found"))) {
+    for (int event = 1; balsa.number(event + ".kv.mod_revision") > 0; event++) {
+      if (met(
+          "if a txn puts a key and deletes it, etcd's prev_kv skips the put",
+          balsa.number(event + ".prev_kv.mod_revision")
+              == balsa.number(event + ".kv.mod_revision"))) {
+        drop.accept(event + "\\.prev_kv\\..*");
+      }
+    }
+    if (met(
+            "of several faults of a txn Balsa names an empty operation first",
+            request.matches(".*(?:success|failure)\\{}.*")
+                && are(etcd, " provided", balsa, "key not found"))
+        || met(
+            "etcd takes an anonymous client for the user with the empty name",
+            method.equals("Auth/UserGet")
+                && request.equals("name:''")
+                && are(etcd, "user name not found", balsa, "user name is empty"))
+        || met(
+            "before 3.6 a txn checks the key of a put before its lease",
+            isBefore(6)
+                && method.equals("KV/Txn")
+                && request.contains("ignore_value")
+                && are(etcd, "key not found", balsa, "lease not found"))) {
       drop.accept("code|message|error|http");
     }
   }
@@ -57,13 +109,21 @@ final class KnownDifferences {
   }
 
   private static boolean hasBackwardRange(String request) {
-    return RANGE.matcher(request.translateEscapes()).results().anyMatch(range -> !range.group(2).equals("\0") && range.group(1).compareTo(range.group(2)) > 0);
+    return RANGE
+        .matcher(request.translateEscapes())
+        .results()
+        .anyMatch(
+            range -> !range.group(2).equals("\0") && range.group(1).compareTo(range.group(2)) > 0);
   }
 
-  private boolean isBefore(int minor) { return Integer.parseInt(version.split("\\.", 3)[1]) < minor; }
+  private boolean isBefore(int minor) {
+    return Integer.parseInt(version.split("\\.", 3)[1]) < minor;
+  }
 
   private boolean met(String difference, boolean applies) {
-    if (applies) { counts.merge(difference, 1, Integer::sum); }
+    if (applies) {
+      counts.merge(difference, 1, Integer::sum);
+    }
     return applies;
   }
 }

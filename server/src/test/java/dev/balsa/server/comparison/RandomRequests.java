@@ -1,13 +1,19 @@
 package dev.balsa.server.comparison;
 
-import java.util.stream.Collectors;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 import java.util.function.Supplier;
-/** Requests in protobuf's text format, over so few keys and leases that they often meet. Some are wrong. */
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Requests in protobuf's text format, over so few keys and leases that they often meet. Some are
+ * wrong.
+ */
 final class RandomRequests {
-  /** At most 6 keys, for which Go's sort is stable; etcd leaves the order of equal elements to it. */
+  /**
+   * At most 6 keys, for which Go's sort is stable; etcd leaves the order of equal elements to it.
+   */
   private static final String[] KEYS = {"\\000", "a", "a\\000", "a/b", "b", "\\377"};
 
   private final Random random;
@@ -18,52 +24,91 @@ final class RandomRequests {
     this.servers = servers;
   }
 
-  int below(int bound) { return random.nextInt(bound); }
+  int below(int bound) {
+    return random.nextInt(bound);
+  }
 
-  boolean chance(int percent) { return below(100) < percent; }
+  boolean chance(int percent) {
+    return below(100) < percent;
+  }
 
-  String oneOf(String... choices) { return choices[below(choices.length)]; }
+  String oneOf(String... choices) {
+    return choices[below(choices.length)];
+  }
 
-  String maybe(int percent, String field) { return chance(percent) ? " " + field : ""; }
+  String maybe(int percent, String field) {
+    return chance(percent) ? " " + field : "";
+  }
 
-  String key() { return "key:'" + oneOf(KEYS) + "'"; }
+  String key() {
+    return "key:'" + oneOf(KEYS) + "'";
+  }
 
-  String rangeEnd() { return maybe(60, "range_end:'" + oneOf("\\000", "c", oneOf(KEYS)) + "'"); }
+  String rangeEnd() {
+    return maybe(60, "range_end:'" + oneOf("\\000", "c", oneOf(KEYS)) + "'");
+  }
 
-  private String keyOrNone() { return maybe(99, key()); }
+  private String keyOrNone() {
+    return maybe(99, key());
+  }
 
-  String lease() { return oneOf("1", "2", "3", "9223372036854775807"); }
+  String lease() {
+    return oneOf("1", "2", "3", "9223372036854775807");
+  }
 
-  long revision() { return chance(6) ? below(3) - 1 : servers.revision() + 1 - below(chance(70) ? 10 : 60); }
+  long revision() {
+    return chance(6) ? below(3) - 1 : servers.revision() + 1 - below(chance(70) ? 10 : 60);
+  }
 
   String range() {
-    return keyOrNone() + rangeEnd() + maybe(30, "limit:" + (below(5) - 1)) + maybe(25, "revision:" + revision())
-        + maybe(30, "sort_order:" + below(3)) + maybe(30, "sort_target:" + below(5))
-        + maybe(20, "serializable:true") + maybe(15, "keys_only:true") + maybe(10, "count_only:true")
-        + maybe(8, "min_mod_revision:" + revision()) + maybe(8, "max_mod_revision:" + revision())
-        + maybe(8, "min_create_revision:" + revision()) + maybe(8, "max_create_revision:" + revision());
+    return keyOrNone()
+        + rangeEnd()
+        + maybe(30, "limit:" + (below(5) - 1))
+        + maybe(25, "revision:" + revision())
+        + maybe(30, "sort_order:" + below(3))
+        + maybe(30, "sort_target:" + below(5))
+        + maybe(20, "serializable:true")
+        + maybe(15, "keys_only:true")
+        + maybe(10, "count_only:true")
+        + maybe(8, "min_mod_revision:" + revision())
+        + maybe(8, "max_mod_revision:" + revision())
+        + maybe(8, "min_create_revision:" + revision())
+        + maybe(8, "max_create_revision:" + revision());
   }
 
   String put() {
-    return keyOrNone() + (chance(8) ? " ignore_value:true" + maybe(10, value()) : " " + value())
-        + maybe(20, "lease:" + lease()) + maybe(40, "prev_kv:true") + maybe(6, "ignore_lease:true");
+    return keyOrNone()
+        + (chance(8) ? " ignore_value:true" + maybe(10, value()) : " " + value())
+        + maybe(20, "lease:" + lease())
+        + maybe(40, "prev_kv:true")
+        + maybe(6, "ignore_lease:true");
   }
 
-  String delete() { return keyOrNone() + maybe(50, rangeEnd()) + maybe(40, "prev_kv:true"); }
+  String delete() {
+    return keyOrNone() + maybe(50, rangeEnd()) + maybe(40, "prev_kv:true");
+  }
 
   String txn(int depth) {
-    return some("compare", this::compare) + some("success", () -> operation(depth)) + some("failure", () -> operation(depth));
+    return some("compare", this::compare)
+        + some("success", () -> operation(depth))
+        + some("failure", () -> operation(depth));
   }
 
   /** A transaction around etcd's limit of 128 operations, which nested ones share. */
   String wideTxn() {
     String read = " success{request_range{key:'a' count_only:true}}";
     int outer = below(129);
-    return read.repeat(outer) + " success{request_txn{" + read.repeat(Math.max(0, 126 + below(4) - outer)) + "}}";
+    return read.repeat(outer)
+        + " success{request_txn{"
+        + read.repeat(Math.max(0, 126 + below(4) - outer))
+        + "}}";
   }
 
   private String some(String field, Supplier<String> content) {
-    return Stream.generate(content).limit(below(4)).map(each -> " " + field + "{" + each + "}").collect(Collectors.joining());
+    return Stream.generate(content)
+        .limit(below(4))
+        .map(each -> " " + field + "{" + each + "}")
+        .collect(Collectors.joining());
   }
 
   private String operation(int depth) {
@@ -76,10 +121,24 @@ final class RandomRequests {
   }
 
   private String compare() {
-    String[] operands = {"version:" + below(4), "create_revision:" + revision(), "mod_revision:" + revision(), value(), "lease:" + lease()};
+    String[] operands = {
+      "version:" + below(4),
+      "create_revision:" + revision(),
+      "mod_revision:" + revision(),
+      value(),
+      "lease:" + lease()
+    };
     int target = below(operands.length);
-    return keyOrNone() + maybe(40, rangeEnd()) + " result:" + below(4) + " target:" + target + maybe(90, chance(95) ? operands[target] : oneOf(operands));
+    return keyOrNone()
+        + maybe(40, rangeEnd())
+        + " result:"
+        + below(4)
+        + " target:"
+        + target
+        + maybe(90, chance(95) ? operands[target] : oneOf(operands));
   }
 
-  private String value() { return "value:'" + oneOf("", "1", "2", "10", "\\377") + "'"; }
+  private String value() {
+    return "value:'" + oneOf("", "1", "2", "10", "\\377") + "'";
+  }
 }

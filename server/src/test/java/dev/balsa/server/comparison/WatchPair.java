@@ -1,11 +1,12 @@
 package dev.balsa.server.comparison;
 
-import java.util.function.Function;
-import dev.balsa.server.client.GrpcStream;
 import com.google.protobuf.Message;
 import dev.balsa.server.TextClient;
-import java.util.TreeMap;
 import dev.balsa.server.TextClient.Answer;
+import dev.balsa.server.client.GrpcStream;
+import java.util.TreeMap;
+import java.util.function.Function;
+
 /** The same watcher on both servers. How a server packs events into messages is not compared. */
 final class WatchPair {
   private static final String METHOD = "Watch/Watch";
@@ -22,28 +23,56 @@ final class WatchPair {
     this.servers = servers;
     this.start = start;
     key = random.key();
-    request = "create_request{" + key + random.rangeEnd() + " start_revision:" + start + random.maybe(50, "prev_kv:true") + random.maybe(30, "filters:" + random.below(2)) + random.maybe(30, "watch_id:7") + random.maybe(20, "fragment:true") + "}";
-    etcd = servers.clients(Comparison.ANONYMOUS).etcd().open(METHOD, TextClient.request(METHOD, request));
-    balsa = servers.clients(Comparison.ANONYMOUS).balsa().open(METHOD, TextClient.request(METHOD, request));
+    request =
+        "create_request{"
+            + key
+            + random.rangeEnd()
+            + " start_revision:"
+            + start
+            + random.maybe(50, "prev_kv:true")
+            + random.maybe(30, "filters:" + random.below(2))
+            + random.maybe(30, "watch_id:7")
+            + random.maybe(20, "fragment:true")
+            + "}";
+    etcd =
+        servers
+            .clients(Comparison.ANONYMOUS)
+            .etcd()
+            .open(METHOD, TextClient.request(METHOD, request));
+    balsa =
+        servers
+            .clients(Comparison.ANONYMOUS)
+            .balsa()
+            .open(METHOD, TextClient.request(METHOD, request));
     created = compare(TextClient::next);
   }
 
-  /** Causes a last event that passes the filter, compares all events up to it, and cancels the watcher. */
+  /**
+   * Causes a last event that passes the filter, compares all events up to it, and cancels the
+   * watcher.
+   */
   void finish() {
-    try (etcd; balsa) {
-      if (!created.get("canceled").isEmpty()) { return; }
+    try (etcd;
+        balsa) {
+      if (!created.get("canceled").isEmpty()) {
+        return;
+      }
       do {
         servers.ask(Comparison.ANONYMOUS, "KV/Put", key);
       } while (servers.revision() < start);
-      if (request.contains("filters:0")) { servers.ask(Comparison.ANONYMOUS, "KV/DeleteRange", key); }
+      if (request.contains("filters:0")) {
+        servers.ask(Comparison.ANONYMOUS, "KV/DeleteRange", key);
+      }
       if (compare(this::events).get("canceled").isEmpty()) {
-        compare(stream -> send(stream, "cancel_request{watch_id:" + created.number("watch_id") + "}"));
+        compare(
+            stream -> send(stream, "cancel_request{watch_id:" + created.number("watch_id") + "}"));
       }
     }
   }
 
   private Answer compare(Function<GrpcStream<Message>, Answer> step) {
-    return servers.compare(Comparison.ANONYMOUS, METHOD, request, step.apply(etcd), step.apply(balsa));
+    return servers.compare(
+        Comparison.ANONYMOUS, METHOD, request, step.apply(etcd), step.apply(balsa));
   }
 
   private static Answer send(GrpcStream<Message> stream, String text) {
@@ -56,11 +85,16 @@ final class WatchPair {
     int count = 0;
     while (all.number(count + ".kv.mod_revision") < servers.revision()) {
       Answer message = TextClient.next(stream);
-      if (message.get("events.0.kv.key").isEmpty()) { return message; }
+      if (message.get("events.0.kv.key").isEmpty()) {
+        return message;
+      }
       for (int i = 0; !message.get("events." + i + ".kv.key").isEmpty(); i++) {
         String from = "events." + i;
         String to = Integer.toString(++count);
-        message.fields().subMap(from + ".", from + "/").forEach((path, value) -> all.fields().put(path.replace(from, to), value));
+        message
+            .fields()
+            .subMap(from + ".", from + "/")
+            .forEach((path, value) -> all.fields().put(path.replace(from, to), value));
         all.fields().put(to + ".watch_id", message.get("watch_id"));
       }
     }
