@@ -302,6 +302,8 @@ final class LivenessPhase {
   }
 
   private void settle() {
+    world.storeClients().waitUntilLeasesEnd();
+    world.storeClients().fallSilent();
     world.clients().fallSilent();
     long requestNanos = world.plan().limits().timeouts().requestTimeoutMillis() * 2_000_000L;
     long deadline = world.nowNanos() + requestNanos + SETTLE_TIMEOUTS_MAX * electionNanos;

@@ -16,6 +16,13 @@ public final class SimMarks {
   public static final String RECOVERED_LONG = "recovered a log of more than one segment";
   public static final String JOURNAL_REDONE = "journal wrote again what a log had synced";
   public static final String JOURNAL_SHORTENED = "journal begins after what the logs have synced";
+  public static final String READ_AT_COMPACTION = "read at the revision of a compaction";
+  public static final String KEY_LEASE_EXPIRED = "lease of keys expired";
+  public static final String USER_PERMITTED = "write of a user permitted";
+  public static final String USER_DENIED = "write of a user denied";
+  public static final String WATCH_AHEAD = "watch resumed at a member that is behind it";
+  public static final String WATCH_RESUMED = "watch resumed from the history";
+  public static final String WATCH_COMPACTED = "watch ended by a compaction";
   public static final String STOPPED = "node stopped on purpose";
   public static final String DISK_FAILED = "node gave up, its disk failed";
   public static final String DISK_FULL = "disk full, the node waits for room";
@@ -115,6 +122,13 @@ public final class SimMarks {
           RECOVERED_LONG,
           JOURNAL_REDONE,
           JOURNAL_SHORTENED,
+          READ_AT_COMPACTION,
+          KEY_LEASE_EXPIRED,
+          USER_PERMITTED,
+          USER_DENIED,
+          WATCH_AHEAD,
+          WATCH_RESUMED,
+          WATCH_COMPACTED,
           STOPPED,
           DISK_FAILED,
           DISK_FULL,

@@ -22,6 +22,7 @@ import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.QuiescentCore;
 import dev.balsa.simulator.machine.SimNetwork;
 import dev.balsa.simulator.machine.StateCorruption;
+import dev.balsa.simulator.store.StoreClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -60,6 +61,7 @@ public final class World {
   private final InvariantChecker checker;
   private final SimNetwork network;
   private final Clients clients;
+  private final StoreClients storeClients;
   private final StaleReads staleReads;
   private final Transfers transfers;
   private final MemberChanges changes;
@@ -93,6 +95,7 @@ public final class World {
             id -> machine(id).clockNanos());
     this.network = new SimNetwork(this, random.fork("network"), plan.network(), plan.machines());
     this.clients = new Clients(this, random.fork("clients"));
+    this.storeClients = new StoreClients(this, random.fork("store clients"));
     this.staleReads = new StaleReads(this, random.fork("stale reads"));
     this.transfers = new Transfers(this, random.fork("transfers"));
     this.changes = new MemberChanges(this, random.fork("member changes"));
@@ -111,6 +114,7 @@ public final class World {
     try {
       machines.forEach(Machine::start);
       clients.begin();
+      storeClients.begin();
       staleReads.begin();
       transfers.begin();
       changes.begin();
@@ -215,6 +219,7 @@ public final class World {
 
   /** A process is about to take its first turn. */
   public void starts(Incarnation process) {
+    storeClients.starts(process);
     startListener.accept(process);
   }
 
@@ -306,6 +311,10 @@ public final class World {
 
   public StaleReads staleReads() {
     return staleReads;
+  }
+
+  public StoreClients storeClients() {
+    return storeClients;
   }
 
   public Clients clients() {

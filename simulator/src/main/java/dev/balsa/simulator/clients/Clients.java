@@ -25,6 +25,7 @@ import dev.balsa.simulator.history.Register.Action;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.store.StoreClients;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -67,15 +68,10 @@ public final class Clients {
     this.workload = world.plan().workload();
     this.lastSeen = new String[workload.keys()];
     Arrays.fill(lastSeen, Register.ABSENT);
-    StoreLimits standard = StoreLimits.STANDARD;
     this.limits =
-        new StoreLimits(
-            standard.keyBytesMax(),
-            standard.valueBytesMax(),
-            world.plan().consensus().commandBytesMax(),
-            standard.txnOpsMax(),
-            standard.txnDepthMax(),
-            standard.storeBytesMax());
+        StoreLimits.STANDARD
+            .withCommandBytes(world.plan().consensus().commandBytesMax())
+            .withHistoryBytes(StoreClients.historyBytesMax(world.plan()));
   }
 
   /** The number of answered requests. */

@@ -12,6 +12,7 @@ public final class SimClock implements NanoClock {
   private long worldBaseNanos;
   private long ownBaseNanos;
   private long rate;
+  private long rateMax;
 
   /**
    * A clock.
@@ -25,6 +26,7 @@ public final class SimClock implements NanoClock {
     this.worldBaseNanos = world.getAsLong();
     this.ownBaseNanos = startNanos;
     this.rate = rate;
+    this.rateMax = rate;
   }
 
   /**
@@ -46,6 +48,12 @@ public final class SimClock implements NanoClock {
     ownBaseNanos = nanos();
     worldBaseNanos = world.getAsLong();
     rate = newRate;
+    rateMax = Math.max(rateMax, newRate);
+  }
+
+  /** The highest rate so far. */
+  public long rateMax() {
+    return rateMax;
   }
 
   /** The true time at which it will show a time, in the future or now. */

@@ -398,6 +398,7 @@ public final class Incarnation implements NodeObserver {
       if (!stateMachine.witnesses()) {
         world.corruption().applied(entry);
         world.clients().applied(entry, result);
+        world.storeClients().applied(entry, result, store().view());
       }
     });
   }

@@ -80,6 +80,11 @@ public final class Machine {
     return clock.nanos();
   }
 
+  /** The highest rate that its clock has had, in millionths of the right one. */
+  public long clockRateMax() {
+    return clock.rateMax();
+  }
+
   /** The bounds of its log. */
   public LogSettings logSettings() {
     return directory.logSettings();

@@ -27,13 +27,13 @@ public final class Mutants {
     groups.put("Full disks", MutantsOfSpace.ALL);
     groups.put("Storage", MutantsOfStorage.ALL);
     groups.put("The journal of many groups", MutantsOfJournal.ALL);
+    groups.put("Leases, watches, history and users", MutantsOfStore.ALL);
     return groups;
   }
 
   /** Known mistakes that are not among them, and why. */
   static Map<String, String> notPlanted() {
     Map<String, String> why = new LinkedHashMap<>();
-    why.put("M45", "there is no such code: keys have no leases yet");
     why.put("R5", "the same as M10");
     why.put("R6", "the same as M09");
     why.put("E3", "the same as M25");

@@ -1,0 +1,124 @@
+package dev.balsa.simulator.store;
+
+import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Lease;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseGrantResponse;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.Response;
+import dev.balsa.simulator.SimMarks;
+import dev.balsa.simulator.World;
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.disk.SimClock;
+import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.machine.Machine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * Clients that grant, renew and revoke a few leases, and move keys among them. A lease must live
+ * for its whole time after each renewal, by the fastest clock of the cluster.
+ */
+final class LeaseClients {
+  private static final int LEASES = 3;
+  private static final int KEYS = 6;
+private static final long MILLI = 1_000_000; private static final long SECOND = 1_000_000_000;
+  private static final long END_NANOS_MAX = 120 * SECOND; private static final long SLACK_NANOS = TickRequest.ELAPSED_MILLIS_MAX * MILLI;
+
+  private final World world;
+  private final StoreCalls calls;
+  private final SeededRandom random;
+
+  /** By lease, when its last grant or renewal was first applied, in true time. */
+  private final Map<Long, Long> renewedNanos = new HashMap<>();
+
+/** How far log time could still have jumped after the last entry. */
+private long slackNanos = SLACK_NANOS;
+
+private long appliedNanos; private boolean stopped;
+
+  LeaseClients(World world, StoreCalls calls, SeededRandom random) {
+    this.world = world;
+    this.calls = calls;
+    this.random = random;
+  }
+
+  void begin() {
+    calls.repeat(random.spread(100, 1_000), this::ask);
+  }
+
+  private void ask() {
+    if (stopped) {
+      return;
+    }
+    long id = random.between(1, LEASES);
+    Bytes key = ExpectedRevisions.key("leased/" + random.below(KEYS));
+    calls.propose(
+        switch (random.below(12)) {
+          case 0, 1, 2 -> new LeaseGrantRequest(id, random.between(1, 4));
+          case 3, 4, 5 -> new LeaseRenewRequest(List.of(id, random.between(1L, LEASES)));
+          case 6 -> new LeaseRevokeRequest(id);
+          case 7 -> PutRequest.of(key, Bytes.EMPTY);
+          default -> new PutRequest(key, Bytes.EMPTY, id, false, false, false);
+        });
+  }
+
+  /** Checks the step of one entry. */
+  void applied(Request request, Response response, StoreView before, StoreView after) {
+checkLogTime(after.logTimeMillis() - before.logTimeMillis());
+ if (response instanceof LeaseGrantResponse grant) {
+      renewedNanos.put(grant.id(), world.nowNanos());
+    } else if (request instanceof LeaseRenewRequest renew) {
+      renew.ids().forEach(id -> renewedNanos.put(id, world.nowNanos()));
+    }
+    for (Lease lease : before.leases().all()) {
+      if (after.leases().get(lease.id()) == null
+          && !request.equals(new LeaseRevokeRequest(lease.id()))) {
+        expired(lease);
+      }
+    }
+  }
+
+/** A renewal could have come before any entry, so this fails long before a lease suffers. */
+private void checkLogTime(long stepMillis) {
+long passedNanos = (world.nowNanos() - appliedNanos) * fastestRate() / SimClock.RIGHT;
+appliedNanos = world.nowNanos();
+slackNanos = Math.min(SLACK_NANOS, slackNanos + passedNanos) - stepMillis * MILLI;
+// Clocks and ticks are rounded.
+if (slackNanos < -MILLI) { throw new BrokenProperty("log time gains no more than leases allow for", -slackNanos / MILLI + " ms too much"); }
+}
+
+private long fastestRate() { return world.machines().stream().mapToLong(Machine::clockRateMax).max().orElseThrow(); }
+
+  private void expired(Lease lease) {
+    world.mark(SimMarks.KEY_LEASE_EXPIRED);
+    long rate = fastestRate();
+    long livedNanos = world.nowNanos() - Objects.requireNonNull(renewedNanos.get(lease.id()));
+    if (livedNanos * rate / SimClock.RIGHT < lease.ttlSeconds() * SECOND) {
+      throw new BrokenProperty(
+          "no lease ends early",
+          "%s ended %d ms after its renewal; the fastest clock had the rate %d"
+              .formatted(lease, livedNanos / MILLI, rate));
+    }
+  }
+
+  void waitUntilEnded(Supplier<StoreView> latest) {
+    stopped = true;
+    long deadlineNanos = world.nowNanos() + END_NANOS_MAX;
+    while (!latest.get().leases().isEmpty()) {
+      if (world.nowNanos() >= deadlineNanos) {
+        throw new BrokenProperty(
+            "a lease that is not renewed ends", latest.get().leases().all() + " did not");
+      }
+      world.runUntil(world.nowNanos() + SECOND / 2);
+    }
+  }
+}

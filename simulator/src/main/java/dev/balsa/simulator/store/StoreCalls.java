@@ -1,0 +1,71 @@
+package dev.balsa.simulator.store;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.simulator.World;
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.machine.Incarnation;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the requests of the clients in this package to random members. */
+final class StoreCalls {
+  private final World world;
+  private final SeededRandom random;
+  private final Set<Bytes> commands = new HashSet<>();
+  private boolean silent;
+
+  StoreCalls(World world, SeededRandom random) {
+    this.world = world;
+    this.random = random;
+  }
+
+  /** Runs an action again and again, with random pauses, until clients fall silent. */
+  void repeat(long meanMillis, Runnable action) {
+    world.at(
+        world.nowNanos() + random.pause(meanMillis * 1_000_000),
+        () -> {
+          if (!silent) {
+            action.run();
+            repeat(meanMillis, action);
+          }
+        });
+  }
+
+  /** The process on a random machine, or null if none with a store runs there. */
+  @Nullable Incarnation process() {
+    Incarnation process = random.pick(world.machines()).process();
+    return process == null || process.witnesses() ? null : process;
+  }
+
+  void propose(Request request) {
+    propose(process(), request, Caller.TRUSTED);
+  }
+
+  /** Proposes once. The checks see the answer when the entry is applied. */
+  void propose(@Nullable Incarnation process, Request request, Caller caller) {
+    if (silent || process == null || process.machine().process() != process) {
+      return;
+    }
+    Bytes command = Commands.encode(request, StoreLimits.STANDARD, caller);
+    commands.add(command);
+    var unused = process.node().propose(command);
+    process.asked();
+  }
+
+  boolean isOwn(Bytes command) {
+    return commands.contains(command);
+  }
+
+  boolean isSilent() {
+    return silent;
+  }
+
+  void fallSilent() {
+    silent = true;
+  }
+}

@@ -1,0 +1,126 @@
+package dev.balsa.simulator.store;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.kv.AutoCompaction;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.LeaderDuties;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.ControlRequest;
+import dev.balsa.kv.requests.Response;
+import dev.balsa.simulator.Plan;
+import dev.balsa.simulator.World;
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.QuiescentCore;
+
+/**
+ * In one seed of six, clients use the rest of etcd's API beside those of the registers:
+ * transactions, old revisions, compaction, watches, leases and users. Each process then runs the
+ * shipped {@link LeaderDuties} by its own clock.
+ */
+public final class StoreClients {
+  private static final int PLAYS_ONE_IN = 6;
+  private static final long MILLI = 1_000_000;
+
+  private final World world;
+  private final SeededRandom random;
+  private final StoreCalls calls;
+  private final ExpectedRevisions expected = new ExpectedRevisions();
+  private final LeaseClients leases;
+  private final AuthClients users;
+  private final TxnClients transactions;
+  private StoreView latest = new Store().view();
+  private boolean plays;
+
+  public StoreClients(World world, SeededRandom random) {
+    this.world = world;
+    this.random = random;
+    this.calls = new StoreCalls(world, random.fork("calls"));
+    this.leases = new LeaseClients(world, calls, random.fork("leases"));
+    this.users = new AuthClients(world, calls, random.fork("users"));
+    this.transactions = new TxnClients(world, calls, expected, random.fork("transactions"));
+  }
+
+  /** Ticks would keep a group from sleeping. */
+  private static boolean playsIn(Plan plan) {
+    return new SeededRandom(plan.seed()).fork("store clients").below(PLAYS_ONE_IN) == 0
+        && !QuiescentCore.mayCome(plan);
+  }
+
+  /** The history that writes leave, in bytes. A long one makes snapshots large and runs slow. */
+  public static long historyBytesMax(Plan plan) {
+    return playsIn(plan) ? 32 << 10 : 1 << 10;
+  }
+
+  /** Begins to ask, if this is a seed for it. */
+  public void begin() {
+    plays = playsIn(world.plan());
+    if (plays) {
+      leases.begin();
+      users.begin();
+      transactions.begin();
+      for (int client = random.between(1, 4); client > 0; client--) {
+        new WatchClient(world, calls, expected, random.fork("watch", client)).begin();
+      }
+    }
+  }
+
+  /** A process is about to take its first turn. */
+  public void starts(Incarnation process) {
+    if (plays) {
+      AutoCompaction compaction =
+          new AutoCompaction(random.between(1_000, 30_000), 0, random.between(0, 100), true);
+      poll(process, new LeaderDuties(compaction, StoreLimits.STANDARD));
+    }
+  }
+
+  private void poll(Incarnation process, LeaderDuties duties) {
+    Machine machine = process.machine();
+    if (machine.process() != process || calls.isSilent()) {
+      return;
+    }
+    if (machine.pausedUntilNanos() <= world.nowNanos()) {
+      for (ControlRequest request :
+          duties.poll(process.store().view(), process.leads(), machine.clockNanos())) {
+        // The thread can be held up between its decision and its proposal, even beyond a term.
+        long lateMillis = random.below(20) == 0 ? random.spread(10, 5_000) : 0;
+        world.at(
+            world.nowNanos() + lateMillis * MILLI,
+            () -> calls.propose(process, request, Caller.TRUSTED));
+      }
+    }
+    world.at(world.nowNanos() + LeaderDuties.POLL_MILLIS * MILLI, () -> poll(process, duties));
+  }
+
+  /** A member has applied an entry; the first one to do so shows the checks the next state. */
+  public void applied(Entry entry, Bytes result, StoreView view) {
+    if (!plays || view.appliedIndex() <= latest.appliedIndex()) {
+      return;
+    }
+    expected.add(latest, view);
+    if (calls.isOwn(entry.payload())) {
+      Command command = Commands.decode(entry.payload());
+      Response response = Commands.decodeResponse(result);
+      leases.applied(command.request(), response, latest, view);
+      users.applied(command, response);
+      transactions.check(view);
+    }
+    latest = view;
+  }
+
+  /** In a healthy cluster: renews no lease any more, and waits until all have ended. */
+  public void waitUntilLeasesEnd() {
+    leases.waitUntilEnded(() -> latest);
+  }
+
+  /** Asks nothing new. */
+  public void fallSilent() {
+    calls.fallSilent();
+  }
+}
