@@ -42,6 +42,8 @@
     <module>testkit</module>
     <module>micrometer</module>
     <module>opentelemetry</module>
+    <module>shedlock</module>
+    <module>spring-integration</module>
     <module>playground</module>
     <module>page</module>
     <module>lab</module>
@@ -81,6 +83,8 @@
     <version.picocli>4.7.7</version.picocli>
     <version.protobuf>4.36.1</version.protobuf>
     <version.snakeyaml>3.2</version.snakeyaml>
+    <version.shedlock>6.9.2</version.shedlock>
+    <version.spring-integration>7.2.0</version.spring-integration>
     <version.teavm>0.15.0</version.teavm>
   </properties>
 

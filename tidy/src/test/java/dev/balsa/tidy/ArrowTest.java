@@ -22,7 +22,9 @@ final class ArrowTest {
   /** Each module with all it may use, in the folders' names. */
   private static final Map<String, Set<String>> ARROWS =
       Map.ofEntries(
-          arrow("bom", LIBRARY + " simulator testkit micrometer opentelemetry"),
+          arrow(
+              "bom",
+              LIBRARY + " simulator testkit micrometer opentelemetry shedlock spring-integration"),
           arrow("core", ""),
           arrow("log", "core"),
           arrow("node", "core log"),
@@ -33,6 +35,8 @@ final class ArrowTest {
           arrow("testkit", LIBRARY + " simulator"),
           arrow("micrometer", LIBRARY + " testkit"),
           arrow("opentelemetry", LIBRARY + " testkit"),
+          arrow("shedlock", LIBRARY + " testkit"),
+          arrow("spring-integration", LIBRARY + " testkit"),
           arrow("playground", "core"),
           arrow("page", "core playground"),
           arrow("etcd-api", ""),
@@ -63,6 +67,8 @@ final class ArrowTest {
           "structures",
           "requests",
           "structures",
+          "spring",
+          "spring-integration",
           "etcd",
           "etcd-api");
 
