@@ -52,7 +52,7 @@ class BalsaLockProviderTest {
 
   @Test
   void theLockOfADeadMemberLastsForItsLongestTime(TestCluster cluster) {
-assertThat(lock(cluster, 1, 60, 0)).isPresent();
+    assertThat(lock(cluster, 1, 60, 0)).isPresent();
     cluster.kill(1);
 
     assertFreeBetween(cluster, 59, 66);
@@ -68,9 +68,8 @@ assertThat(lock(cluster, 1, 60, 0)).isPresent();
 
   @Test
   void anExtendedLockLastsLonger(TestCluster cluster) {
-assertThat(lock(cluster, 1, 5, 0)
-        .orElseThrow()
-        .extend(Duration.ofSeconds(30), Duration.ZERO)).isPresent();
+    assertThat(lock(cluster, 1, 5, 0).orElseThrow().extend(Duration.ofSeconds(30), Duration.ZERO))
+        .isPresent();
 
     assertFreeBetween(cluster, 29, 33);
   }
@@ -81,7 +80,7 @@ assertThat(lock(cluster, 1, 5, 0)
     cluster.advance(Duration.ofSeconds(4));
     SimpleLock second = lock(cluster, 1, 1, 0).orElseThrow();
     cluster.advance(Duration.ofSeconds(4));
-assertThat(lock(cluster, 1, 60, 0)).isPresent();
+    assertThat(lock(cluster, 1, 60, 0)).isPresent();
 
     first.unlock();
 

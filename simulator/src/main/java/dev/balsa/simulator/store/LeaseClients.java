@@ -1,6 +1,5 @@
 package dev.balsa.simulator.store;
 
-import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
@@ -11,6 +10,7 @@ import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
@@ -30,8 +30,10 @@ import java.util.function.Supplier;
 final class LeaseClients {
   private static final int LEASES = 3;
   private static final int KEYS = 6;
-private static final long MILLI = 1_000_000; private static final long SECOND = 1_000_000_000;
-  private static final long END_NANOS_MAX = 120 * SECOND; private static final long SLACK_NANOS = TickRequest.ELAPSED_MILLIS_MAX * MILLI;
+  private static final long MILLI = 1_000_000;
+  private static final long SECOND = 1_000_000_000;
+  private static final long END_NANOS_MAX = 120 * SECOND;
+  private static final long SLACK_NANOS = TickRequest.ELAPSED_MILLIS_MAX * MILLI;
 
   private final World world;
   private final StoreCalls calls;
@@ -40,10 +42,11 @@ private static final long MILLI = 1_000_000; private static final long SECOND = 
   /** By lease, when its last grant or renewal was first applied, in true time. */
   private final Map<Long, Long> renewedNanos = new HashMap<>();
 
-/** How far log time could still have jumped after the last entry. */
-private long slackNanos = SLACK_NANOS;
+  /** How far log time could still have jumped after the last entry. */
+  private long slackNanos = SLACK_NANOS;
 
-private long appliedNanos; private boolean stopped;
+  private long appliedNanos;
+  private boolean stopped;
 
   LeaseClients(World world, StoreCalls calls, SeededRandom random) {
     this.world = world;
@@ -73,8 +76,8 @@ private long appliedNanos; private boolean stopped;
 
   /** Checks the step of one entry. */
   void applied(Request request, Response response, StoreView before, StoreView after) {
-checkLogTime(after.logTimeMillis() - before.logTimeMillis());
- if (response instanceof LeaseGrantResponse grant) {
+    checkLogTime(after.logTimeMillis() - before.logTimeMillis());
+    if (response instanceof LeaseGrantResponse grant) {
       renewedNanos.put(grant.id(), world.nowNanos());
     } else if (request instanceof LeaseRenewRequest renew) {
       renew.ids().forEach(id -> renewedNanos.put(id, world.nowNanos()));
@@ -87,16 +90,21 @@ checkLogTime(after.logTimeMillis() - before.logTimeMillis());
     }
   }
 
-/** A renewal could have come before any entry, so this fails long before a lease suffers. */
-private void checkLogTime(long stepMillis) {
-long passedNanos = (world.nowNanos() - appliedNanos) * fastestRate() / SimClock.RIGHT;
-appliedNanos = world.nowNanos();
-slackNanos = Math.min(SLACK_NANOS, slackNanos + passedNanos) - stepMillis * MILLI;
-// Clocks and ticks are rounded.
-if (slackNanos < -MILLI) { throw new BrokenProperty("log time gains no more than leases allow for", -slackNanos / MILLI + " ms too much"); }
-}
+  /** A renewal could have come before any entry, so this fails long before a lease suffers. */
+  private void checkLogTime(long stepMillis) {
+    long passedNanos = (world.nowNanos() - appliedNanos) * fastestRate() / SimClock.RIGHT;
+    appliedNanos = world.nowNanos();
+    slackNanos = Math.min(SLACK_NANOS, slackNanos + passedNanos) - stepMillis * MILLI;
+    // Clocks and ticks are rounded.
+    if (slackNanos < -MILLI) {
+      throw new BrokenProperty(
+          "log time gains no more than leases allow for", -slackNanos / MILLI + " ms too much");
+    }
+  }
 
-private long fastestRate() { return world.machines().stream().mapToLong(Machine::clockRateMax).max().orElseThrow(); }
+  private long fastestRate() {
+    return world.machines().stream().mapToLong(Machine::clockRateMax).max().orElseThrow();
+  }
 
   private void expired(Lease lease) {
     world.mark(SimMarks.KEY_LEASE_EXPIRED);

@@ -88,6 +88,10 @@ public final class StoreClients {
     if (machine.pausedUntilNanos() <= world.nowNanos()) {
       for (ControlRequest request :
           duties.poll(process.store().view(), process.leads(), machine.clockNanos())) {
+        if (random.below(50) == 0) {
+          // An overloaded node refuses the request.
+          continue;
+        }
         // The thread can be held up between its decision and its proposal, even beyond a term.
         long lateMillis = random.below(20) == 0 ? random.spread(10, 5_000) : 0;
         world.at(

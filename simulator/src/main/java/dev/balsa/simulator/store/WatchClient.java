@@ -75,7 +75,10 @@ final class WatchClient implements WatchSink {
       return;
     }
     long nowMillis = open.process.machine().clockNanos() / 1_000_000;
-    open.views.drain().forEach(view -> open.hub.advance(view, nowMillis));
+    List<StoreView> views = open.views.drain();
+    // A full queue leaves views out, as a snapshot does.
+    int leftOut = random.below(Math.max(1, views.size()));
+    views.stream().skip(leftOut).forEach(view -> open.hub.advance(view, nowMillis));
     if (random.below(4) == 0) {
       open.stream.requestProgress();
     }

@@ -68,7 +68,7 @@ final class MutantsPage {
         library that this one replaces (R, E), and a few of our own.
 
         A mutant is a search and a replacement in one source file, in
-        `simulator/src/test/java/dev/balsa/simulator/MutantsOf*.java`. The test compiles the
+        `simulator/src/test/java/dev/balsa/simulator/mutants/MutantsOf*.java`. The test compiles the
         changed file in memory and loads all of Balsa once more around it; the product has no
         switch for any of this. When the searched text is gone, or stands there twice, the test
         fails, so a mutant cannot quietly stop applying.
