@@ -88,4 +88,14 @@ class WitnessMemberTest {
       }
     }
   }
+
+  @Test
+  void aWitnessRefusesRecipesInsteadOfWaiting() throws Exception {
+    try (Balsa witness = start(3)) {
+      assertThatThrownBy(witness.lock("l")::acquire).hasMessageContaining("witness");
+      assertThatThrownBy(witness.queue("q", Long.class)::take).hasMessageContaining("witness");
+      assertThatThrownBy(() -> witness.map("m", Long.class).listen(0, change -> {}))
+          .hasMessageContaining("witness");
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.bench;
 
+import dev.balsa.bench.recipes.RecipesBench;
 import picocli.CommandLine.Command;
 
 /** Benchmarks that anyone can repeat. */
@@ -10,7 +11,7 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       LibraryBench.class,
-      PathBench.class,
+      PathBench.class, RecipesBench.class,
       SnapshotBench.class,
       StoreBench.class,
       GroupsBench.class

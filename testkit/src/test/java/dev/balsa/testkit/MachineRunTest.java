@@ -3,11 +3,15 @@ package dev.balsa.testkit;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.Machine;
+import dev.balsa.kv.codec.Command;
 import java.text.NumberFormat;
 import java.time.Instant;
+import java.time.Month;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Mistakes in state machines are found, and the message says where. */
@@ -90,6 +94,31 @@ class MachineRunTest {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> run(Late::new).run())
         .withMessageContaining("calls Instant.now(): put the time into the command");
+  }
+
+  /** Answers with the order of a map whose keys have another hash in each JVM. */
+  static class Unordered implements Machine<Long, String, Long> {
+    @Override
+    public String apply(Long number) {
+      Map<Month, Long> totals = new HashMap<>();
+      Stream.of(Month.values()).forEach(month -> totals.put(month, number));
+      return totals.toString();
+    }
+
+    @Override
+    public Long save() {
+      return 0L;
+    }
+
+    @Override
+    public void load(Long saved) {}
+  }
+
+  @Test
+  void theOrderOfAHashMapInAnAnswerIsFoundInASecondJvm() {
+    assertThatExceptionOfType(AssertionError.class)
+        .isThrownBy(() -> SEEDS.machine(Unordered::new).first(15L).run())
+        .withMessageContaining("in a JVM with another");
   }
 
   /** Writes numbers as people here do. */

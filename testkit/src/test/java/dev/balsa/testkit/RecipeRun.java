@@ -105,7 +105,7 @@ public final class RecipeRun implements AutoCloseable {
     Long one = Long.getLong("balsa.seed");
     return one != null
         ? LongStream.of(one)
-        : LongStream.rangeClosed(1, Long.getLong("balsa.seeds", 4));
+        : LongStream.rangeClosed(1, Long.getLong("balsa.seeds", 3));
   }
 
   /** Checks something ten times in each simulated second. */

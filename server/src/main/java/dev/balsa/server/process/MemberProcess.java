@@ -2,6 +2,7 @@ package dev.balsa.server.process;
 
 import dev.balsa.Balsa;
 import dev.balsa.Cluster;
+import dev.balsa.core.Bytes;
 import dev.balsa.net.Security;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServedMember;
@@ -44,6 +45,13 @@ public final class MemberProcess implements AutoCloseable {
       member.close();
       throw e;
     }
+  }
+
+  /** The same for the clients of this machine, with the standard settings. */
+  public static MemberProcess start(Cluster cluster, long id, InetSocketAddress clients) {
+    EventHub events = new EventHub(id, Bytes::toString);
+    return start(
+        cluster, id, events, clients, ServerSettings.STANDARD, new Security.LoopbackOnly());
   }
 
   public Balsa member() {

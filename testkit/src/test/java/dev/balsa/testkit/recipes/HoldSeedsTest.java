@@ -1,5 +1,6 @@
 package dev.balsa.testkit.recipes;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -142,23 +143,23 @@ class HoldSeedsTest {
               "one leader at a time"));
       run.play(program -> {
         AtomicLong told = new AtomicLong();
+AtomicBoolean isInCallback = new AtomicBoolean();
         try (Election election = program.balsa.election("e")) {
           standing.put(program, election);
           election.onFollower(
               token -> run.check(told.getAndSet(0) == token, "callbacks alternate"));
           election.onLeader(token -> {
             run.check(told.getAndSet(token) == 0, "callbacks alternate");
-            terms.incrementAndGet();
-            program.work();
+            terms.incrementAndGet(); isInCallback.set(true); program.work(); isInCallback.set(false);
           });
           for (int i = 0; i < 2 && election.waitUntilLeader(ofSeconds(4)).isPresent(); i++) {
             program.work();
             election.resign();
           }
-          // Closing would interrupt a long callback, and an interrupt takes real time.
-          program.work();
+          // Closing waits for a callback for only a second.
+ while (isInCallback.get()) { program.sleep(500); }
         }
-        run.check(told.get() == 0, "onFollower follows each onLeader");
+        run.check(told.get() == 0, "callbacks alternate up to the close");
       });
       assertThat(terms).hasValueGreaterThan(10);
     }

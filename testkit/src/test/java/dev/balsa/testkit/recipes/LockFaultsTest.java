@@ -1,5 +1,9 @@
 package dev.balsa.testkit.recipes;
 
+import dev.balsa.recipes.Election;
+import java.util.stream.IntStream;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.recipes.ReplicatedQueue;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -248,4 +252,22 @@ class LockFaultsTest {
     assertThat(losses).hasValue(1);
     assertThatThrownBy(hold::close).hasMessageContaining("its key was deleted");
   }
+
+@Test
+void aFullStoreKeepsHoldsAndRefusesNewOnes() throws Exception {
+ MemberSettings small = MemberSettings.STANDARD.with(StoreLimits.STANDARD.withStoreBytes(8192));
+ try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
+  Balsa member = cluster.member(1);
+  Hold hold = member.lock("l").acquire();
+  ReplicatedQueue<Integer> queue = member.queue("q", Integer.class);
+  assertThatThrownBy(() -> IntStream.range(0, 999).forEach(queue::put)).isInstanceOf(KvException.class);
+  assertThatThrownBy(member.lock("other")::acquire).isInstanceOf(KvException.class);
+  assertThatThrownBy(() -> queue.receive(Duration.ZERO)).isInstanceOf(KvException.class);
+  Election election = cluster.member(2).election("e");
+  cluster.advance(ofSeconds(30));
+  hold.close();
+  for (int i = 0; i < 20; i++) { assertThat(queue.take()).isEqualTo(i); }
+  assertThat(election.waitUntilLeader(ofSeconds(5))).isPresent();
+ }
+}
 }

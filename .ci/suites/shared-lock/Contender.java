@@ -1,0 +1,39 @@
+import dev.balsa.Balsa;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LockLostException;
+import dev.balsa.server.process.MemberProcess;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Embeds a member and opens its etcd port: MEMBER [ROUNDS COMMAND ...]. See shared-lock.sh. */
+class Contender {
+  public static void main(String[] args) throws Exception {
+    int id = Integer.parseInt(args[0]);
+    var cluster = Balsa.cluster("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003").directory(Path.of("member-" + id));
+    var clients = new InetSocketAddress("127.0.0.1", 2377 + 2 * id);
+    try (var process = MemberProcess.start(cluster, id, clients)) {
+      Balsa balsa = process.member();
+      if (args.length == 1) {
+        balsa.election("scheduler", "java-" + id);
+ process.await();
+      }
+      for (int round = 0; round < Integer.parseInt(args[1]); round++) {
+        runLocked(balsa, new ProcessBuilder(List.of(args).subList(2, args.length)).inheritIO());
+      }
+    }
+  }
+
+  private static void runLocked(Balsa balsa, ProcessBuilder command) throws Exception {
+    try (Hold hold = balsa.lock("nightly").acquire()) {
+      hold.onLost(() -> System.out.println("onLost ran"));
+      command.start().waitFor();
+      balsa.transaction(tx -> {
+        tx.require(hold);
+        return balsa.counter("guarded").in(tx).add(1);
+      });
+    } catch (LockLostException lost) {
+      System.out.println("write refused: " + lost.getMessage());
+    }
+  }
+}

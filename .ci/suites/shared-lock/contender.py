@@ -1,0 +1,45 @@
+"""Runs a command under etcd's lock recipe: NAME COMMAND ...
+
+python-etcd3 has a Lock of its own, but that is a single key below /locks/, which excludes no other client.
+"""
+import subprocess
+import sys
+import threading
+import time
+
+import etcd3
+
+client = etcd3.client(port=2381, timeout=3)
+lease = client.lease(10)
+prefix = sys.argv[1] + "/"
+key = f"{prefix}{lease.id:x}"
+
+
+def answered(call):
+    """Repeats a call while the cluster elects a leader."""
+    while True:
+        try:
+            return call()
+        except etcd3.Etcd3Exception:
+            time.sleep(0.2)
+
+
+def keep_alive():
+    while answered(lease.refresh)[0].TTL > 0:
+        time.sleep(2)
+
+
+threading.Thread(target=keep_alive, daemon=True).start()
+token = client.put(key, "python", lease).header.revision
+while True:
+    queue = answered(lambda: client.get_prefix_response(prefix, sort_target="create", sort_order="ascend"))
+    place = [pair.create_revision for pair in queue.kvs].index(token)  # fails if the lease has ended
+    if place == 0:
+        break
+    client.watch_once(queue.kvs[place - 1].key, start_revision=queue.header.revision + 1)
+
+subprocess.run(sys.argv[2:], check=True)
+if client.transaction([client.transactions.create(key) == token], [client.transactions.put("written", "python")], [])[0]:
+    lease.revoke()
+else:
+    print("write refused")

@@ -1,0 +1,255 @@
+package dev.balsa.bench.recipes;
+
+import dev.balsa.Balsa;
+import dev.balsa.Codec;
+import dev.balsa.Machine;
+import dev.balsa.ReplicatedMachine;
+import dev.balsa.ReplicatedMap;
+import dev.balsa.core.Bytes;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.ReplicatedQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * One line of the benchmark.
+ *
+ * @param goal the least ratio to a put; for {@link Shape#LOCAL} the least operations a second
+ * @param scale the operations of a slice, as a multiple of the puts of a slice
+ */
+record Workload(String name, Shape shape, double goal, double scale, Setup setup) {
+  /** Who runs the operations, and beside what. */
+  enum Shape {
+    /** Many threads, each with a name of its own, beside puts of as many threads. */
+    PARALLEL,
+    /** One thread on each member, beside puts that one thread sends one after the other. */
+    CONTENDED,
+    /** One thread that sends no requests. */
+    LOCAL
+  }
+
+  /**
+   * One thread of a slice.
+   *
+   * @param name for its structures
+   * @param open takes things to close after the slice
+   */
+  record Client(Balsa balsa, String name, int operations, List<AutoCloseable> open) {
+    ReplicatedMap<String, Integer> map() {
+      return balsa.map(name, Integer.class);
+    }
+
+    ReplicatedQueue<Integer> queue(int elements) {
+      ReplicatedQueue<Integer> queue = balsa.queue(name, Integer.class);
+      IntStream.range(0, elements).forEach(queue::put);
+      return queue;
+    }
+  }
+
+  /** Prepares a thread; this time is not measured. */
+  @FunctionalInterface
+  interface Setup {
+    Operation of(Client client) throws InterruptedException;
+  }
+
+  @FunctionalInterface
+  interface Operation {
+    void run(int number) throws InterruptedException;
+  }
+
+  /** A state machine with commands in JSON. */
+  static class JsonSum implements Machine<JsonSum.Add, Long, Long> {
+    record Add(int amount) {}
+
+    private long sum;
+
+    @Override
+    public Long apply(Add command) {
+      sum += command.amount();
+      return sum;
+    }
+
+    @Override
+    public Long save() {
+      return sum;
+    }
+
+    @Override
+    public void load(Long saved) {
+      sum = saved;
+    }
+  }
+
+  /** The same with a codec of its own. */
+  static final class TextSum extends JsonSum {
+    static final Codec<Add> CODEC =
+        Codec.of(
+            add -> Bytes.utf8(Integer.toString(add.amount())),
+            bytes -> new Add(Integer.parseInt(bytes.utf8())));
+  }
+
+  static final Setup PUT =
+      client -> {
+        var map = client.map();
+        return i -> map.put("key", i);
+      };
+
+  static final List<Workload> ALL =
+      List.of(
+          parallel(
+              "lock: acquire and close", 0.45, client -> locking(client.balsa.lock(client.name))),
+          new Workload(
+              "lock: next owner",
+              Shape.CONTENDED,
+              0.4,
+              0.3,
+              client -> locking(client.balsa.lock("contended"))),
+          new Workload("lock: enter again", Shape.LOCAL, 1e6, 1, Workload::reentering),
+          new Workload(
+              "isHeld",
+              Shape.LOCAL,
+              1e7,
+              1,
+              client -> {
+                Hold hold = client.balsa.lock(client.name).acquire();
+                client.open.add(hold);
+                return i -> expect(hold.isHeld());
+              }),
+          parallel(
+              "read-write lock",
+              0.45,
+              client -> {
+                var lock = client.balsa.readWriteLock(client.name);
+                return i -> (i % 2 == 0 ? lock.readLock() : lock.writeLock()).acquire().close();
+              }),
+          parallel(
+              "semaphore",
+              0.45,
+              client -> {
+                var semaphore = client.balsa.semaphore(client.name, 3);
+                return i -> semaphore.acquire(1).close();
+              }),
+          parallel(
+              "counter: add",
+              0.9,
+              client -> {
+                var counter = client.balsa.counter(client.name);
+                return i -> counter.add(1);
+              }),
+          new Workload(
+              "ids: next",
+              Shape.PARALLEL,
+              100,
+              200,
+              client -> {
+                var ids = client.balsa.ids(client.name);
+                return i -> ids.next();
+              }),
+          parallel("queue: put", 0.9, client -> client.queue(0)::put),
+          parallel(
+              "queue: take",
+              0.9,
+              client -> {
+                var queue = client.queue(client.operations);
+                return i -> queue.take();
+              }),
+          parallel(
+              "queue: receive and done",
+              0.45,
+              client -> {
+                var queue = client.queue(client.operations);
+                return i -> Objects.requireNonNull(queue.receive(Duration.ZERO)).done();
+              }),
+          parallel(
+              "set: add",
+              0.9,
+              client -> {
+                var set = client.balsa.set(client.name, Integer.class);
+                return i -> expect(set.add(i));
+              }),
+          parallel(
+              "multimap: put",
+              0.9,
+              client -> {
+                var multimap = client.balsa.multimap(client.name, Integer.class);
+                return i -> expect(multimap.put("key", i));
+              }),
+          parallel(
+              "transaction",
+              0.5,
+              client -> {
+                var map = client.map();
+                return i ->
+                    client.balsa.transaction(tx -> {
+                      map.in(tx).put("key", i);
+                      return Optional.ofNullable(map.in(tx).get("other"));
+                    });
+              }),
+          parallel(
+              "put with time to live",
+              0.7,
+              client -> {
+                var map = client.map();
+                return i -> map.put("key", i, Duration.ofSeconds(10));
+              }),
+          parallel("put, 100 listeners elsewhere", 0.9, client -> listening(client, ".quiet")),
+          parallel("put, 100 listeners that hear", 0.9, client -> listening(client, "")),
+          new Workload(
+              "near cache: get",
+              Shape.LOCAL,
+              1e6,
+              1,
+              client -> {
+                var near = client.map().near(Duration.ofSeconds(1));
+                near.put("key", 7);
+                return i -> expect(near.get("key") != null);
+              }),
+          parallel(
+              "state machine: JSON", 0.8, client -> adding(client.balsa.machine(JsonSum.class))),
+          parallel(
+              "state machine: own codec",
+              0.95,
+              client -> adding(client.balsa.machine(TextSum.class))));
+
+  private static final int LISTENERS = 100;
+
+  private static Workload parallel(String name, double goal, Setup setup) {
+    return new Workload(name, Shape.PARALLEL, goal, goal, setup);
+  }
+
+  private static Operation locking(DistributedLock lock) {
+    return i -> lock.acquire().close();
+  }
+
+  private static Operation reentering(Client client) {
+    DistributedLock lock = client.balsa.lock(client.name);
+    expect(lock.tryLock());
+    client.open.add(lock.current());
+    return i -> {
+      expect(lock.tryLock());
+      lock.unlock();
+    };
+  }
+
+  /** Spreads the listeners over the maps of the clients. */
+  private static Operation listening(Client client, String suffix) throws InterruptedException {
+    for (int i = Integer.parseInt(client.name); i < LISTENERS; i += RecipeCluster.THREADS) {
+      client.open.add(client.balsa.map(client.name + suffix, Integer.class).listen(change -> {}));
+    }
+    return PUT.of(client);
+  }
+
+  private static Operation adding(ReplicatedMachine<?, JsonSum.Add, Long> machine) {
+    return i -> machine.apply(new JsonSum.Add(i));
+  }
+
+  private static void expect(boolean answer) {
+    if (!answer) {
+      throw new IllegalStateException("an operation of the benchmark did not do its work");
+    }
+  }
+}
