@@ -20,9 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recipes on threads that really run at the same time, which those of the test kit never do. */
+@Timeout(300)
 class RecipeThreadsTest {
   private static final Duration LONG = ofSeconds(60);
   private static final int THREADS = 9;
@@ -92,14 +94,19 @@ class RecipeThreadsTest {
     }
   }
 
-@Test
-void aStartFromRealFilesRevokesTheOldLease() throws Exception {
- Cluster cluster = Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(folder).settings(MemberSettings.STANDARD.withLeaseSeconds(600));
- try (Balsa member = cluster.start(1)) {
-   member.lock("l").acquire();
-   // Without its node the member cannot revoke the lease when it closes.
-   member.raftNode().close();
- }
- try (Balsa member = cluster.start(1)) { assertThat(member.lock("l").tryAcquire(LONG)).isNotNull(); }
-}
+  @Test
+  void aStartFromRealFilesRevokesTheOldLease() throws Exception {
+    Cluster cluster =
+        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst())
+            .directory(folder)
+            .settings(MemberSettings.STANDARD.withLeaseSeconds(600));
+    try (Balsa member = cluster.start(1)) {
+      member.lock("l").acquire();
+      // Without its node the member cannot revoke the lease when it closes.
+      member.raftNode().close();
+    }
+    try (Balsa member = cluster.start(1)) {
+      assertThat(member.lock("l").tryAcquire(LONG)).isNotNull();
+    }
+  }
 }

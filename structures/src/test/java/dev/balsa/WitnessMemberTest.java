@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members and a witness on real files and sockets; see docs/decisions/0015. */
@@ -90,6 +91,7 @@ class WitnessMemberTest {
   }
 
   @Test
+  @Timeout(60)
   void aWitnessRefusesRecipesInsteadOfWaiting() throws Exception {
     try (Balsa witness = start(3)) {
       assertThatThrownBy(witness.lock("l")::acquire).hasMessageContaining("witness");

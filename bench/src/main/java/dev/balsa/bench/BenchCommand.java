@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       LibraryBench.class,
-      PathBench.class, RecipesBench.class,
+      PathBench.class,
+      RecipesBench.class,
       SnapshotBench.class,
       StoreBench.class,
       GroupsBench.class

@@ -19,9 +19,11 @@ final class TestClusterExtension implements ParameterResolver, AfterEachCallback
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext test) {
-// A test shares its cluster with its @BeforeEach and @AfterEach methods.
-TestCluster made = test.getStore(OWN).get(TestCluster.class, TestCluster.class);
-if (made != null) { return made; }
+    // A test shares its cluster with its @BeforeEach and @AfterEach methods.
+    TestCluster made = test.getStore(OWN).get(TestCluster.class, TestCluster.class);
+    if (made != null) {
+      return made;
+    }
     BalsaTest wanted =
         of(test.getTestMethod())
             .or(() -> of(test.getTestClass()))

@@ -57,8 +57,8 @@ public final class Retries {
   private static boolean isPermanent(RequestException failure) {
     return failure instanceof NotDone notDone
         && switch (notDone.reason()) {
-          case STOPPED, REFUSED, TOO_LARGE -> true;
-          default -> false;
+          case STOPPED, REFUSED, TOO_LARGE, NOT_LEADER, OLDER_MEMBER -> true;
+          case NO_LEADER, LOST, OVERLOADED, NO_SPACE, SESSION_EXPIRED -> false;
         };
   }
 

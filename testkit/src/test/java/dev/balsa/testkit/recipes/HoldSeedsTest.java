@@ -1,6 +1,5 @@
 package dev.balsa.testkit.recipes;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -143,21 +143,26 @@ class HoldSeedsTest {
               "one leader at a time"));
       run.play(program -> {
         AtomicLong told = new AtomicLong();
-AtomicBoolean isInCallback = new AtomicBoolean();
+        AtomicBoolean isInCallback = new AtomicBoolean();
         try (Election election = program.balsa.election("e")) {
           standing.put(program, election);
           election.onFollower(
               token -> run.check(told.getAndSet(0) == token, "callbacks alternate"));
           election.onLeader(token -> {
             run.check(told.getAndSet(token) == 0, "callbacks alternate");
-            terms.incrementAndGet(); isInCallback.set(true); program.work(); isInCallback.set(false);
+            terms.incrementAndGet();
+            isInCallback.set(true);
+            program.work();
+            isInCallback.set(false);
           });
           for (int i = 0; i < 2 && election.waitUntilLeader(ofSeconds(4)).isPresent(); i++) {
             program.work();
             election.resign();
           }
           // Closing waits for a callback for only a second.
- while (isInCallback.get()) { program.sleep(500); }
+          while (isInCallback.get()) {
+            program.sleep(500);
+          }
         }
         run.check(told.get() == 0, "callbacks alternate up to the close");
       });

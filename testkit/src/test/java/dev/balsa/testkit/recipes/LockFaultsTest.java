@@ -1,9 +1,5 @@
 package dev.balsa.testkit.recipes;
 
-import dev.balsa.recipes.Election;
-import java.util.stream.IntStream;
-import dev.balsa.kv.requests.KvException;
-import dev.balsa.recipes.ReplicatedQueue;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,19 +13,23 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.recipes.Election;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LockLostException;
+import dev.balsa.recipes.ReplicatedQueue;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The rows of the table of faults in docs/recipes/README.md. */
@@ -253,21 +253,24 @@ class LockFaultsTest {
     assertThatThrownBy(hold::close).hasMessageContaining("its key was deleted");
   }
 
-@Test
-void aFullStoreKeepsHoldsAndRefusesNewOnes() throws Exception {
- MemberSettings small = MemberSettings.STANDARD.with(StoreLimits.STANDARD.withStoreBytes(8192));
- try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
-  Balsa member = cluster.member(1);
-  Hold hold = member.lock("l").acquire();
-  ReplicatedQueue<Integer> queue = member.queue("q", Integer.class);
-  assertThatThrownBy(() -> IntStream.range(0, 999).forEach(queue::put)).isInstanceOf(KvException.class);
-  assertThatThrownBy(member.lock("other")::acquire).isInstanceOf(KvException.class);
-  assertThatThrownBy(() -> queue.receive(Duration.ZERO)).isInstanceOf(KvException.class);
-  Election election = cluster.member(2).election("e");
-  cluster.advance(ofSeconds(30));
-  hold.close();
-  for (int i = 0; i < 20; i++) { assertThat(queue.take()).isEqualTo(i); }
-  assertThat(election.waitUntilLeader(ofSeconds(5))).isPresent();
- }
-}
+  @Test
+  void aFullStoreKeepsHoldsAndRefusesNewOnes() throws Exception {
+    MemberSettings small = MemberSettings.STANDARD.with(StoreLimits.STANDARD.withStoreBytes(8192));
+    try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
+      Balsa member = cluster.member(1);
+      Hold hold = member.lock("l").acquire();
+      ReplicatedQueue<Integer> queue = member.queue("q", Integer.class);
+      assertThatThrownBy(() -> IntStream.range(0, 999).forEach(queue::put))
+          .isInstanceOf(KvException.class);
+      assertThatThrownBy(member.lock("other")::acquire).isInstanceOf(KvException.class);
+      assertThatThrownBy(() -> queue.receive(Duration.ZERO)).isInstanceOf(KvException.class);
+      Election election = cluster.member(2).election("e");
+      cluster.advance(ofSeconds(30));
+      hold.close();
+      for (int i = 0; i < 20; i++) {
+        assertThat(queue.take()).isEqualTo(i);
+      }
+      assertThat(election.waitUntilLeader(ofSeconds(5))).isPresent();
+    }
+  }
 }
