@@ -3,11 +3,13 @@
 
 prepare() {
   packages python3-etcd3 &&
-    "$("$root/bin/find-jdk.sh" 25)/bin/javac" -proc:none -cp "$root/target/launcher/balsa.jar" -d . "${script%.sh}/Contender.java"
+    "$("$root/bin/find-jdk.sh" 25)/bin/javac" -proc:none -cp "$root/target/launcher/balsa.jar" -d . \
+      "$root/server/src/test/java/dev/balsa/server/process/LockContender.java"
 }
 
 member() {
-  exec "$("$root/bin/find-jdk.sh" 25)/bin/java" -Xmx256m -XX:TieredStopAtLevel=1 -cp "$root/target/launcher/balsa.jar:." Contender "$@"
+  exec "$("$root/bin/find-jdk.sh" 25)/bin/java" -Xmx256m -XX:TieredStopAtLevel=1 -cp "$root/target/launcher/balsa.jar:." \
+    dev.balsa.server.process.LockContender "$@"
 }
 
 # Becomes a client that runs a shell command under the lock: locked CLIENT COMMAND

@@ -23,7 +23,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Measures locks, queues and the other recipes beside a plain put.",
-      "Three members run in this process, with 64 virtual threads on different names. Short slices of puts and of a recipe alternate; the table has the medians. Takes about 100 seconds."
+      "Three members run in this process, with 64 virtual threads on different names.",
+      "Short slices of puts and of a recipe alternate; the table has the medians.",
+      "Takes about 100 seconds."
     })
 public final class RecipesBench implements Callable<Integer> {
   private static final int WARM_UP_ROUNDS = 2;

@@ -64,7 +64,9 @@ class RecipePagesTest {
   void theEtcdPortIsOpenedAsInTheSuite() throws IOException {
     String page = Files.readString(Path.of("../docs/recipes/etcd-clients.md"));
     List<String> shown = page.split("```java\n|\n  …", -1)[1].lines().toList();
-    assertThat(Path.of("../.ci/suites/shared-lock/Contender.java")).content().contains(shown);
+    assertThat(Path.of("../server/src/test/java/dev/balsa/server/process/LockContender.java"))
+        .content()
+        .contains(shown);
   }
 
   @Test

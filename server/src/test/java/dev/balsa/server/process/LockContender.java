@@ -1,22 +1,31 @@
+package dev.balsa.server.process;
+
 import dev.balsa.Balsa;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LockLostException;
-import dev.balsa.server.process.MemberProcess;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Embeds a member and opens its etcd port: MEMBER [ROUNDS COMMAND ...]. See shared-lock.sh. */
-class Contender {
+/**
+ * Embeds a member and opens its etcd port: MEMBER [ROUNDS COMMAND ...]. For
+ * .ci/suites/shared-lock.sh.
+ */
+final class LockContender {
+  private LockContender() {}
+
   public static void main(String[] args) throws Exception {
     int id = Integer.parseInt(args[0]);
-    var cluster = Balsa.cluster("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003").directory(Path.of("member-" + id));
-    var clients = new InetSocketAddress("127.0.0.1", 2377 + 2 * id);
+    var cluster =
+        Balsa.cluster("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003")
+            .directory(Path.of("member-" + id));
+    var clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2377 + 2 * id);
     try (var process = MemberProcess.start(cluster, id, clients)) {
       Balsa balsa = process.member();
       if (args.length == 1) {
         balsa.election("scheduler", "java-" + id);
- process.await();
+        process.await();
       }
       for (int round = 0; round < Integer.parseInt(args[1]); round++) {
         runLocked(balsa, new ProcessBuilder(List.of(args).subList(2, args.length)).inheritIO());
