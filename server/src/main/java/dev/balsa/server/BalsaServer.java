@@ -128,7 +128,7 @@ public final class BalsaServer implements AutoCloseable {
   public InetSocketAddress listen(InetSocketAddress address, Security security) {
     security.check(address, "clients");
     Certificates loaded = certificates(security);
-    AllowedHosts hosts = AllowedHosts.of(address, security, settings.hosts());
+    AllowedHosts hosts = AllowedHosts.of(address, security, settings.services().hosts());
     return port.listen(
         address,
         new HttpPipeline(
@@ -208,7 +208,7 @@ public final class BalsaServer implements AutoCloseable {
                 METRICS_CONNECTIONS_MAX * METRICS_BODY_BYTES_MAX,
                 settings.requests().headerBytesMax(),
                 settings.requests().jsonDepthMax()));
-    AllowedHosts hosts = AllowedHosts.of(address, security, settings.hosts());
+    AllowedHosts hosts = AllowedHosts.of(address, security, settings.services().hosts());
     HttpPort opened =
         new HttpPort(1, "balsa-" + member.identity().memberId() + "-metrics", connections);
     metricsPorts.add(opened);

@@ -48,10 +48,11 @@ final class EtcdServices implements AutoCloseable {
     new LeaseService(member, store, workers).addTo(methods);
     new LockService(store, watches, workers).addTo(methods);
     new ElectionService(store, watches, workers).addTo(methods);
-    authGate = new AuthGate(member, store, settings.auth(), workers);
+    authGate = new AuthGate(member, store, settings.services().auth(), workers);
     methods.intercept(authGate);
     AuthService auth =
-        new AuthService(member.identity().memberId(), store, settings.auth(), clientLimits);
+        new AuthService(
+            member.identity().memberId(), store, settings.services().auth(), clientLimits);
     auth.addTo(methods);
     closers.add(auth::close);
   }

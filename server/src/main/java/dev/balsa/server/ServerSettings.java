@@ -18,11 +18,6 @@ import java.util.Set;
  * @param timeouts how long the server waits for clients, and for the member
  * @param rates how much one client may ask
  * @param grpc the settings of gRPC connections
- * @param watches the memory and the progress notices of watches
- * @param auth how clients prove who they are
- * @param hosts names under which clients may ask this port, besides {@code localhost} and
- *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
- *     speaks TLS, and none where it is not; see docs/security.md
  * @param services what is offered
  */
 public record ServerSettings(
@@ -32,10 +27,7 @@ public record ServerSettings(
     ConnectionLimits connections,
     Timeouts timeouts,
     RateLimits rates,
-    AuthSettings auth,
     GrpcSettings grpc,
-    WatchSettings watches,
-    Set<String> hosts,
     ServiceSettings services) {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -53,7 +45,6 @@ public record ServerSettings(
   /** Checks the number of threads. */
   public ServerSettings {
     Check.range("threads", threads, 1, 64);
-    hosts = Set.copyOf(hosts);
   }
 
   /**
@@ -154,123 +145,54 @@ public record ServerSettings(
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.STANDARD,
-        AuthSettings.STANDARD,
         GrpcSettings.STANDARD,
-        WatchSettings.forHeap(heapBytes),
-        Set.of(),
-        ServiceSettings.STANDARD);
+        new ServiceSettings(
+            1,
+            true,
+            Set.of(),
+            false,
+            WatchSettings.forHeap(heapBytes),
+            AuthSettings.STANDARD,
+            Set.of()));
   }
 
   /** The same settings with other limits on requests. */
   ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads,
-        newRequests,
-        replies,
-        connections,
-        timeouts,
-        rates,
-        auth,
-        grpc,
-        watches,
-        hosts,
-        services);
+        threads, newRequests, replies, connections, timeouts, rates, grpc, services);
   }
 
   /** The same with other settings for tokens and passwords. */
   public ServerSettings with(AuthSettings newAuth) {
-    return new ServerSettings(
-        threads,
-        requests,
-        replies,
-        connections,
-        timeouts,
-        rates,
-        newAuth,
-        grpc,
-        watches,
-        hosts,
-        services);
+    return with(services.with(services.watches(), newAuth, services.hosts()));
   }
 
   /** The same settings with other rates for one client. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads,
-        requests,
-        replies,
-        connections,
-        timeouts,
-        newRates,
-        auth,
-        grpc,
-        watches,
-        hosts,
-        services);
+        threads, requests, replies, connections, timeouts, newRates, grpc, services);
   }
 
   /** The same settings with others for gRPC. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads,
-        requests,
-        replies,
-        connections,
-        timeouts,
-        rates,
-        auth,
-        newGrpc,
-        watches,
-        hosts,
-        services);
+        threads, requests, replies, connections, timeouts, rates, newGrpc, services);
   }
 
   /** The same settings with others for watches. */
   public ServerSettings with(WatchSettings newWatches) {
-    return new ServerSettings(
-        threads,
-        requests,
-        replies,
-        connections,
-        timeouts,
-        rates,
-        auth,
-        grpc,
-        newWatches,
-        hosts,
-        services);
+    return with(services.with(newWatches, services.auth(), services.hosts()));
   }
 
   /** The same settings with names under which clients may ask. */
   public ServerSettings withHosts(Set<String> newHosts) {
-    return new ServerSettings(
-        threads,
-        requests,
-        replies,
-        connections,
-        timeouts,
-        rates,
-        auth,
-        grpc,
-        watches,
-        newHosts,
-        services);
+    return with(services.with(services.watches(), services.auth(), newHosts));
   }
 
   /** The same settings with another offer. */
   public ServerSettings with(ServiceSettings newServices) {
     return new ServerSettings(
-        threads,
-        requests,
-        replies,
-        connections,
-        timeouts,
-        rates,
-        auth,
-        grpc,
-        watches,
-        hosts,
-        newServices);
+        threads, requests, replies, connections, timeouts, rates, grpc, newServices);
   }
 
   /**
@@ -295,6 +217,6 @@ public record ServerSettings(
             Math.max(timeouts.answerTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
     return new ServerSettings(
-        threads, larger, replies, connections, longer, rates, auth, grpc, watches, hosts, services);
+        threads, larger, replies, connections, longer, rates, grpc, services);
   }
 }

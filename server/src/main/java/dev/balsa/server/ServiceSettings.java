@@ -2,6 +2,8 @@ package dev.balsa.server;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
+import dev.balsa.server.auth.AuthSettings;
+import dev.balsa.server.watch.WatchSettings;
 import java.util.Set;
 
 /**
@@ -12,19 +14,35 @@ import java.util.Set;
  * @param origins other sites whose pages may ask through a browser (CORS), such as {@code
  *     https://example.org}; {@code *} for all; standard none
  * @param timesCalls whether the metrics have a histogram for each method; standard false
+ * @param watches the memory and the progress notices of watches
+ * @param auth how clients prove who they are
+ * @param hosts names under which clients may ask this port, besides {@code localhost} and
+ *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
+ *     speaks TLS, and none where it is not; see docs/security.md
  */
 public record ServiceSettings(
-    int learnersMax, boolean gateway, Set<String> origins, boolean timesCalls) {
-  public static final ServiceSettings STANDARD = new ServiceSettings(1, true, Set.of(), false);
+    int learnersMax,
+    boolean gateway,
+    Set<String> origins,
+    boolean timesCalls,
+    WatchSettings watches,
+    AuthSettings auth,
+    Set<String> hosts) {
 
   /** Checks the range. */
   public ServiceSettings {
     Check.range("learnersMax", learnersMax, 0, Configuration.LEARNERS_MAX);
     origins = Set.copyOf(origins);
+    hosts = Set.copyOf(hosts);
   }
 
   /** Whether pages of another site may ask. */
   public boolean allows(String origin) {
     return origins.contains("*") || origins.contains(origin);
+  }
+
+  ServiceSettings with(WatchSettings newWatches, AuthSettings newAuth, Set<String> newHosts) {
+    return new ServiceSettings(
+        learnersMax, gateway, origins, timesCalls, newWatches, newAuth, newHosts);
   }
 }

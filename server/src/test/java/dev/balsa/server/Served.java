@@ -156,11 +156,8 @@ public final class Served implements AutoCloseable {
         connections,
         timeouts,
         STANDARD.rates(),
-        STANDARD.auth(),
         STANDARD.grpc(),
-        STANDARD.watches(),
-        STANDARD.hosts(),
-        ServiceSettings.STANDARD);
+        STANDARD.services());
   }
 
   BalsaServer server() {

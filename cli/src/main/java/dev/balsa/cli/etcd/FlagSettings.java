@@ -98,15 +98,12 @@ final class FlagSettings {
         .with(unlimited)
         .withRoomFor(requestBytes(flags), requestMillis(flags))
         .with(services(flags))
-        .with(AuthFlags.settings(flags))
-        .with(grpc(flags))
-        .with(watches(flags))
-        .withHosts(Set.copyOf(flags.list(Flag.HOST_WHITELIST)));
+        .with(grpc(flags));
   }
 
   /** As in etcd, 0 means the standard interval, and the least one is 100 ms. */
   private static WatchSettings watches(Flags flags) {
-    WatchSettings standard = ServerSettings.STANDARD.watches();
+    WatchSettings standard = ServerSettings.STANDARD.services().watches();
     long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
     return millis == 0 ? standard : standard.withProgressIntervalMillis(Math.max(100, millis));
   }
@@ -126,6 +123,9 @@ final class FlagSettings {
         flags.integer(Flag.MAX_LEARNERS, 0, Configuration.LEARNERS_MAX),
         flags.isOn(Flag.ENABLE_GRPC_GATEWAY),
         Set.copyOf(flags.list(Flag.CORS)),
-        flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"));
+        flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"),
+        watches(flags),
+        AuthFlags.settings(flags),
+        Set.copyOf(flags.list(Flag.HOST_WHITELIST)));
   }
 }

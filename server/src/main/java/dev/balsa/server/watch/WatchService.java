@@ -25,7 +25,7 @@ public final class WatchService {
   public WatchService(ServedMember member, StoreAccess store, ServerSettings settings) {
     this.member = member;
     this.store = store;
-    this.settings = settings.watches();
+    this.settings = settings.services().watches();
     this.threads = settings.threads();
   }
 
