@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
+import javax.net.ssl.SSLSocket;
 
 /**
  * Rare requests to the peer port of a member, each on a connection of its own and outside of Raft.
@@ -53,8 +54,11 @@ public record PeerCalls(Security security, long caller) {
    * @throws IOException if no reply came; the member may have got the request
    */
   public Bytes call(String host, int port, Bytes request, int timeoutMillis) throws IOException {
-    try (Socket plain = new Socket();
-        Socket socket = connect(plain, host, port, timeoutMillis)) {
+    // TLS is prepared first: in a new process that can take longer than a member waits for a
+    // handshake.
+    try (Socket socket =
+        security instanceof Security.Tls tls ? TlsSockets.forMember(tls.files()) : new Socket()) {
+      connect(socket, new InetSocketAddress(host, port), timeoutMillis);
       CRC32C crc = new CRC32C();
       ByteBuf buffer = Unpooled.buffer();
       int start = Frame.open(buffer, FrameType.CALL, 0);
@@ -71,15 +75,15 @@ public record PeerCalls(Security security, long caller) {
     }
   }
 
-  private Socket connect(Socket plain, String host, int port, int timeoutMillis)
+  private static void connect(Socket socket, InetSocketAddress address, int timeoutMillis)
       throws ConnectException {
     try {
-      plain.connect(new InetSocketAddress(host, port), timeoutMillis);
-      plain.setSoTimeout(timeoutMillis);
-      plain.setTcpNoDelay(true);
-      return security instanceof Security.Tls tls
-          ? TlsSockets.secure(plain, host, tls.files())
-          : plain;
+      socket.connect(address, timeoutMillis);
+      socket.setSoTimeout(timeoutMillis);
+      socket.setTcpNoDelay(true);
+      if (socket instanceof SSLSocket tls) {
+        tls.startHandshake();
+      }
     } catch (IOException e) {
       throw (ConnectException) new ConnectException(WireFormatException.text(e)).initCause(e);
     }

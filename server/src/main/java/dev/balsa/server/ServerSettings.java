@@ -216,7 +216,6 @@ public record ServerSettings(
             timeouts.writeTimeoutMillis(),
             Math.max(timeouts.answerTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
-    return new ServerSettings(
-        threads, larger, replies, connections, longer, rates, grpc, services);
+    return new ServerSettings(threads, larger, replies, connections, longer, rates, grpc, services);
   }
 }

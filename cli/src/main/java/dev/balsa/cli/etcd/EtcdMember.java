@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.lab.mirror.CommandText;
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
 import dev.balsa.server.ServerSettings;
@@ -80,7 +81,12 @@ final class EtcdMember {
       throw new IllegalArgumentException(
           "--listen-peer-urls mixes http and https; all members use TLS, or none");
     }
-    return kinds.iterator().next();
+    Security security = kinds.iterator().next();
+    if (security instanceof Security.Tls tls) {
+      // Unusable files are reported as such, and not as members that do not answer.
+      TlsSockets.forMember(tls.files()).close();
+    }
+    return security;
   }
 
   /**

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +26,15 @@ import org.jspecify.annotations.Nullable;
  * @param own the peer URLs of this process
  */
 record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security security) {
-  /** How long a new member waits to find itself in the list; a follower may lag. */
+  /** How often a new member asks; a follower may lag, or be starting itself. */
+  private static final int JOIN_ATTEMPTS = 6;
+
   private static final int JOIN_MILLIS = 5_000;
 
   /** A new cluster should not wait long for members that are not there yet. */
-  private static final int LOOK_MILLIS = 1_000;
+  private static final int LOOK_MILLIS = 2_000;
 
-  private static final int RETRY_MILLIS = 200;
+  private static final int RETRY_MILLIS = 500;
 
   /** Finds the member that was added for this process. */
   MemberIdentity join() throws InterruptedException {
@@ -41,15 +42,14 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
       throw new IllegalArgumentException(
           "--initial-cluster-state existing needs the other members in --initial-cluster");
     }
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(JOIN_MILLIS);
-    while (true) {
+    for (int attempt = 1; ; attempt++) {
       Map<MemberUrl, String> silent = new ConcurrentHashMap<>();
       ClusterDescription cluster = newest(JOIN_MILLIS, silent);
       long id = cluster == null ? 0 : cluster.memberAt(own);
       if (cluster != null && id != 0 && !cluster.started().contains(id)) {
         return identity(cluster, id);
       }
-      if (System.nanoTime() - deadlineNanos < 0) {
+      if (attempt < JOIN_ATTEMPTS) {
         Thread.sleep(RETRY_MILLIS);
       } else if (cluster == null) {
         throw new Failure(

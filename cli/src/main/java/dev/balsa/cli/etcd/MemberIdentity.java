@@ -33,6 +33,13 @@ record MemberIdentity(long clusterId, long number, List<Member> members, boolean
       throws IOException, InterruptedException {
     StoredMember stored = stored(flags.dataDirectory());
     if (stored == null) {
+      if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
+        EtcdLog.warn(
+            Flag.FORCE_NEW_CLUSTER
+                + " finds no data in "
+                + flags.dataDirectory()
+                + ", so this member starts empty");
+      }
       return first(flags, security);
     }
     long clusterId = stored.identity().clusterId();

@@ -3,7 +3,6 @@ package dev.balsa.net.tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -82,22 +81,16 @@ public final class TlsSockets {
   }
 
   /**
-   * Makes the handshake of TLS on a connection to a member, with the certificates and rules of the
-   * transport.
+   * A socket for dialling a member, with the certificates and rules of the transport; not connected
+   * yet.
    *
    * @throws CertificateFilesException if the files cannot be used
    */
-  public static Socket secure(Socket connected, String host, TlsFiles files) throws IOException {
+  public static SSLSocket forMember(TlsFiles files) throws IOException {
     JdkSslContext tls =
         (JdkSslContext) CertificateContents.read(files).use(null, Instant.now()).client();
-    SSLSocket socket =
-        (SSLSocket)
-            tls.context()
-                .getSocketFactory()
-                .createSocket(connected, host, connected.getPort(), true);
-    socket.setSSLParameters(
-        tls.newEngine(ByteBufAllocator.DEFAULT, host, connected.getPort()).getSSLParameters());
-    socket.startHandshake();
+    SSLSocket socket = (SSLSocket) tls.context().getSocketFactory().createSocket();
+    socket.setSSLParameters(tls.newEngine(ByteBufAllocator.DEFAULT).getSSLParameters());
     return socket;
   }
 }
