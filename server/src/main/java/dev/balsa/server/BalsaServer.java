@@ -6,6 +6,7 @@ import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.server.gateway.JsonLimits;
 import dev.balsa.server.grpc.GrpcServer;
 import dev.balsa.server.http.AllowedHosts;
 import dev.balsa.server.http.ClientLimits;
@@ -13,6 +14,7 @@ import dev.balsa.server.http.Connections;
 import dev.balsa.server.http.FairQuota;
 import dev.balsa.server.http.OpenFiles;
 import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.rpc.RequestFields;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -65,10 +67,19 @@ public final class BalsaServer implements AutoCloseable {
             line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
     this.workers = new WorkerPool(id, clientLimits);
     this.services = new EtcdServices(member, settings, workers, clientLimits);
+    this.bodies = bodies(settings);
+    RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());
+    JsonLimits json =
+        new JsonLimits(settings.requests().jsonDepthMax(), fields, bodies, clientLimits);
     this.router =
         new Router(
-            member, settings, workers, services.metrics(), services.methods(), services.authGate);
-    this.bodies = bodies(settings);
+            member,
+            settings,
+            workers,
+            services.metrics(),
+            services.methods(),
+            services.authGate,
+            json);
     this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
     this.port =
         new HttpPort(settings.threads(), "balsa-" + id + "-client", connections(id, settings));

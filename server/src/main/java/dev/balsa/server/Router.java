@@ -5,6 +5,7 @@ import dev.balsa.server.auth.AuthGate;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.gateway.GatewayPaths;
 import dev.balsa.server.gateway.JsonCall;
+import dev.balsa.server.gateway.JsonLimits;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
 import dev.balsa.server.http.WorkerPool;
@@ -62,16 +63,17 @@ public final class Router {
       WorkerPool workers,
       MetricsService metrics,
       MethodTable methods,
-      AuthGate auth) {
+      AuthGate auth,
+      JsonLimits json) {
     this(member, settings, metrics);
 
     StatusService status = new StatusService(member);
-    int depthMax = settings.requests().jsonDepthMax();
+
     for (RpcMethod method :
         settings.services().gateway() ? methods.methods() : List.<RpcMethod>of()) {
       Page page =
           new Page(
-              "POST", exchange -> new JsonCall(method, exchange, workers, depthMax).start(methods));
+              "POST", exchange -> new JsonCall(method, exchange, workers, json).start(methods));
       GatewayPaths.of(method.name()).forEach(path -> pages.put(path, page));
     }
     MemberService members = new MemberService(member);

@@ -82,7 +82,7 @@ public final class MemberArguments {
           "This member only witnesses: it votes and keeps the log and a snapshot, but no state, and"
               + " answers no clients. Two members with a state and a witness survive the loss of"
               + " any one.")
-  private boolean witness;
+  boolean witness;
 
   @Option(
       names = "--quota-backend-bytes",

@@ -80,7 +80,9 @@ public final class MemberRun {
     ServerSettings settings = arguments.serverSettings();
     List<InetSocketAddress> metrics = arguments.metricsAddresses();
     security.check(arguments.clientAddress(), "clients");
-    EventHub events = new EventHub(arguments.id, CommandText::json);
+    // A witness knows no users, so it cannot tell who may see the keys in its log.
+    EventHub events =
+        new EventHub(arguments.id, arguments.witness ? command -> "" : CommandText::json);
     MemberProcess process = null;
     InetSocketAddress address = arguments.clientAddress();
     try {

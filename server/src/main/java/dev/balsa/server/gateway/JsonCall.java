@@ -7,8 +7,10 @@ import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.ApiError;
+import dev.balsa.server.ApiException;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
+import dev.balsa.server.http.Reservation;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.json.JsonException;
 import dev.balsa.server.rpc.Call;
@@ -30,38 +32,46 @@ public final class JsonCall extends Call {
 
   private final HttpExchange exchange;
   private final WorkerPool workers;
-  private final int depthMax;
+  private final JsonLimits limits;
+  private final Reservation room;
   private volatile Map<String, String> headers = Map.of();
   private int bodyOffset;
   private long unsentBytes;
 
-  /** A call whose JSON may be nested {@code depthMax} deep. */
-  public JsonCall(RpcMethod method, HttpExchange exchange, WorkerPool workers, int depthMax) {
+  public JsonCall(RpcMethod method, HttpExchange exchange, WorkerPool workers, JsonLimits limits) {
     super(method, exchange);
     this.exchange = exchange;
     this.workers = workers;
-    this.depthMax = depthMax;
+    this.limits = limits;
+    this.room = new Reservation(limits.bodies(), client().bodies);
   }
 
   /** Reads the request and gives it to its service; a faulty body is refused. */
   public void start(MethodTable methods) {
     exchange.onEnd(this::ended);
+    onEnd(room::giveBack);
     if (method().type() != RpcMethod.Type.UNARY) {
       clearTimeout();
     }
     if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       methods.start(this, method().prototype());
     } else {
-      parse(exchange.asked().body(), request -> methods.start(this, request));
+      run(() -> parse(exchange.asked().body(), request -> methods.start(this, request)));
     }
   }
 
   private void parse(Bytes json, Consumer<Message> then) {
+    long overheadBytes = limits.fields().overheadBytes(json);
+    ApiError refused =
+        limits.clients().refusal(client(), room.resize(overheadBytes), "bytes of requests");
+    if (refused != null) {
+      throw new ApiException(refused);
+    }
     Runnable work =
         () -> {
           try {
             Message.Builder request = method().prototype().newBuilderForType();
-            ProtoJson.read(json, depthMax, request);
+            ProtoJson.read(json, limits.depthMax(), request);
             onLoop(() -> then.accept(request.build()));
           } catch (JsonException e) {
             answer(ApiError.of(ApiError.INVALID_ARGUMENT, String.valueOf(e.getMessage())));

@@ -25,10 +25,7 @@ final class BytesMarshaller implements MethodDescriptor.Marshaller<ByteString> {
   @Override
   public ByteString parse(InputStream in) {
     try {
-      // The length of a compressed message is unknown; grpc-java bounds it.
-      if (!(in instanceof KnownLength)) {
-        return ByteString.readFrom(in);
-      }
+      // No message is compressed, so its length is known.
       byte[] bytes = new byte[in.available()];
       return UnsafeByteOperations.unsafeWrap(bytes, 0, in.readNBytes(bytes, 0, bytes.length));
     } catch (IOException e) {

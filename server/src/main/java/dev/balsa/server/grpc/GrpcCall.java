@@ -1,10 +1,11 @@
 package dev.balsa.server.grpc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
+import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.ApiError;
 import dev.balsa.server.http.AnswerRoom;
@@ -16,16 +17,20 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A call that came as gRPC. */
 final class GrpcCall extends Call {
   private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
-  private static final Map<String, Metadata.Key<String>> KEYS = new ConcurrentHashMap<>();
+  private static final List<String> KEPT_NAMES = List.of("token", "authorization", "hasleader");
+  private static final List<Metadata.Key<String>> KEPT_KEYS =
+      KEPT_NAMES.stream().map(GrpcCall::key).toList();
   private static final ApiError TIMEOUT =
       ApiError.of(ApiError.UNAVAILABLE, "etcdserver: request timed out");
   private static final ApiError LEADER_FAILED =
@@ -46,7 +51,10 @@ final class GrpcCall extends Call {
   private final GrpcServer server;
   private final GrpcConnection connection;
   private final ServerCall<ByteString, ByteString> call;
-  private final Metadata metadata;
+
+  /** Only the values that services read: the rest could take more memory than the whole call. */
+  private final List<@Nullable String> metadata = new ArrayList<>(KEPT_KEYS.size());
+
   private final Reservation place;
   private final Reservation room;
   private final long term;
@@ -67,7 +75,7 @@ final class GrpcCall extends Call {
     this.server = server;
     this.connection = connection;
     this.call = call;
-    this.metadata = metadata;
+    KEPT_KEYS.forEach(key -> this.metadata.add(metadata.get(key)));
     this.place = new Reservation(server.calls, client().calls);
     this.room = new Reservation(server.bodies, client().bodies);
     this.term = server.replica.coreStatus().term();
@@ -86,7 +94,7 @@ final class GrpcCall extends Call {
     ApiError refused = server.clientLimits.ask(client());
     refused =
         refused == null
-            ? server.clientLimits.refusal(client(), place.resize(1), "open calls")
+            ? server.clientLimits.refusal(client(), place.resize(places()), "open calls")
             : refused;
     if (refused != null) {
       answer(refused);
@@ -98,6 +106,15 @@ final class GrpcCall extends Call {
       call.request(1);
     }
     return new Events();
+  }
+
+  /** A call with long headers counts as several. */
+  private int places() {
+    int bytes = Objects.requireNonNullElse(call.getAuthority(), "").length();
+    for (String value : metadata) {
+      bytes += value == null ? 0 : value.length();
+    }
+    return 1 + bytes / SHORT_BYTES;
   }
 
   private void arrived(long bytes) {
@@ -136,7 +153,7 @@ final class GrpcCall extends Call {
 
   @Override
   public @Nullable String metadata(String name) {
-    return metadata.get(KEYS.computeIfAbsent(name, GrpcCall::key));
+    return metadata.get(KEPT_NAMES.indexOf(name));
   }
 
   @Override
@@ -273,10 +290,15 @@ final class GrpcCall extends Call {
   private final class Events extends ServerCall.Listener<ByteString> {
     @Override
     public void onMessage(ByteString bytes) {
-      hold(bytes.size());
+      Message prototype = method().prototype();
       try {
-        take(method().prototype().getParserForType().parseFrom(bytes));
-      } catch (InvalidProtocolBufferException e) {
+        hold(bytes.size() + server.fields.overheadBytes(bytes, prototype.getDescriptorForType()));
+        if (isOpen()) {
+          take(DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes));
+        }
+      } catch (KvException tooLarge) {
+        fail(tooLarge);
+      } catch (IOException e) {
         answer(
             ApiError.of(
                 ApiError.INVALID_ARGUMENT,

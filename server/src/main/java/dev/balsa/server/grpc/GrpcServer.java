@@ -8,8 +8,11 @@ import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.Connections;
 import dev.balsa.server.http.FairQuota;
 import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import io.grpc.Attributes;
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
 import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -67,6 +70,7 @@ public final class GrpcServer implements AutoCloseable {
   final ClientLimits clientLimits;
   final FairQuota bodies;
   final FairQuota calls;
+  final RequestFields fields;
   final ServerSettings.Timeouts timeouts;
   private final ServerSettings settings;
   private final int messageBytesMax;
@@ -86,6 +90,7 @@ public final class GrpcServer implements AutoCloseable {
     this.replica = member.replica();
     this.clientLimits = clientLimits;
     this.bodies = bodies;
+    this.fields = RequestFields.within(settings.requests().bodiesBytesMax());
     this.calls = new FairQuota(settings.grpc().callsMax(), 1);
     this.timeouts = settings.timeouts();
     this.settings = settings;
@@ -136,6 +141,9 @@ public final class GrpcServer implements AutoCloseable {
             .workerEventLoopGroup(handOver)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .directExecutor()
+            // As in etcd. With gzip a stranger's kilobyte would cost the event loop a megabyte.
+            .decompressorRegistry(
+                DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
             .flowControlWindow(WINDOW_BYTES)
             .handshakeTimeout(timeouts.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
             .maxInboundMessageSize(messageBytesMax)

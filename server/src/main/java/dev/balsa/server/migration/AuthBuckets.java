@@ -74,11 +74,7 @@ final class AuthBuckets {
     var stored =
         dev.balsa.etcd.auth.Role.newBuilder().setName(ByteString.copyFromUtf8(role.name()));
     for (Permission each : role.permissions()) {
-      stored
-          .addKeyPermissionBuilder()
-          .setPermType(dev.balsa.etcd.auth.Permission.Type.valueOf(each.type().name()))
-          .setKey(Protos.bytes(each.key()))
-          .setRangeEnd(Protos.bytes(each.rangeEnd()));
+      stored.addKeyPermission(Protos.permission(each));
     }
     return Bytes.wrap(stored.build().toByteArray());
   }

@@ -59,7 +59,7 @@ public abstract class Call extends Exchange {
     return method;
   }
 
-  /** The value of the client's metadata under a name in lower case, or null. */
+  /** The value of the client's metadata named token, authorization or hasleader, or null. */
   public abstract @Nullable String metadata(String name);
 
   /** The auth token of the client, or null. */

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The members and their changes, transfers of leadership, snapshots. */
 public final class MemberService {
+  /** A longer body, in bytes, is not parsed: its tree could take fifty times as much memory. */
+  private static final int BODY_BYTES_MAX = 16 << 10;
+
   /*
    * Changes and transfers are taken in by the leader alone. Any other member refuses them with
    * "unavailable", and certain that nothing happened, so clients go on to the next endpoint.
@@ -179,6 +182,9 @@ public final class MemberService {
 
   private static @Nullable JsonValue body(HttpExchange exchange) {
     try {
+      if (exchange.asked().body().length() > BODY_BYTES_MAX) {
+        throw new JsonException("it is longer than " + BODY_BYTES_MAX + " bytes");
+      }
       return JsonValue.parse(exchange.asked().body().utf8());
     } catch (JsonException wrong) {
       refuse(exchange, wrong);

@@ -43,8 +43,8 @@ final class KnownDifferences {
   /** Whether a watch or a hash at this revision is left out. */
   boolean avoidsRevision(long revision, long compactRevision) {
     return met(
-        "before 3.6 the compact revision has no hash and loses its deletions",
-        isBefore(6) && revision == compactRevision);
+        "in 3.4 the compact revision has no hash and loses its deletions",
+        isOld() && revision == compactRevision);
   }
 
   /** Removes the fields that may differ from two unequal answers. */
@@ -54,23 +54,23 @@ final class KnownDifferences {
             Stream.of(etcd, balsa)
                 .forEach(answer -> answer.fields().keySet().removeIf(path -> path.matches(paths)));
     if (met(
-        "before 3.5 FAILED_PRECONDITION is HTTP 412",
-        isBefore(5) && etcd.number("http") == 412 && balsa.number("http") == 400)) {
+        "in 3.4 FAILED_PRECONDITION is HTTP 412",
+        isOld() && etcd.number("http") == 412 && balsa.number("http") == 400)) {
       drop.accept("http");
     }
     if (met(
-        "before 3.5 the role root does not show its permission for all keys",
-        isBefore(5) && method.equals("Auth/RoleGet") && request.equals("role:'root'"))) {
+        "in 3.4 the role root does not show its permission for all keys",
+        isOld() && method.equals("Auth/RoleGet") && request.equals("role:'root'"))) {
       drop.accept("perm\\..*");
     }
     if (met(
-        "before 3.6 there is no hash_revision",
-        isBefore(6) && balsa.fields().containsKey("hash_revision"))) {
+        "in 3.4 there is no hash_revision",
+        isOld() && balsa.fields().containsKey("hash_revision"))) {
       drop.accept("hash_revision");
     }
     if (met(
-        "before 3.7 the reader of one key may watch all keys from it on (GHSA-xg4h-6gfc-h4m8)",
-        isBefore(7)
+        "in 3.4 the reader of one key may watch all keys from it on (GHSA-xg4h-6gfc-h4m8)",
+        isOld()
             && method.equals("Watch/Watch")
             && request.contains("range_end:'\\000'")
             && etcd.error().isEmpty()
@@ -95,8 +95,8 @@ final class KnownDifferences {
                 && request.equals("name:''")
                 && are(etcd, "user name not found", balsa, "user name is empty"))
         || met(
-            "before 3.6 a txn checks the key of a put before its lease",
-            isBefore(6)
+            "in 3.4 a txn checks the key of a put before its lease",
+            isOld()
                 && method.equals("KV/Txn")
                 && request.contains("ignore_value")
                 && are(etcd, "key not found", balsa, "lease not found"))) {
@@ -116,8 +116,11 @@ final class KnownDifferences {
             range -> !range.group(2).equals("\0") && range.group(1).compareTo(range.group(2)) > 0);
   }
 
-  private boolean isBefore(int minor) {
-    return Integer.parseInt(version.split("\\.", 3)[1]) < minor;
+  /**
+   * Seen in 3.4, and otherwise in the source of the newest etcd; releases between may do either.
+   */
+  private boolean isOld() {
+    return Integer.parseInt(version.split("\\.", 3)[1]) < 7;
   }
 
   private boolean met(String difference, boolean applies) {

@@ -6,8 +6,10 @@ import dev.balsa.core.Bytes;
 import dev.balsa.server.Served;
 import dev.balsa.server.ServerSettings;
 import dev.balsa.server.gateway.JsonCall;
+import dev.balsa.server.gateway.JsonLimits;
 import dev.balsa.server.kv.KvService;
 import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.StoreAccess;
 import io.netty.channel.ChannelHandlerContext;
@@ -97,7 +99,12 @@ class WorkerPoolTest {
           .addTo(methods);
       ClientAccount client = clientLimits.of("reader");
       RpcMethod range = methods.methods().getFirst();
-      new JsonCall(range, exchange(client, "{\"key\":\"YQ==\"}"), workers, 10).start(methods);
+      new JsonCall(
+              range,
+              exchange(client, "{\"key\":\"YQ==\"}"),
+              workers,
+              new JsonLimits(10, new RequestFields(10), new FairQuota(1, 1), clientLimits))
+          .start(methods);
       assertThat(answeredStatus()).isEqualTo(429);
       assertThat(client.replies.held()).isZero();
       assertThat(client.work.held()).isZero();

@@ -1,0 +1,87 @@
+package dev.balsa.server.rpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import java.io.IOException;
+
+/**
+ * Counts the fields of a request before it is parsed. Two bytes on the wire can become an object of
+ * a hundred, so a limit on bytes alone would let one stranger fill the heap.
+ *
+ * @param fieldsMax the most fields of one request, nested ones included
+ */
+public record RequestFields(long fieldsMax) {
+  /** The memory of a field while the JSON parsers work on it. */
+  private static final int PARSING_BYTES = 512;
+
+  /** The memory of a field in the finished message, beside its content. */
+  private static final int PARSED_BYTES = 96;
+
+  /** The limits on calls and connections cover so many fields. */
+  private static final int FREE_FIELDS = 16;
+
+  /** The limit of protobuf's own parser. */
+  private static final int DEPTH_MAX = 100;
+
+  /** The limit with which parsing one request takes about as much memory as all bodies may. */
+  public static RequestFields within(long bodiesBytesMax) {
+    return new RequestFields(Math.max(4096, bodiesBytesMax / PARSING_BYTES));
+  }
+
+  /**
+   * The memory that a protobuf message takes beside its bytes, if unknown fields are discarded.
+   *
+   * @throws IOException if the bytes are no message
+   * @throws KvException if it has too many fields
+   */
+  public long overheadBytes(ByteString message, Descriptor type) throws IOException {
+    return overheadBytes(count(message.newCodedInput(), type, 0));
+  }
+
+  /** The same for a JSON text. Punctuation inside strings counts, too; base64 has none. */
+  public long overheadBytes(Bytes json) {
+    long fields = 0;
+    for (int i = 0; i < json.length(); i++) {
+      byte next = json.at(i);
+      fields += next == ',' || next == '{' || next == '[' ? 1 : 0;
+    }
+    return overheadBytes(fields);
+  }
+
+  private long overheadBytes(long fields) {
+    if (fields > fieldsMax) {
+      throw new KvException(KvError.TOO_LARGE);
+    }
+    return Math.max(0, fields - FREE_FIELDS) * PARSED_BYTES;
+  }
+
+  private long count(CodedInputStream in, Descriptor type, int depth) throws IOException {
+    if (depth > DEPTH_MAX) {
+      throw new KvException(KvError.TOO_MANY_OPS);
+    }
+    long fields = 0;
+    for (int tag = in.readTag(); tag != 0 && fields <= fieldsMax; tag = in.readTag()) {
+      fields++;
+      FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      if (field == null || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        in.skipField(tag);
+      } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+        int outer = in.pushLimit(in.readRawVarint32());
+        fields += count(in, field.getMessageType(), depth + 1);
+        in.skipRawBytes(in.getBytesUntilLimit());
+        in.popLimit(outer);
+      } else {
+        int length = in.readRawVarint32();
+        in.skipRawBytes(length);
+        fields += field.isPackable() ? length : 0;
+      }
+    }
+    return fields;
+  }
+}

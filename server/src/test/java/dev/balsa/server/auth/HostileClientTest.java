@@ -1,0 +1,138 @@
+package dev.balsa.server.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import dev.balsa.etcd.rpc.TxnRequest;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.server.TextClient;
+import dev.balsa.server.client.GrpcStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Requests that no honest client sends cost little, get a clear error, and leave the member
+ * serving.
+ */
+final class HostileClientTest {
+  @TempDir Path directory;
+  private SecuredMember member;
+
+  @BeforeEach
+  void start() throws IOException {
+    member = new SecuredMember(directory, SecuredMember.QUICK);
+  }
+
+  @AfterEach
+  void stillServes() {
+    try {
+      member.login("ann").done("KV/Put", "key:'a'");
+    } finally {
+      member.close();
+    }
+  }
+
+  @Test
+  void aMillionEmptyFieldsAreRefusedBeforeTheyAreParsed() {
+    ByteString compares = ByteString.copyFromUtf8("\n\0".repeat(1_000_000));
+    assertEquals(
+        KvError.TOO_LARGE.text(),
+        send(member.anonymous, "KV/Txn", field(2, field(4, compares).toByteString())).error());
+    Message packedFilters = field(1, field(5, compares).toByteString());
+    assertEquals(
+        KvError.TOO_LARGE.text(), send(member.anonymous, "Watch/Watch", packedFilters).error());
+    String json = "{\"x\":[" + "{},".repeat(500_000) + "0]}";
+    for (String path : List.of("/v3/kv/txn", "/v3/watch")) {
+      assertEquals(
+          KvError.TOO_LARGE.text(), member.anonymous.http("POST", path, json).error(), path);
+    }
+    assertThat(member.login("root").http("POST", "/balsa/members/add", json).error())
+        .contains("longer than");
+  }
+
+  @Test
+  void nestingOfAnyDepthGetsAnError() {
+    TextClient ann = member.login("ann");
+    Message txn = TxnRequest.getDefaultInstance();
+    for (int depth = 1; depth <= 4096; depth++) {
+      txn = field(2, field(4, txn.toByteString()).toByteString());
+      if (depth >= 64 && Integer.bitCount(depth) == 1) {
+        assertEquals(KvError.TOO_MANY_OPS.text(), send(ann, "KV/Txn", txn).error());
+      }
+    }
+    ByteString openGroups = ByteString.copyFromUtf8("{".repeat(1_000_000));
+    assertThat(send(ann, "KV/Txn", field(1, openGroups)).error()).contains("not protobuf");
+  }
+
+  @Test
+  void noiseAndExtremeNumbersCauseNoInternalError() {
+    TextClient root = member.login("root");
+    Random random = new Random(Long.getLong("balsa.noise.seed", 1));
+    // The others wait, or take away what the next request needs.
+    List<String> methods =
+        TextClient.METHODS.keySet().stream()
+            .filter(name ->
+                !name.matches("Watch/.*|.*/(?:Lock|Campaign|Observe|Snapshot|Alarm|AuthDisable)"))
+            .sorted()
+            .toList();
+    for (int i = 0; i < Integer.getInteger("balsa.noise.steps", 400); i++) {
+      String method = methods.get(i % methods.size());
+      Message request = noise(TextClient.request(method, "").getDescriptorForType(), random, 4);
+      TextClient.Answer answer = send(root, method, request);
+      assertThat(answer.number("code")).as("%s %s: %s", method, request, answer).isNotIn(13L, 14L);
+      assertThat(answer.error()).doesNotContain("Application error");
+    }
+  }
+
+  /** Mostly fields of the right wire type, so that the request reaches its service. */
+  private static Message noise(
+      com.google.protobuf.Descriptors.Descriptor type, Random random, int depth) {
+    long[] numbers = {0, 1, 2, 3, -1, 99, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE};
+    String[] texts = {"", "a", "b", "\0", "\u00ff", "a".repeat(5000), "http://[", "3.99999999999"};
+    UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder();
+    for (FieldDescriptor field : type.getFields()) {
+      if (random.nextInt(4) == 0) {
+        continue;
+      }
+      if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && depth > 0) {
+        fields.mergeLengthDelimitedField(
+            field.getNumber(), noise(field.getMessageType(), random, depth - 1).toByteString());
+      } else {
+        fields.mergeField(
+            field.getNumber(),
+            UnknownFieldSet.Field.newBuilder()
+                .addVarint(numbers[random.nextInt(numbers.length)])
+                .addLengthDelimited(
+                    ByteString.copyFrom(
+                        texts[random.nextInt(texts.length)], StandardCharsets.ISO_8859_1))
+                .build());
+      }
+    }
+    return raw(fields);
+  }
+
+  private static Message field(int number, ByteString content) {
+    return raw(UnknownFieldSet.newBuilder().mergeLengthDelimitedField(number, content));
+  }
+
+  private static Message raw(UnknownFieldSet.Builder fields) {
+    return TxnRequest.newBuilder().setUnknownFields(fields.build()).build();
+  }
+
+  private static TextClient.Answer send(TextClient client, String method, Message request) {
+    try (GrpcStream<Message> stream = client.open(method, request)) {
+      return TextClient.next(stream);
+    }
+  }
+}
