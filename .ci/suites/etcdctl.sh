@@ -108,6 +108,8 @@ maintenance() {
   kill $!
 }
 
+ends_well() { within 30 not kill -0 "$1" && wait "$1"; }
+
 members() {
   local id
   says '(started, member[012], .*){3}' member list
@@ -123,6 +125,7 @@ members() {
   says 'updated in cluster' member update "$id" --peer-urls http://localhost:2386
   says "$id, started, member3, http://localhost:2386, $(client_url 3), false" member list
   says 'removed from cluster' member remove "$id"
+  check 'the removed member ends with code 0' ends_well "${pids[3]}"
   fails 'member not found' member remove "$id"
 }
 

@@ -9,7 +9,6 @@ start_member() {
     --listen-client-urls "$(client_url "$2")" --advertise-client-urls "$(client_url "$2")" \
     --listen-peer-urls "$(peer_url "$2")" --initial-advertise-peer-urls "$(peer_url "$2")" "${@:3}" >>"$work/$1$2.log" 2>&1 &
   pids[$2]=$!
-  disown
 }
 
 await_member() { within 120 prints '"health":"true"' curl -sS -m 10 "$(client_url "$1")/health"; }
@@ -20,6 +19,7 @@ start_cluster() {
   endpoints=$(client_url 0),$(client_url 1),$(client_url 2)
   initial_cluster=${1}0=$(peer_url 0),${1}1=$(peer_url 1),${1}2=$(peer_url 2)
   for n in 0 1 2; do start_member "$1" $n --initial-cluster "$initial_cluster" "${@:2}"; done
+  disown -a # or the shell reports each member that a suite kills
   await_member 0 && await_member 1 && await_member 2
 }
 

@@ -2,6 +2,7 @@ package dev.balsa.cli.etcd;
 
 import dev.balsa.cli.member.MemberRun;
 import dev.balsa.cli.member.Systemd;
+import dev.balsa.node.RemovedException;
 import dev.balsa.server.Version;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberProcess;
@@ -57,7 +58,7 @@ public final class EtcdCommand implements Callable<Integer> {
             "",
             "Ends with 2 if a flag is wrong, 3 if it is running already, 4 if a port is "
                 + "in use, 5 if its log is damaged, 6 if the data are etcd's, 7 if it cannot "
-                + "join, 13 if the cluster has removed it, and 143 after SIGTERM; "
+                + "join, 0 if the cluster has removed it, and 143 after SIGTERM; "
                 + "docs/exit-codes.md lists all.");
     return spec;
   }
@@ -89,7 +90,12 @@ public final class EtcdCommand implements Callable<Integer> {
       log.announce(READY);
       Systemd.ready(spec.commandLine().getErr());
     }
-    return MemberRun.await(process);
+    try {
+      return MemberRun.await(process);
+    } catch (RemovedException logged) {
+      // Units that were written for etcd restart a member that ends with any other code.
+      return ExitCode.DONE.number();
+    }
   }
 
   private static void stop(MemberProcess process, EtcdLog log) {

@@ -145,7 +145,8 @@ enum TlsFlags {
             cipherSuites(flags, warnings),
             isGenerated ? TlsRules.PeerName.UNCHECKED : TlsRules.PeerName.HOST,
             this == PEER ? flags.list(Flag.PEER_CERT_ALLOWED_CN) : List.of(),
-            flags.list(hosts));
+            flags.list(hosts),
+            TlsRules.Revocation.NOT_LISTED);
     return new TlsFiles(certificateFile, keyFile, flags.path(trusted), flags.path(revoked), rules);
   }
 

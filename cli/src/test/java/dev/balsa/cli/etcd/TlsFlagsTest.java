@@ -82,7 +82,12 @@ class TlsFlagsTest {
   private boolean admits(String name, String host, String protocol, String... suites) {
     TlsRules rules =
         new TlsRules(
-            List.of(protocol), List.of(suites), TlsRules.PeerName.HOST, List.of(), List.of());
+            List.of(protocol),
+            List.of(suites),
+            TlsRules.PeerName.HOST,
+            List.of(),
+            List.of(),
+            TlsRules.Revocation.NOT_LISTED);
     TlsFiles files =
         new TlsFiles(
             folder.resolve(name + ".crt"),
@@ -124,6 +129,18 @@ class TlsFlagsTest {
             ClusterDescription.ask(
                 MemberUrl.parse(a.peerUrl()), new Security.UnsafePlaintext(), 30_000))
         .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aListPastItsNextUpdateRefusesOnlyTheCertificatesOnIt() throws Exception {
+    issue(authority, "good", "any");
+    String pem =
+        authority.revoke(
+            List.of(issue(authority, "revoked", "any").certificate()),
+            now.minusSeconds(200_000),
+            now.minusSeconds(100_000));
+    startWithPeerTls("--peer-crl-file=" + Files.writeString(folder.resolve("crl"), pem));
+    assertThat(Stream.of("good", "revoked").filter(this::admits)).containsExactly("good");
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.TrustAnchor;
+import java.security.cert.X509CRL;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -224,19 +225,27 @@ final class CertificateContents {
     parameters.setRevocationEnabled(false);
     Path lists = files.revoked();
     if (lists != null && revoked != null) {
-      PKIXRevocationChecker checker =
-          (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
-      // The lists are in the file: a handshake needs no network.
-      checker.setOptions(
-          EnumSet.of(
-              PKIXRevocationChecker.Option.PREFER_CRLS, PKIXRevocationChecker.Option.NO_FALLBACK));
-      parameters.addCertStore(
-          CertStore.getInstance(
-              "Collection", new CollectionCertStoreParameters(Pem.revoked(lists, revoked))));
-      parameters.addCertPathChecker(checker);
+      checkRevocation(parameters, Pem.revoked(lists, revoked));
     }
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(new CertPathTrustManagerParameters(parameters));
     return trust;
+  }
+
+  private void checkRevocation(PKIXBuilderParameters parameters, List<X509CRL> lists)
+      throws GeneralSecurityException {
+    if (files.rules().revocation() == TlsRules.Revocation.NOT_LISTED) {
+      parameters.addCertPathChecker(new RevocationListChecker(lists));
+      return;
+    }
+    PKIXRevocationChecker checker =
+        (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
+    // The lists are in the file: a handshake needs no network.
+    checker.setOptions(
+        EnumSet.of(
+            PKIXRevocationChecker.Option.PREFER_CRLS, PKIXRevocationChecker.Option.NO_FALLBACK));
+    parameters.addCertStore(
+        CertStore.getInstance("Collection", new CollectionCertStoreParameters(lists)));
+    parameters.addCertPathChecker(checker);
   }
 }

@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  *     these common names
  * @param hosts if there are any, the certificate of the connecting side must be valid for one of
  *     these host names or addresses
+ * @param revocation how the lists of revoked certificates count, if there are any
  */
 public record TlsRules(
     List<String> protocols,
     List<String> cipherSuites,
     PeerName peerName,
     List<String> commonNames,
-    List<String> hosts) {
+    List<String> hosts,
+    Revocation revocation) {
   public static final String TLS_1_2 = "TLSv1.2";
   public static final String TLS_1_3 = "TLSv1.3";
 
@@ -38,6 +40,14 @@ public record TlsRules(
     UNCHECKED
   }
 
+  /** What a certificate needs to count as not revoked. */
+  public enum Revocation {
+    /** A list that its authority has signed, and whose next update lies ahead, leaves it out. */
+    CURRENT_LIST,
+    /** No list has its serial number. Dates and signatures of lists do not count, as in etcd. */
+    NOT_LISTED
+  }
+
   /** Copies the lists. */
   public TlsRules {
     protocols = List.copyOf(protocols);
@@ -52,7 +62,8 @@ public record TlsRules(
         List.of(),
         PeerName.MEMBER,
         List.of(),
-        List.of());
+        List.of(),
+        Revocation.CURRENT_LIST);
   }
 
   boolean restrictsNames() {
