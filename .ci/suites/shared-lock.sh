@@ -8,8 +8,8 @@ prepare() {
 }
 
 member() {
-  exec "$("$root/bin/find-jdk.sh" 25)/bin/java" -Xmx256m -XX:TieredStopAtLevel=1 -cp "$root/target/launcher/balsa.jar:." \
-    dev.balsa.server.process.LockContender "$@"
+  exec "$("$root/bin/find-jdk.sh" 25)/bin/java" -Xmx256m -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
+    -cp "$root/target/launcher/balsa.jar:." dev.balsa.server.process.LockContender "$@"
 }
 
 # Becomes a client that runs a shell command under the lock: locked CLIENT COMMAND

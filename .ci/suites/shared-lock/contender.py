@@ -10,9 +10,7 @@ import time
 import etcd3
 
 client = etcd3.client(port=2381, timeout=3)
-lease = client.lease(10)
 prefix = sys.argv[1] + "/"
-key = f"{prefix}{lease.id:x}"
 
 
 def answered(call):
@@ -29,8 +27,11 @@ def keep_alive():
         time.sleep(2)
 
 
+lease = answered(lambda: client.lease(10))
+key = f"{prefix}{lease.id:x}"
 threading.Thread(target=keep_alive, daemon=True).start()
-token = client.put(key, "python", lease).header.revision
+answered(lambda: client.put(key, "python", lease))
+token = answered(lambda: client.get(key))[1].create_revision
 while True:
     queue = answered(lambda: client.get_prefix_response(prefix, sort_target="create", sort_order="ascend"))
     place = [pair.create_revision for pair in queue.kvs].index(token)  # fails if the lease has ended
