@@ -1,5 +1,6 @@
 package dev.balsa.bench;
 
+import dev.balsa.bench.memory.MemoryBench;
 import dev.balsa.bench.recipes.RecipesBench;
 import picocli.CommandLine.Command;
 
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
       RecipesBench.class,
       SnapshotBench.class,
       StoreBench.class,
-      GroupsBench.class
+      GroupsBench.class,
+      MemoryBench.class
     })
 public final class BenchCommand {}

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.OptionalDouble;
 
 /** The most memory that this process has held so far, in RAM and all together. */
-final class PeakMemory {
+public final class PeakMemory {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String PEAK = "VmHWM:";
 
   private PeakMemory() {}
 
   /** Empty where the system is not Linux. */
-  static OptionalDouble mebibytes() throws IOException {
+  public static OptionalDouble mebibytes() throws IOException {
     if (!Files.exists(STATUS)) {
       return OptionalDouble.empty();
     }

@@ -128,8 +128,8 @@ public final class History {
     return revision;
   }
 
-  /** The first change of a key after a revision. */
-  @Nullable Change firstAfter(long revision, Bytes key) {
+  /** The first change of a key after a revision, or null. It skips chunks without the key. */
+  public @Nullable Change firstAfter(long revision, Bytes key) {
     long keyHash = HistoryChunk.keyHash(key);
     int first = position(revision + 1);
     for (int chunk = first / CHUNK; chunk <= full.length; chunk++) {

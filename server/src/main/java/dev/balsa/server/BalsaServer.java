@@ -76,9 +76,7 @@ public final class BalsaServer implements AutoCloseable {
             member,
             settings,
             workers,
-            services.metrics(),
-            services.methods(),
-            services.authGate,
+            services,
             json);
     this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
     this.port =

@@ -6,6 +6,7 @@ import dev.balsa.server.cluster.ClusterService;
 import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.kv.KvService;
+import dev.balsa.server.kv.ReplyBudget;
 import dev.balsa.server.lease.LeaseService;
 import dev.balsa.server.lock.ElectionService;
 import dev.balsa.server.lock.LockService;
@@ -28,6 +29,7 @@ final class EtcdServices implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   private final MetricsService metrics;
   final AuthGate authGate;
+  final WatchService watches;
 
   EtcdServices(
       ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
@@ -37,15 +39,16 @@ final class EtcdServices implements AutoCloseable {
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.replica());
     StoreAccess store = new StoreAccess(member);
-    new KvService(member, store, settings, workers, clientLimits).addTo(methods);
     new SnapshotService(store, workers).addTo(methods);
+    ReplyBudget replies = new ReplyBudget(settings.replies(), clientLimits);
+    new KvService(member, store, settings, workers, replies).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
     new ClusterService(member, store, settings.services().learnersMax()).addTo(methods);
-    WatchService watches = new WatchService(member, store, settings);
+    watches = new WatchService(member, store, settings);
     watches.addTo(methods);
     metrics =
         new MetricsService(member, clientLimits, new EtcdMetrics(member, store, watches, calls));
-    new LeaseService(member, store, workers).addTo(methods);
+    new LeaseService(member, store, workers, replies).addTo(methods);
     new LockService(store, watches, workers).addTo(methods);
     new ElectionService(store, watches, workers).addTo(methods);
     authGate = new AuthGate(member, store, settings.services().auth(), workers);

@@ -61,13 +61,10 @@ public final class Router {
       ServedMember member,
       ServerSettings settings,
       WorkerPool workers,
-      MetricsService metrics,
-      MethodTable methods,
-      AuthGate auth,
-      JsonLimits json) {
-    this(member, settings, metrics);
+      EtcdServices services, JsonLimits json) { this(member, settings, services.metrics());
+MethodTable methods = services.methods(); AuthGate auth = services.authGate;
 
-    StatusService status = new StatusService(member);
+    StatusService status = new StatusService(member, services.watches);
 
     for (RpcMethod method :
         settings.services().gateway() ? methods.methods() : List.<RpcMethod>of()) {

@@ -120,6 +120,8 @@ public final class StatusCommand implements Callable<Integer> {
             "COMMIT",
             "APPLIED",
             "KEYS",
+            "LEASES",
+            "WATCHERS",
             "HEARD");
     for (Found found : all) {
       MemberStatus status = found.status();
@@ -136,6 +138,8 @@ public final class StatusCommand implements Callable<Integer> {
             status.commitIndex(),
             status.appliedIndex(),
             status.witness() ? "-" : status.keys(),
+            status.witness() ? "-" : status.leases(),
+            status.watchers(),
             status.lastContactMillis() < 0 ? "never" : status.lastContactMillis() + " ms ago");
       }
     }

@@ -192,7 +192,7 @@ public final class WatchHub {
     HistoryBatch batch =
         HistoryBatch.read(
             view,
-            watcher.next,
+            firstToRead(watcher),
             dispatched,
             change -> watcher.wants(change) && keys.contains(change.key()),
             limits);
@@ -200,6 +200,16 @@ public final class WatchHub {
     if (!batch.changes().isEmpty()) {
       send(watcher, batch.changes(), batch.lastRevision());
     }
+  }
+
+  /** After a reconnect thousands of watchers of one quiet key each would read the same history. */
+  private long firstToRead(Watcher watcher) {
+    KeyRange keys = watcher.request.keys();
+    if (!WatchIndex.isOneKey(keys)) {
+      return watcher.next;
+    }
+    Change first = view.history().firstAfter(watcher.next - 1, keys.from());
+    return first == null ? dispatched + 1 : first.revision();
   }
 
   private void send(Watcher watcher, List<Change> changes, long revision) {

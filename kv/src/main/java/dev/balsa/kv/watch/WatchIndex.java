@@ -87,7 +87,7 @@ final class WatchIndex {
     return isOneKey(range) ? keys.get(range.from()) : ranges.get(range);
   }
 
-  private static boolean isOneKey(KeyRange range) {
+  static boolean isOneKey(KeyRange range) {
     return range.equals(KeyRange.of(range.from(), Bytes.EMPTY));
   }
 }

@@ -106,15 +106,18 @@ public final class GrpcClient implements AutoCloseable {
   private <A extends Message> GrpcStream<A> open(String method, A answer, CallOptions options) {
     // Callers pace their own attempts; gRPC would wait up to two minutes between them.
     channel.resetConnectBackoff();
-    MethodDescriptor<Message, A> descriptor =
-        MethodDescriptor.newBuilder(new Protobuf<Message>(answer), new Protobuf<>(answer))
-            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-            .setFullMethodName(method)
-            .build();
     Metadata headers = new Metadata();
     metadata.forEach((name, value) ->
         headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
-    return new GrpcStream<>(channel.newCall(descriptor, options), headers);
+    return new GrpcStream<>(channel.newCall(describe(method, answer), options), headers);
+  }
+
+  /** Describes a method to grpc-java. The arguments are those of {@link #call}. */
+  public static <A extends Message> MethodDescriptor<Message, A> describe(String method, A answer) {
+    return MethodDescriptor.newBuilder(new Protobuf<Message>(answer), new Protobuf<>(answer))
+        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+        .setFullMethodName(method)
+        .build();
   }
 
   /** Cancels all calls and closes the connection. */

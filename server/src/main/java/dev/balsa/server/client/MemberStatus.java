@@ -25,6 +25,8 @@ import java.util.List;
  * @param followers on the leader its view of the others
  * @param revision of its store
  * @param keys in its store
+ * @param leases in its store
+ * @param watchers of its clients
  * @param sizeBytes of its store
  * @param hash of its store, in 16 hexadecimal digits
  * @param links its connections to the others
@@ -50,6 +52,8 @@ public record MemberStatus(
     List<Follower> followers,
     long revision,
     long keys,
+    long leases,
+    long watchers,
     long sizeBytes,
     String hash,
     List<Link> links,

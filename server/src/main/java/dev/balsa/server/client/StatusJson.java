@@ -29,6 +29,7 @@ public final class StatusJson {
       Identity identity,
       NodeStatus status,
       StoreView view,
+      long watchers,
       Collection<? extends PeerConnectionStatus> links) {
     return new JsonWriter()
         .text("version", Version.TEXT)
@@ -53,6 +54,7 @@ public final class StatusJson {
             "followers", status.followers().stream().map(each -> follower(status, each)).toList())
         .json("members", writeMembers(status.members()))
         .json("store", store(view))
+        .number("watchers", watchers)
         .array("links", links.stream().map(StatusJson::link).toList())
         .end();
   }
@@ -81,6 +83,8 @@ public final class StatusJson {
         json.get("followers").elements().stream().map(StatusJson::follower).toList(),
         store.get("revision").number(),
         store.get("keys").number(),
+        store.get("leases").number(),
+        json.get("watchers").number(),
         store.get("sizeBytes").number(),
         store.get("hash").text(),
         json.get("links").elements().stream().map(StatusJson::link).toList(),
@@ -116,6 +120,7 @@ public final class StatusJson {
     return new JsonWriter()
         .number("revision", view.revision())
         .number("keys", view.keyCount())
+        .number("leases", view.leases().size())
         .number("sizeBytes", view.sizeBytes())
         .number("appliedIndex", view.appliedIndex())
         .text("hash", String.format("%016x", view.stateHash()))

@@ -20,7 +20,6 @@ import dev.balsa.server.ApiException;
 import dev.balsa.server.ServedMember;
 import dev.balsa.server.ServerSettings;
 import dev.balsa.server.http.AnswerRoom;
-import dev.balsa.server.http.ClientLimits;
 import dev.balsa.server.http.Reservation;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.rpc.Call;
@@ -51,13 +50,13 @@ public final class KvService {
       StoreAccess store,
       ServerSettings settings,
       WorkerPool workers,
-      ClientLimits clientLimits) {
+      ReplyBudget replies) {
     this.member = member;
     this.store = store;
     this.replyBytesMax = settings.replies().replyBytesMax();
     this.workers = workers;
     member.store().addListener(view -> recent.expire(view, System.nanoTime()));
-    this.replies = new ReplyBudget(settings.replies(), clientLimits);
+    this.replies = replies;
     this.idleTimeoutMillis = settings.timeouts().idleTimeoutMillis();
   }
 

@@ -14,20 +14,20 @@ import java.util.Map;
  * etcd's clients do not ask again after a refusal. A JSON call is refused with {@code Retry-After}.
  * Safe for use by many threads.
  */
-final class ReplyBudget {
+public final class ReplyBudget {
   private record Waiting(Reservation room, long bytes, Runnable then) {}
 
   private final FairQuota replies;
   private final ClientLimits clientLimits;
   private final Map<Call, Waiting> waiting = new LinkedHashMap<>();
 
-  ReplyBudget(ServerSettings.ReplyLimits limits, ClientLimits clientLimits) {
+  public ReplyBudget(ServerSettings.ReplyLimits limits, ClientLimits clientLimits) {
     this.replies = new FairQuota(limits.repliesBytesMax(), limits.replyBytesMax());
     this.clientLimits = clientLimits;
   }
 
   /** The room of a call, empty at first. */
-  Reservation roomOf(Call call) {
+  public Reservation roomOf(Call call) {
     return new Reservation(replies, call.client().replies);
   }
 
@@ -37,7 +37,7 @@ final class ReplyBudget {
    * @param later runs on the event loop when a call that had to wait has its room
    * @return whether the call has the room now
    */
-  boolean reserve(Call call, Reservation room, long bytes, Runnable later) {
+  public boolean reserve(Call call, Reservation room, long bytes, Runnable later) {
     if (bytes <= room.taken()) {
       return true;
     }

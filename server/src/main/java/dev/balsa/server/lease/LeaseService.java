@@ -15,7 +15,10 @@ import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RevisionResponse;
 import dev.balsa.server.ServedMember;
+import dev.balsa.server.http.AnswerRoom;
+import dev.balsa.server.http.Reservation;
 import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.kv.ReplyBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
@@ -23,7 +26,9 @@ import dev.balsa.server.rpc.StoreAccess;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** etcd's Lease service. Every member serves all of it. Safe for use by many threads. */
 public final class LeaseService {
@@ -33,13 +38,21 @@ public final class LeaseService {
   /** More than an id and its share of the command's header take, in bytes. */
   private static final int ID_BYTES = 32;
 
+  private static final int LEASES_PER_PAUSE_MILLI = 2000;
+  private static final int PAUSE_MILLIS_MAX = 50;
+
+  private final ServedMember member;
   private final StoreAccess store;
+  private final ReplyBudget replies;
   private final WorkerPool workers;
   private final long ttlSecondsMin;
   private final int renewalsPerEntry;
   private final Map<EventExecutor, RenewalQueue> renewals = new ConcurrentHashMap<>();
 
-  public LeaseService(ServedMember member, StoreAccess store, WorkerPool workers) {
+  public LeaseService(
+      ServedMember member, StoreAccess store, WorkerPool workers, ReplyBudget replies) {
+    this.member = member;
+    this.replies = replies;
     this.store = store;
     this.workers = workers;
     // As in etcd: one and a half election timeouts, rounded up.
@@ -93,7 +106,18 @@ public final class LeaseService {
         call,
         store,
         renewals.computeIfAbsent(
-            call.executor(), loop -> new RenewalQueue(store::propose, loop, renewalsPerEntry)));
+            call.executor(),
+            loop ->
+                new RenewalQueue(
+                    store::propose, loop, task -> pause(loop, task), renewalsPerEntry)));
+  }
+
+  /**
+   * With many leases a fast disk would sync thousands of tiny entries a second, on every member.
+   */
+  private void pause(EventExecutor loop, Runnable then) {
+    int millis = member.store().view().leases().size() / LEASES_PER_PAUSE_MILLI;
+    loop.schedule(then, Math.min(millis, PAUSE_MILLIS_MAX), TimeUnit.MILLISECONDS);
   }
 
   private void read(Call call, boolean mayBeLong, Function<StoreView, Message> answer) {
@@ -102,11 +126,25 @@ public final class LeaseService {
         false,
         view -> {
           if (mayBeLong) {
-            workers.run(call, () -> call.run(() -> call.answer(answer.apply(view))));
+            answerLong(call, replies.roomOf(call), () -> answer.apply(view));
           } else {
             call.answer(answer.apply(view));
           }
         });
+  }
+
+  /** A call that waits for room makes its answer again afterwards, and holds none meanwhile. */
+  private void answerLong(Call call, Reservation room, Supplier<Message> answer) {
+    Runnable work =
+        () -> {
+          Message message = answer.get();
+          int bytes = message.getSerializedSize();
+          if (bytes <= AnswerRoom.LONG_BYTES
+              || replies.reserve(call, room, bytes, () -> answerLong(call, room, answer))) {
+            call.answer(message);
+          }
+        };
+    workers.run(call, () -> call.run(work));
   }
 
   private Message timeToLive(LeaseTimeToLiveRequest request, StoreView view) {

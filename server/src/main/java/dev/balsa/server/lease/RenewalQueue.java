@@ -34,12 +34,23 @@ final class RenewalQueue {
 
   private final Function<Request, CompletableFuture<Response>> proposer;
   private final Executor loop;
+  private final Executor afterPause;
   private final int idsMax;
   private final Queue<Renewal> waiting = new ArrayDeque<>();
   private boolean busy;
 
-  /** A queue whose entries have at most {@code idsMax} ids. */
-  RenewalQueue(Function<Request, CompletableFuture<Response>> proposer, Executor loop, int idsMax) {
+  /**
+   * An empty queue.
+   *
+   * @param afterPause runs a task on the loop when the next entry may follow one that was not full
+   * @param idsMax the ids in one entry
+   */
+  RenewalQueue(
+      Function<Request, CompletableFuture<Response>> proposer,
+      Executor loop,
+      Executor afterPause,
+      int idsMax) {
+    this.afterPause = afterPause;
     this.proposer = proposer;
     this.loop = loop;
     this.idsMax = idsMax;
@@ -78,7 +89,7 @@ final class RenewalQueue {
               } else {
                 batch.forEach(renewal -> renewal.listener.onFailure(failure));
               }
-              proposeNext();
+              (batch.size() == idsMax ? loop : afterPause).execute(this::proposeNext);
             },
             loop);
   }

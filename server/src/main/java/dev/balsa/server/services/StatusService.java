@@ -7,13 +7,16 @@ import dev.balsa.server.Version;
 import dev.balsa.server.client.StatusJson;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
+import dev.balsa.server.watch.WatchService;
 import java.util.List;
 
 /** The version of a member, its status, and the status in words. */
 public final class StatusService {
   private final ServedMember member;
+  private final WatchService watches;
 
-  public StatusService(ServedMember member) {
+  public StatusService(ServedMember member, WatchService watches) {
+    this.watches = watches;
     this.member = member;
   }
 
@@ -36,6 +39,7 @@ public final class StatusService {
                 member.identity(),
                 member.replica().status(),
                 member.store().view(),
+                watches.watcherCount(),
                 member.links().get())));
   }
 

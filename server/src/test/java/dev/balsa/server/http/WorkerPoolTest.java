@@ -8,6 +8,7 @@ import dev.balsa.server.ServerSettings;
 import dev.balsa.server.gateway.JsonCall;
 import dev.balsa.server.gateway.JsonLimits;
 import dev.balsa.server.kv.KvService;
+import dev.balsa.server.kv.ReplyBudget;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
@@ -95,7 +96,7 @@ class WorkerPoolTest {
               new StoreAccess(served.member()),
               ServerSettings.STANDARD,
               workers,
-              clientLimits)
+              new ReplyBudget(ServerSettings.STANDARD.replies(), clientLimits))
           .addTo(methods);
       ClientAccount client = clientLimits.of("reader");
       RpcMethod range = methods.methods().getFirst();

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class RenewalQueueTest implements RenewalQueue.Listener {
   private final List<String> transcript = new ArrayList<>();
-  private final RenewalQueue queue = new RenewalQueue(this::propose, Runnable::run, 3);
+  private final RenewalQueue queue =
+      new RenewalQueue(this::propose, Runnable::run, Runnable::run, 3);
   private CompletableFuture<Response> entry = new CompletableFuture<>();
 
   @Test

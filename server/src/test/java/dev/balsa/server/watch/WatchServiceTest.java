@@ -17,6 +17,9 @@ import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.client.ClientSettings;
+import dev.balsa.server.client.GatewayClient;
+import dev.balsa.server.client.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -167,6 +170,20 @@ class WatchServiceTest {
     assertThat(lines.next()).startsWith("{'result':{'header':").contains("'created':true");
     client.put("json", "v", 0);
     assertThat(lines.next()).contains("'watch_id':'5'", "'key':'anNvbg=='", "'value':'dg=='");
+  }
+
+  @Test
+  void theStatusCountsWatchersAndLeases() {
+    client.grant(0, 600);
+    var stream = client.watch(prefix("counted").setProgressNotify(true));
+    next(stream);
+    next(stream);
+    try (GatewayClient gateway =
+        new GatewayClient(List.of(member.address()), ClientSettings.STANDARD)) {
+      MemberStatus status = gateway.status(member.address());
+      assertThat(status.watchers()).isPositive();
+      assertThat(status.leases()).isEqualTo(member.member.store().view().leases().size());
+    }
   }
 
   /** Returns the one revision that deletes them. */

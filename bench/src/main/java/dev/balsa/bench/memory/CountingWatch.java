@@ -1,0 +1,61 @@
+package dev.balsa.bench.memory;
+
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A stream with one watcher of a prefix. It reads no events until {@link #read} is called. */
+final class CountingWatch {
+  private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
+  private final AtomicLong events = new AtomicLong();
+  private final LoadClient.OpenCall stream;
+  private long revision;
+
+  CountingWatch(LoadClient client, String prefix, long startRevision) {
+    RangeRequest.Builder keys = LoadClient.prefix(prefix);
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    request
+        .getCreateRequestBuilder()
+        .setKey(keys.getKey())
+        .setRangeEnd(keys.getRangeEnd())
+        .setStartRevision(startRevision)
+        .setPrevKv(true);
+    stream = client.open("Watch/Watch", WatchResponse.getDefaultInstance(), this::receive);
+    stream.call().request(1);
+    stream.call().sendMessage(request.build());
+  }
+
+  CompletableFuture<?> created() {
+    return CompletableFuture.anyOf(created, stream.end())
+        .orTimeout(LoadClient.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  void read() {
+    stream.call().request(Integer.MAX_VALUE);
+  }
+
+  /** The events so far. Throws if the stream has failed, or has broken the order of revisions. */
+  long events() {
+    if (stream.end().isDone()) {
+      stream.end().join();
+    }
+    return events.get();
+  }
+
+  private void receive(WatchResponse response) {
+    if (response.getCanceled()) {
+      throw new IllegalStateException("the member canceled a watcher: " + response);
+    }
+    created.complete(response);
+    if (response.getEventsCount() > 0) {
+      if (response.getEvents(0).getKv().getModRevision() <= revision) {
+        throw new IllegalStateException("an old revision came after revision " + revision);
+      }
+      revision = response.getEventsList().getLast().getKv().getModRevision();
+      events.addAndGet(response.getEventsCount());
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package dev.balsa.bench.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class CaseReportTest {
+  private final CaseReport report = new CaseReport("case");
+
+  @Test
+  void aFigureBeyondItsBoundFailsTheCase() {
+    report.atMost("heap", 5, 5);
+    assertThat(report.passed()).isTrue();
+    report.atMost("peak", 6, 5);
+    assertThat(report.table()).startsWith("case: FAILED").endsWith("6  at most 5  FAILED\n");
+  }
+
+  @Test
+  void aMissingEventFailsTheCase() {
+    report.exactly("events", 4, 5);
+    assertThat(report.passed()).isFalse();
+  }
+
+  @Test
+  void anErrorFailsTheCase() throws IOException {
+    report.fail("the member ended");
+    assertThat(report.json()).contains("\"passed\":false,\"error\":\"the member ended\"");
+  }
+}
