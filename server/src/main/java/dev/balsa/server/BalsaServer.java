@@ -71,13 +71,7 @@ public final class BalsaServer implements AutoCloseable {
     RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());
     JsonLimits json =
         new JsonLimits(settings.requests().jsonDepthMax(), fields, bodies, clientLimits);
-    this.router =
-        new Router(
-            member,
-            settings,
-            workers,
-            services,
-            json);
+    this.router = new Router(member, settings, workers, services, json);
     this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
     this.port =
         new HttpPort(settings.threads(), "balsa-" + id + "-client", connections(id, settings));

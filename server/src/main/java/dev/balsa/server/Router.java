@@ -61,8 +61,11 @@ public final class Router {
       ServedMember member,
       ServerSettings settings,
       WorkerPool workers,
-      EtcdServices services, JsonLimits json) { this(member, settings, services.metrics());
-MethodTable methods = services.methods(); AuthGate auth = services.authGate;
+      EtcdServices services,
+      JsonLimits json) {
+    this(member, settings, services.metrics());
+    MethodTable methods = services.methods();
+    AuthGate auth = services.authGate;
 
     StatusService status = new StatusService(member, services.watches);
 

@@ -1,11 +1,6 @@
 package dev.balsa.bench.memory;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
-import com.google.protobuf.util.JsonFormat;
-import com.google.protobuf.util.Structs;
-import com.google.protobuf.util.Values;
+import dev.balsa.core.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -63,23 +58,22 @@ final class CaseReport {
     return table.toString();
   }
 
-  String json() throws InvalidProtocolBufferException {
-    Struct.Builder figures = Struct.newBuilder();
-    for (Row row : rows) {
-      Value value = Values.of((double) row.value);
-      figures.putFields(
-          row.figure,
-          Values.of(
-              Structs.of(
-                  "value", value, "bound", Values.of(row.bound), "passed", Values.of(row.passed))));
-    }
-    return JsonFormat.printer()
-        .omittingInsignificantWhitespace()
-        .print(
-            Struct.newBuilder()
-                .putFields("case", Values.of(name))
-                .putFields("passed", Values.of(passed()))
-                .putFields("error", Values.of(error))
-                .putFields("figures", Values.of(figures.build())));
+  String json() {
+    List<String> figures = rows.stream().map(CaseReport::json).toList();
+    return new JsonWriter()
+        .text("case", name)
+        .truth("passed", passed())
+        .text("error", error)
+        .array("figures", figures)
+        .end();
+  }
+
+  private static String json(Row row) {
+    return new JsonWriter()
+        .text("figure", row.figure)
+        .number("value", row.value)
+        .text("bound", row.bound)
+        .truth("passed", row.passed)
+        .end();
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.bench.memory;
 import dev.balsa.bench.Folders;
 import dev.balsa.core.Check;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,10 +79,21 @@ public final class MemoryBench implements Callable<Integer> {
     };
   }
 
+  private static void discard(MeasuredMember member, Path data) {
+    member.close();
+    try {
+      Folders.delete(data);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private void run(Workload workload, CaseReport report) throws IOException {
     Path data = Files.createTempDirectory(Files.createDirectories(folder), "balsa-bench-");
     String program = spec.root().userObject().getClass().getName();
     try (MeasuredMember member = new MeasuredMember(program, data, workload.quotaBytes())) {
+      // Ctrl-C must not leave gigabytes behind.
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> discard(member, data)));
       try {
         member.awaitReady();
         workload.run(member, report);

@@ -2,7 +2,6 @@ package dev.balsa.bench.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class CaseReportTest {
@@ -23,7 +22,7 @@ class CaseReportTest {
   }
 
   @Test
-  void anErrorFailsTheCase() throws IOException {
+  void anErrorFailsTheCase() {
     report.fail("the member ended");
     assertThat(report.json()).contains("\"passed\":false,\"error\":\"the member ended\"");
   }
