@@ -56,7 +56,10 @@ public enum MemberGauge {
       case DISK_IS_FULL -> truth(status.diskFull());
       case MEMBERS_CHANGING -> truth(status.members().isChanging());
       case STORE_KEYS -> store.keyCount();
-      case STORE_BYTES -> store.sizeBytes();
+      case STORE_BYTES ->
+          limits.historyBytesMax() == StoreLimits.HISTORY_UNLIMITED
+              ? store.sizeBytes()
+              : store.liveBytes();
       case STORE_BYTES_MAX -> limits.storeBytesMax();
       case STORE_REVISION -> store.revision();
     };
