@@ -81,6 +81,11 @@ public final class MemoryBench implements Callable<Integer> {
 
   private static void discard(MeasuredMember member, Path data) {
     member.close();
+    delete(data);
+  }
+
+  /** After a signal the shutdown hook and the main thread both come here. */
+  private static synchronized void delete(Path data) {
     try {
       Folders.delete(data);
     } catch (IOException e) {
@@ -105,7 +110,7 @@ public final class MemoryBench implements Callable<Integer> {
         member.lastLogLines().forEach(spec.commandLine().getErr()::println);
       }
     } finally {
-      Folders.delete(data);
+      delete(data);
     }
   }
 }
