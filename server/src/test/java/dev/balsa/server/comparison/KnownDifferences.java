@@ -77,6 +77,14 @@ final class KnownDifferences {
             && balsa.error().endsWith(DENIED))) {
       drop.accept("cancel_reason|canceled|watch_id");
     }
+    if (met(
+        "in 3.4.16 a forbidden watch has the id 0",
+        isOld()
+            && etcd.get("cancel_reason").endsWith(DENIED)
+            && etcd.number("watch_id") == 0
+            && balsa.number("watch_id") == -1)) {
+      drop.accept("watch_id");
+    }
     for (int event = 1; balsa.number(event + ".kv.mod_revision") > 0; event++) {
       if (met(
           "if a txn puts a key and deletes it, etcd's prev_kv skips the put",
