@@ -1,5 +1,6 @@
 package dev.balsa.bench;
 
+import dev.balsa.bench.etcd.EtcdBench;
 import dev.balsa.bench.memory.MemoryBench;
 import dev.balsa.bench.recipes.RecipesBench;
 import picocli.CommandLine.Command;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
       SnapshotBench.class,
       StoreBench.class,
       GroupsBench.class,
-      MemoryBench.class
+      MemoryBench.class,
+      EtcdBench.class
     })
 public final class BenchCommand {}

@@ -13,7 +13,7 @@ import java.util.stream.DoubleStream;
  * The medians of each library, and of the ratios between libraries. A ratio compares two figures of
  * the same round, because a machine is faster in one minute than in the next.
  */
-final class PeersTable {
+public final class PeersTable {
   private static final Map<String, String> COLUMNS = columns();
 
   private final Map<String, List<Figures>> measured = new LinkedHashMap<>();
@@ -81,7 +81,7 @@ final class PeersTable {
     return rows;
   }
 
-  private static double median(DoubleStream values) {
+  public static double median(DoubleStream values) {
     double[] sorted = values.sorted().toArray();
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }

@@ -16,6 +16,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
@@ -31,15 +32,15 @@ import java.util.function.IntFunction;
  * One gRPC connection with many calls under way. A failed call throws a {@link
  * CompletionException}.
  */
-final class LoadClient implements AutoCloseable {
+public final class LoadClient implements AutoCloseable {
   static final long TIMEOUT_MILLIS = 120_000;
 
   /** A call that delivers only as many messages as {@link ClientCall#request} has asked for. */
-  record OpenCall(ClientCall<Message, ?> call, CompletableFuture<Status> end) {}
+  public record OpenCall(ClientCall<Message, ?> call, CompletableFuture<Status> end) {}
 
   private final ManagedChannel channel;
 
-  LoadClient(InetSocketAddress address) {
+  public LoadClient(InetSocketAddress address) {
     channel =
         NettyChannelBuilder.forAddress(address)
             .usePlaintext()
@@ -51,10 +52,14 @@ final class LoadClient implements AutoCloseable {
   }
 
   /** Starts a call of a method such as "Watch/Watch". The receiver runs on a network thread. */
-  <R extends Message> OpenCall open(String method, R response, Consumer<R> receiver) {
-    ClientCall<Message, R> call =
+  public <R extends Message> OpenCall open(String method, R response, Consumer<R> receiver) {
+    return open(
         channel.newCall(
-            GrpcClient.describe("etcdserverpb." + method, response), CallOptions.DEFAULT);
+            GrpcClient.describe("etcdserverpb." + method, response), CallOptions.DEFAULT),
+        receiver);
+  }
+
+  private static <R> OpenCall open(ClientCall<Message, R> call, Consumer<R> receiver) {
     CompletableFuture<Status> end = new CompletableFuture<>();
     call.start(
         new ClientCall.Listener<>() {
@@ -78,30 +83,43 @@ final class LoadClient implements AutoCloseable {
 
   <R extends Message> CompletableFuture<R> call(
       String method, Message.Builder request, R response) {
+    return call(unary(method, response), request.build(), CallOptions.DEFAULT)
+        .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  public <R> CompletableFuture<R> call(
+      MethodDescriptor<Message, R> method, Message request, CallOptions options) {
     CompletableFuture<R> answer = new CompletableFuture<>();
-    OpenCall open = open(method, response, answer::complete);
+    OpenCall open = open(channel.newCall(method, options), answer::complete);
     open.call.request(1);
-    open.call.sendMessage(request.build());
+    open.call.sendMessage(request);
     open.call.halfClose();
-    return open.end.thenCompose(_ -> answer).orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    return open.end.thenCompose(_ -> answer);
+  }
+
+  /** Describes a method such as "KV/Put", so that each call of it leaves in one write. */
+  public static <R extends Message> MethodDescriptor<Message, R> unary(String method, R response) {
+    return GrpcClient.describe("etcdserverpb." + method, response).toBuilder()
+        .setType(MethodDescriptor.MethodType.UNARY)
+        .build();
   }
 
   RangeResponse range(RangeRequest.Builder request) {
     return call("KV/Range", request, RangeResponse.getDefaultInstance()).join();
   }
 
-  long count(String prefix) {
+  public long count(String prefix) {
     return range(prefix(prefix).setCountOnly(true)).getCount();
   }
 
-  StatusResponse status() {
+  public StatusResponse status() {
     return call(
             "Maintenance/Status", StatusRequest.newBuilder(), StatusResponse.getDefaultInstance())
         .join();
   }
 
   /** Writes the puts with the numbers from 0, in transactions of {@code batch} puts. */
-  void putAll(int count, int batch, IntFunction<PutRequest.Builder> put) {
+  public void putAll(int count, int batch, IntFunction<PutRequest.Builder> put) {
     pipeline(
         Math.ceilDiv(count, batch),
         8,
@@ -139,13 +157,13 @@ final class LoadClient implements AutoCloseable {
         .setRangeEnd(ByteString.copyFrom(KeyRange.prefixEnd(Bytes.utf8(prefix)).toArray()));
   }
 
-  static ByteString value(int bytes) {
+  public static ByteString value(int bytes) {
     byte[] value = new byte[bytes];
     new Random(bytes).nextBytes(value);
     return ByteString.copyFrom(value);
   }
 
-  static long millisSince(long startNanos) {
+  public static long millisSince(long startNanos) {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
   }
 

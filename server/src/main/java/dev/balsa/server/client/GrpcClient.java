@@ -2,6 +2,7 @@ package dev.balsa.server.client;
 
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.KnownLength;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -138,7 +139,11 @@ public final class GrpcClient implements AutoCloseable {
     @SuppressWarnings("unchecked") // A message's parser makes messages of its class.
     public M parse(InputStream in) {
       try {
-        return (M) prototype.getParserForType().parseFrom(in);
+        return (M)
+            prototype
+                .getParserForType()
+                .parseFrom(
+                    in instanceof KnownLength ? in.readNBytes(in.available()) : in.readAllBytes());
       } catch (IOException e) {
         throw Status.INTERNAL
             .withDescription("an unreadable answer")
