@@ -88,6 +88,7 @@ public final class EtcdCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process, log), "shutdownHook"));
     if (EtcdMember.awaitReady(process, flags)) {
       log.announce(READY);
+      SoftHeapLimit.follow(process.member().store());
       Systemd.ready(spec.commandLine().getErr());
     }
     try {
