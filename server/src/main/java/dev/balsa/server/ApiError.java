@@ -148,7 +148,7 @@ public record ApiError(
 
   private Reply reply(String outcome) {
     String json =
-        new JsonWriter().text("error", message).number("code", code).text("message", message).end();
+        new JsonWriter().text("error", message).text("message", message).number("code", code).end();
     return Reply.json(status, json).with(with(OUTCOME_HEADER, outcome).headers());
   }
 

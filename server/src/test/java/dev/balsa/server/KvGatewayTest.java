@@ -34,8 +34,8 @@ class KvGatewayTest {
                   + "\"mod_revision\":\"2\",\"version\":\"1\",\"value\":\"MQ==\"}],\"count\":\"1\"}");
       assertThat(served.post(RANGE, "{}").body())
           .isEqualTo(
-              "{\"error\":\"etcdserver: key is not provided\",\"code\":3,"
-                  + "\"message\":\"etcdserver: key is not provided\"}");
+              "{\"error\":\"etcdserver: key is not provided\","
+                  + "\"message\":\"etcdserver: key is not provided\",\"code\":3}");
     }
   }
 
