@@ -2,10 +2,15 @@ package dev.balsa.cli.etcd;
 
 import dev.balsa.cli.Main;
 import dev.balsa.cli.client.Endpoints;
+import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.rpc.TxnResponse;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.process.MemberProcess;
 import java.io.IOException;
@@ -72,6 +77,23 @@ public final class TrainingRun {
           StatusRequest.getDefaultInstance(),
           StatusResponse.getDefaultInstance(),
           TIMEOUT);
+      openStreams(client);
+    }
+  }
+
+  /** Clients often write without waiting for their watch, so the first watch must not be slow. */
+  private static void openStreams(GrpcClient client) {
+    try (var watch = client.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance());
+        var keepAlive =
+            client.open(
+                "etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.getDefaultInstance())) {
+      watch.send(
+          WatchRequest.newBuilder()
+              .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+              .build());
+      watch.next(TIMEOUT);
+      keepAlive.send(LeaseKeepAliveRequest.getDefaultInstance());
+      keepAlive.next(TIMEOUT);
     }
   }
 }
