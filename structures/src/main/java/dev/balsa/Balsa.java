@@ -331,6 +331,7 @@ public final class Balsa implements AutoCloseable {
    * Reads and writes several structures as one step: all of it happens, or nothing. The body works
    * on one state of the cluster. If something that it has read changes before its writes take
    * effect, it runs again, for as long as the request timeout; so it must have no other effects.
+   * Methods of recipes that can wait throw {@link IllegalStateException} in it.
    *
    * <p>A transaction reads and writes at most 128 keys each; {@link
    * dev.balsa.kv.StoreLimits#txnOpsMax()} changes that.
@@ -340,7 +341,14 @@ public final class Balsa implements AutoCloseable {
    * @throws dev.balsa.node.RequestException as {@link Replicated}
    */
   public <R extends @Nullable Object> R transaction(Function<Transaction, R> body) {
-    return new Transactions(requests).run(body);
+    boolean isOutermost = recipes.inTransaction().add(Thread.currentThread());
+    try {
+      return new Transactions(requests).run(body);
+    } finally {
+      if (isOutermost) {
+        recipes.inTransaction().remove(Thread.currentThread());
+      }
+    }
   }
 
   /**

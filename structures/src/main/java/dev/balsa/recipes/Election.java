@@ -81,6 +81,7 @@ public final class Election implements AutoCloseable {
    * @return the token, or nothing if the time is over or the election is closed
    */
   public OptionalLong waitUntilLeader(Duration atMost) throws InterruptedException {
+    context.refuseInTransaction();
     long token = token();
     return token != 0 ? OptionalLong.of(token) : callbacks.await(atMost);
   }

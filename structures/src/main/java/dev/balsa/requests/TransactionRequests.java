@@ -66,10 +66,29 @@ public final class TransactionRequests implements StoreRequests {
   }
 
   private Response run(Request request) {
-    StoreView.Trial trial = now.attempt(request);
+    StoreView.Trial trial =
+        request instanceof PutSequentialRequest put ? append(put) : now.attempt(request);
     note(request, trial.response());
     now = trial.after();
     return trial.response();
+  }
+
+  /**
+   * Avoids the key of a delivery that this transaction has removed. The commit would overwrite that
+   * key, and the new element would inherit its version, which counts the attempts.
+   */
+  private StoreView.Trial append(PutSequentialRequest put) {
+    StoreView.Trial trial = now.attempt(put);
+    if (trial.response() instanceof PutSequentialResponse done) {
+      KeyValue removed = before.get(done.key());
+      if (removed != null && removed.version() > 1) {
+        Bytes key = before.attempt(put).response().as(PutSequentialResponse.class).key();
+        return new StoreView.Trial(
+            new PutSequentialResponse(done.revision(), key),
+            now.attempt(PutRequest.of(key, put.value())).after());
+      }
+    }
+    return trial;
   }
 
   /** Notes what a request that was done has read and written. */

@@ -9,12 +9,14 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The state that all recipes of one member share. So two objects for one name behave as one.
  *
  * @param address of the member; keys carry it, so that people see who holds or waits
  * @param elections those in which the member stands, oldest first
+ * @param inTransaction the threads that run the body of a transaction
  */
 public record RecipeContext(
     Requests requests,
@@ -22,7 +24,8 @@ public record RecipeContext(
     String address,
     ThreadHolds threadHolds,
     IdleConsumers idleConsumers,
-    Set<Election> elections) {
+    Set<Election> elections,
+    Set<Thread> inTransaction) {
   public RecipeContext(Requests requests, MemberLease lease, String address) {
     this(
         requests,
@@ -30,7 +33,8 @@ public record RecipeContext(
         address,
         new ThreadHolds(),
         new IdleConsumers(),
-        Collections.synchronizedSet(new LinkedHashSet<>()));
+        Collections.synchronizedSet(new LinkedHashSet<>()),
+        ConcurrentHashMap.newKeySet());
   }
 
   /** The state of this member, which has every write that was answered here. */
@@ -38,11 +42,23 @@ public record RecipeContext(
     return requests.watches().view();
   }
 
+  /** A body may run again: it would wait for its own lock, or drop the element that it took. */
+  public void refuseInTransaction() {
+    if (inTransaction.contains(Thread.currentThread())) {
+      throw new IllegalStateException(
+          "a transaction cannot wait, because its body may run again: make this call before it,"
+              + " and call require(hold) or done(delivery) in it");
+    }
+  }
+
+  /** Begins a wait; see {@link #refuseInTransaction}. */
   public Deadline deadline(Duration time) {
+    refuseInTransaction();
     return Deadline.after(requests.threads(), time);
   }
 
   public Deadline noDeadline() {
+    refuseInTransaction();
     return Deadline.never(requests.threads());
   }
 

@@ -72,7 +72,7 @@ class LockFaultsTest {
         cluster.kill(holder);
         Duration killed = cluster.elapsed();
         assertThat(next.get().token()).isGreaterThan(first.token());
-        assertThat(cluster.elapsed().minus(killed)).isBetween(ofSeconds(7), ofSeconds(12));
+        assertThat(cluster.elapsed().minus(killed)).isBetween(ofSeconds(7), ofSeconds(11));
       }
     }
   }

@@ -19,6 +19,7 @@ import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
@@ -81,6 +82,26 @@ class LocksTest {
     assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
     assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
     assertThat(lock.tryLock()).isTrue();
+  }
+
+  @Test
+  void noRecipeWaitsWithinATransaction(TestCluster cluster) throws Exception {
+    Balsa member = cluster.member(1);
+    List<ThrowingCallable> waits =
+        List.of(
+            member.lock("l")::acquire,
+            member.readWriteLock("l").readLock()::lock,
+            () -> member.semaphore("s", 1).acquire(1),
+            () -> member.latch("l", 0).await(Duration.ZERO),
+            () -> member.barrier("b", 1).await(Duration.ZERO),
+            () -> member.election("e").waitUntilLeader(Duration.ZERO),
+            () -> member.queue("q", Long.class).poll(Duration.ZERO));
+    for (ThrowingCallable wait : waits) {
+      member.transaction(tx -> assertThatThrownBy(wait).hasMessageContaining("cannot wait"));
+    }
+    assertThatThrownBy(() -> member.transaction(tx -> member.lock("l").tryLock()))
+        .isInstanceOf(IllegalStateException.class);
+    assertThat(member.lock("l").tryAcquire(Duration.ZERO)).isNotNull();
   }
 
   @Test

@@ -142,6 +142,25 @@ class QueueTest {
   }
 
   @Test
+  void anElementThatReplacesTheLastOneBeginsWithAttemptOne(TestCluster cluster) throws Exception {
+    ReplicatedQueue<String> queue = queue(cluster, 1);
+    queue.put("a");
+    Delivery<String> job = queue.receive(Duration.ZERO);
+    cluster
+        .member(1)
+        .transaction(tx -> {
+          tx.done(job);
+          List.of("b", "c").forEach(queue.in(tx)::put);
+          return true;
+        });
+    assertThat(queue.size()).isEqualTo(2);
+    for (String expected : List.of("b1", "c1")) {
+      Delivery<String> next = queue.receive(Duration.ZERO);
+      assertThat(next.value() + next.attempt()).isEqualTo(expected);
+    }
+  }
+
+  @Test
   void aTransactionCannotWait(TestCluster cluster) {
     cluster
         .member(1)
