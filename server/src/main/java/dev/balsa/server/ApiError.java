@@ -40,6 +40,7 @@ public record ApiError(
   public static final int UNIMPLEMENTED = 12;
   public static final int INTERNAL = 13;
   public static final int UNAVAILABLE = 14;
+  public static final int DATA_LOSS = 15;
   public static final int UNAUTHENTICATED = 16;
 
   public static final ApiError NO_LEADER = of(UNAVAILABLE, "etcdserver: no leader");

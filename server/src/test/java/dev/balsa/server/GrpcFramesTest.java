@@ -50,6 +50,22 @@ class GrpcFramesTest {
     }
   }
 
+  @Test
+  void aClientThatDoesNotTakeTheEndOfAStreamIsDisconnected() throws IOException {
+    // Loading gRPC must not count against the short idle timeout.
+    try (GrpcServed first = new GrpcServed()) {
+      first.put("a", 1);
+    }
+    try (GrpcServed port = new GrpcServed(Served.clientTimeouts(2_000, 20_000, 10_000))) {
+      port.put("a", 100_000);
+      try (Socket socket = connect(port.served)) {
+        open(socket, 1, "RangeStream", "localhost");
+        message(socket, 1, GrpcServed.ALL.getSerializedSize(), GrpcServed.ALL.toByteArray());
+        assertThat(socket.getInputStream().readAllBytes().length).isBetween(60_000, 100_000);
+      }
+    }
+  }
+
   private static Socket connect(Served served) throws IOException {
     Socket socket = new Socket(served.address().getAddress(), served.address().getPort());
     socket.setSoTimeout(30_000);

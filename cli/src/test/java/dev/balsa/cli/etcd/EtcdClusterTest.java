@@ -14,9 +14,15 @@ import dev.balsa.etcd.rpc.MemberUpdateRequest;
 import dev.balsa.etcd.rpc.MemberUpdateResponse;
 import dev.balsa.etcd.rpc.MoveLeaderRequest;
 import dev.balsa.etcd.rpc.MoveLeaderResponse;
+import dev.balsa.etcd.rpc.SnapshotRequest;
+import dev.balsa.etcd.rpc.SnapshotResponse;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,6 +160,39 @@ class EtcdClusterTest {
     assertThatThrownBy(() -> moveLeader(b, b.id())).hasMessageEndingWith("etcdserver: not leader");
     moveLeader(a, b.id());
     assertThat(a.status().getLeader()).isEqualTo(b.id());
+  }
+
+  @Test
+  void aRestartedMemberShowsNoStateFromBeforeItsAcknowledgedWrites() throws Exception {
+    a.start().ready();
+    a.add(b.peerUrl(), false);
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    a.put("k", "acknowledged");
+    b.close();
+    a.close();
+
+    // The long timeout lets the calls wait for b, also on a slow machine.
+    a.start("--election-timeout=20000");
+    try (var snapshot =
+            a.grpc()
+                .open("etcdserverpb.Maintenance/Snapshot", SnapshotResponse.getDefaultInstance());
+        var watch = a.grpc().open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+      snapshot.send(SnapshotRequest.getDefaultInstance());
+      snapshot.halfClose();
+      watch.send(
+          WatchRequest.newBuilder()
+              .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+              .build());
+      assertThat(a.status().getLeader()).isZero();
+      b.start();
+      StringBuilder file = new StringBuilder();
+      for (var piece = snapshot.next(TIMEOUT); piece != null; piece = snapshot.next(TIMEOUT)) {
+        file.append(piece.getBlob().toStringUtf8());
+      }
+      assertThat(file.toString().contains("acknowledged")).as("the write is saved").isTrue();
+      assertThat(Objects.requireNonNull(watch.next(TIMEOUT)).getHeader().getRevision())
+          .isEqualTo(2);
+    }
   }
 
   private static void remove(EtcdFixture asked, long id) {

@@ -5,6 +5,7 @@ import static dev.balsa.cli.etcd.EtcdFixture.initialCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.cli.Run;
 import dev.balsa.etcd.rpc.AlarmRequest;
 import dev.balsa.etcd.rpc.AlarmResponse;
 import dev.balsa.etcd.rpc.AlarmType;
@@ -120,6 +121,20 @@ class MonitoringTest {
     assertThat(a.http("GET /readyz?exclude=data_corruption")).contains(" 200 ");
     alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.CORRUPT);
     assertThat(a.http("GET /readyz")).contains(" 200 ");
+  }
+
+  @Test
+  void aCorruptAlarmRefusesWritesUntilItIsDisarmed() throws Exception {
+    a.start().ready();
+    a.put("k", "v");
+    alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.CORRUPT);
+    assertThat(
+            Run.of("set", "k", "refused", "--endpoints=127.0.0.1:" + a.clientPort, "--timeout=60")
+                .err())
+        .contains("corrupt cluster");
+    assertThat(a.get("k")).isEqualTo("v");
+    alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.CORRUPT);
+    a.put("k", "w");
   }
 
   private AlarmResponse alarm(AlarmRequest.AlarmAction action, AlarmType type) {

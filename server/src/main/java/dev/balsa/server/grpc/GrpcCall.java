@@ -274,6 +274,10 @@ final class GrpcCall extends Call {
   private void close(Status status, Metadata trailers) {
     if (!over) {
       code = status.getCode().value();
+      if (method().type() == RpcMethod.Type.SERVER_STREAM) {
+        // The end waits behind the unread messages, and the call holds its quotas until it leaves.
+        setTimeout(server.timeouts.idleTimeoutMillis(), this::abort);
+      }
       call.close(status, trailers);
     }
   }

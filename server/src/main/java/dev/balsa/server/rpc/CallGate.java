@@ -22,21 +22,27 @@ public final class CallGate implements Interceptor, AutoCloseable {
   private static final Set<String> FOR_LEARNERS =
       Set.of("Maintenance/Status", "Maintenance/Snapshot", "Health/Check", "Health/Watch");
   private static final Set<String> WAITING = Set.of("Lock/Lock", "Election/Campaign");
+  private static final Set<String> READING_LOCALLY =
+      Set.of("Watch/Watch", "Maintenance/Snapshot", "Maintenance/Hash", "Maintenance/HashKV");
+  private static final Set<String> RANGES = Set.of("KV/Range", "KV/RangeStream", "KV/Txn");
 
   /** Streams end after so many election timeouts without a leader, as in etcd. */
   private static final int LEADERLESS_TIMEOUTS = 3;
 
   private final Replica replica;
   private final long self;
+  private final long lastIndexAtStart;
   private final Set<Call> longCalls = ConcurrentHashMap.newKeySet();
   private final Set<Call> needingLeader = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean watching = new AtomicBoolean();
   private volatile boolean closed;
+  private volatile boolean replayed;
   private int leaderless;
 
   public CallGate(ServedMember member) {
     this.replica = member.replica();
     this.self = member.identity().memberId();
+    this.lastIndexAtStart = replica.coreStatus().lastIndex();
   }
 
   @Override
@@ -62,9 +68,33 @@ public final class CallGate implements Interceptor, AutoCloseable {
       call.answer(LEARNER);
     } else if (needsLeader && status.leader() == HardState.NONE) {
       call.answer(ApiError.NO_LEADER);
+    } else if (!hasReplayed() && needsReplay(call)) {
+      call.when(
+          replica.read(() -> true),
+          read -> {
+            replayed = true;
+            proceed.run();
+          });
     } else {
       proceed.run();
     }
+  }
+
+  /**
+   * A restarted member applies its log only when a leader tells it the commit index. Until then its
+   * store lacks writes that it has acknowledged, perhaps also the one that enabled authentication.
+   */
+  private boolean hasReplayed() {
+    if (!replayed && replica.status().appliedIndex() >= lastIndexAtStart) {
+      replayed = true;
+    }
+    return replayed;
+  }
+
+  /** A serializable answer in JSON tells the age of its state in headers. */
+  private static boolean needsReplay(Call call) {
+    String method = call.method().name();
+    return READING_LOCALLY.contains(method) || (!call.isJson() && RANGES.contains(method));
   }
 
   /**

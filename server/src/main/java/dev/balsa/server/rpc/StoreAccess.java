@@ -5,9 +5,14 @@ import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ErrorResponse;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.Response;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.server.ApiError;
@@ -24,6 +29,9 @@ import java.util.function.Consumer;
 
 /** The one way in which services write to the store and read it. Safe for use by many threads. */
 public final class StoreAccess {
+  private static final ApiError CORRUPT =
+      ApiError.of(ApiError.DATA_LOSS, "etcdserver: corrupt cluster");
+
   private final ServedMember member;
   private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
   private final LongAdder pending = new LongAdder();
@@ -39,10 +47,12 @@ public final class StoreAccess {
    *
    * @return the encoded response, which comes also if the call has ended meanwhile
    * @throws KvException if the request breaks a rule of the API or a limit
+   * @throws ApiException if it changes keys or leases, and this member knows of a CORRUPT alarm
    */
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
     Bytes command = Commands.encode(request, member.limits(), call.caller());
+    refuseIfCorrupt(request);
     boolean first = call.propose();
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
@@ -63,6 +73,18 @@ public final class StoreAccess {
           }
         });
     return result;
+  }
+
+  private void refuseIfCorrupt(Request request) {
+    for (Alarm alarm : member.store().view().alarms()) {
+      if (alarm.type() == Alarm.Type.CORRUPT
+          && (request instanceof RequestOp
+              || request instanceof CompactionRequest
+              || request instanceof LeaseGrantRequest
+              || request instanceof LeaseRevokeRequest)) {
+        throw new ApiException(CORRUPT);
+      }
+    }
   }
 
   /** The node's "not done" holds for the last request only, not for the call. */
