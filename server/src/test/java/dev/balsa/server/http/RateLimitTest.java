@@ -165,9 +165,10 @@ class RateLimitTest {
       assertThat(over.headers()).containsEntry("retry-after", "1");
       assertThat(over.body())
           .contains("client 127.0.0.1 has more bytes of requests than is left for all others");
-      assertThat(third.post("/balsa/transfer", "x".repeat(1000)).status())
+      third.send(RawHttp.request("GET", "/balsa/status", "x".repeat(1000)));
+      assertThat(third.receive().status())
           .as("there is room for a client without requests")
-          .isEqualTo(400);
+          .isEqualTo(200);
       assertThat(get(third, "/metrics").body()).contains("balsa_client_over_share_total 1\n");
     }
   }
