@@ -86,6 +86,7 @@ public final class EtcdCommand implements Callable<Integer> {
     flags.warnings().forEach(EtcdLog::warn);
     MemberProcess process = EtcdMember.start(flags);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process, log), "shutdownHook"));
+    WarmUp.start(flags, process.server().boundAddress());
     if (EtcdMember.awaitReady(process, flags)) {
       log.announce(READY);
       SoftHeapLimit.follow(process.member().store());

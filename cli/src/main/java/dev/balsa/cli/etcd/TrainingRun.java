@@ -77,21 +77,15 @@ public final class TrainingRun {
           StatusRequest.getDefaultInstance(),
           StatusResponse.getDefaultInstance(),
           TIMEOUT);
-      openStreams(client);
+      WarmUp.watch(process.server().boundAddress()); keepAlive(client);
     }
   }
 
-  /** Clients often write without waiting for their watch, so the first watch must not be slow. */
-  private static void openStreams(GrpcClient client) {
-    try (var watch = client.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance());
-        var keepAlive =
+  private static void keepAlive(GrpcClient client) {
+    try (        var keepAlive =
             client.open(
                 "etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.getDefaultInstance())) {
-      watch.send(
-          WatchRequest.newBuilder()
-              .setCreateRequest(WatchCreateRequest.getDefaultInstance())
-              .build());
-      watch.next(TIMEOUT);
+      
       keepAlive.send(LeaseKeepAliveRequest.getDefaultInstance());
       keepAlive.next(TIMEOUT);
     }
