@@ -8,9 +8,6 @@ import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.rpc.TxnResponse;
-import dev.balsa.etcd.rpc.WatchCreateRequest;
-import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.process.MemberProcess;
 import java.io.IOException;
@@ -77,15 +74,16 @@ public final class TrainingRun {
           StatusRequest.getDefaultInstance(),
           StatusResponse.getDefaultInstance(),
           TIMEOUT);
-      WarmUp.watch(process.server().boundAddress()); keepAlive(client);
+      WarmUp.watch(process.server().boundAddress());
+      keepAlive(client);
     }
   }
 
   private static void keepAlive(GrpcClient client) {
-    try (        var keepAlive =
-            client.open(
-                "etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.getDefaultInstance())) {
-      
+    try (var keepAlive =
+        client.open(
+            "etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.getDefaultInstance())) {
+
       keepAlive.send(LeaseKeepAliveRequest.getDefaultInstance());
       keepAlive.next(TIMEOUT);
     }

@@ -1,13 +1,16 @@
 package dev.balsa.cli.etcd;
 
-import java.time.Duration;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import java.net.InetSocketAddress;
 import dev.balsa.server.client.GrpcClient;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+
 /**
- * Opens one watch at the member's own port, so that no client pays for loading gRPC. Clients often write through one member without waiting until another has created their watch, and a cold member loses that race.
+ * Opens one watch at the member's own port, so that no client pays for loading gRPC. Clients often
+ * write through one member without waiting until another has created their watch, and a cold member
+ * loses that race.
  */
 final class WarmUp {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -24,7 +27,10 @@ final class WarmUp {
   static void watch(InetSocketAddress port) {
     try (GrpcClient client = new GrpcClient(port, null);
         var watch = client.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
-      watch.send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.getDefaultInstance()).build());
+      watch.send(
+          WatchRequest.newBuilder()
+              .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+              .build());
       watch.next(TIMEOUT);
     } catch (RuntimeException refused) {
       // A learner refuses watches, and so does a member that stops. The classes are loaded anyway.
