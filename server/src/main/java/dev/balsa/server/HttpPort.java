@@ -2,6 +2,7 @@ package dev.balsa.server;
 
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.link.AcceptErrors;
+import dev.balsa.net.link.EventLoops;
 import dev.balsa.server.http.Connections;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -9,7 +10,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -55,7 +55,7 @@ final class HttpPort implements AutoCloseable {
           new ServerBootstrap()
               .group(acceptors, loops)
               .channel(
-                  Epoll.isAvailable()
+                  EventLoops.canUseEpoll()
                       ? EpollServerSocketChannel.class
                       : NioServerSocketChannel.class)
               .option(ChannelOption.SO_REUSEADDR, true)
@@ -84,7 +84,7 @@ final class HttpPort implements AutoCloseable {
     return new MultiThreadIoEventLoopGroup(
         threads,
         new DefaultThreadFactory(name, true),
-        Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        EventLoops.canUseEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
   InetSocketAddress firstAddress() {

@@ -35,10 +35,15 @@ public record EventLoops(
    * one of 4.2 into the class file.
    */
 
+  /** Whether epoll exists here and loads without a warning, which could block on a full console. */
+  public static boolean canUseEpoll() {
+    return isNativeCodeWelcome() && Epoll.isAvailable();
+  }
+
   /** Starts no thread before the first use. */
   public static EventLoops named(String name) {
     ThreadFactory threads = task -> thread(task, name);
-    if (isNativeCodeWelcome() && Epoll.isAvailable()) {
+    if (canUseEpoll()) {
       return onEpoll(threads);
     } else {
       return onNio(threads);
