@@ -22,11 +22,11 @@ import picocli.CommandLine.Spec;
       "Checks that heavy loads leave a member healthy and its memory bounded.",
       "Each case starts its own 'balsa etcd' and prints each figure beside its bound. At full size"
           + " that takes some minutes, 8 GB of memory and 10 GB of disk.",
-      "  watchers  10,000 watch streams, of which 100 do not read",
-      "  leases    100,000 leases of 10 s are renewed, then expire",
-      "  range     one range over more than 2 GiB",
-      "  quota     writes until a quota of 1 GiB is full",
-      "  pods      list and watch of 150,000 keys of 4 KiB",
+      "  watchers  10,000 watch streams, of which 100 do not read.",
+      "  leases    100,000 leases of 10 s are renewed, then expire.",
+      "  range     one range over more than 2 GiB.",
+      "  quota     writes until a quota of 1 GiB is full.",
+      "  pods      list and watch of 150,000 keys of 4 KiB.",
       "Ends with 1 if a figure is beyond its bound."
     })
 public final class MemoryBench implements Callable<Integer> {
