@@ -5,6 +5,7 @@ import static dev.balsa.cli.etcd.EtcdFixture.initialCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.cli.Run;
 import dev.balsa.etcd.rpc.Member;
 import dev.balsa.etcd.rpc.MemberPromoteRequest;
 import dev.balsa.etcd.rpc.MemberPromoteResponse;
@@ -160,6 +161,27 @@ class EtcdClusterTest {
     assertThatThrownBy(() -> moveLeader(b, b.id())).hasMessageEndingWith("etcdserver: not leader");
     moveLeader(a, b.id());
     assertThat(a.status().getLeader()).isEqualTo(b.id());
+  }
+
+  /** The log after the snapshot could also have enabled authentication. */
+  @Test
+  void aRestartedMemberAnswersNoReadInJsonFromItsSnapshot() throws Exception {
+    String endpoint = "--endpoints=127.0.0.1:" + a.clientPort;
+    a.start().ready();
+    a.add(b.peerUrl(), false);
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    a.put("k", "in the snapshot");
+    assertThat(Run.of("snapshot", endpoint, "--timeout=60").code()).isZero();
+    a.put("k", "in the log");
+    b.close();
+    a.close();
+
+    a.start();
+    assertThat(Run.of("get", "--serializable", endpoint, "--timeout=3", "k").out()).isEmpty();
+
+    b.start().ready();
+    assertThat(Run.of("get", "--serializable", endpoint, "--timeout=60", "k").out())
+        .contains("in the log");
   }
 
   @Test

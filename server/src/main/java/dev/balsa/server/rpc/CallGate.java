@@ -23,8 +23,14 @@ public final class CallGate implements Interceptor, AutoCloseable {
       Set.of("Maintenance/Status", "Maintenance/Snapshot", "Health/Check", "Health/Watch");
   private static final Set<String> WAITING = Set.of("Lock/Lock", "Election/Campaign");
   private static final Set<String> READING_LOCALLY =
-      Set.of("Watch/Watch", "Maintenance/Snapshot", "Maintenance/Hash", "Maintenance/HashKV");
-  private static final Set<String> RANGES = Set.of("KV/Range", "KV/RangeStream", "KV/Txn");
+      Set.of(
+          "KV/Range",
+          "KV/RangeStream",
+          "KV/Txn",
+          "Watch/Watch",
+          "Maintenance/Snapshot",
+          "Maintenance/Hash",
+          "Maintenance/HashKV");
 
   /** Streams end after so many election timeouts without a leader, as in etcd. */
   private static final int LEADERLESS_TIMEOUTS = 3;
@@ -68,7 +74,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
       call.answer(LEARNER);
     } else if (needsLeader && status.leader() == HardState.NONE) {
       call.answer(ApiError.NO_LEADER);
-    } else if (!hasReplayed() && needsReplay(call)) {
+    } else if (!hasReplayed() && READING_LOCALLY.contains(call.method().name())) {
       call.when(
           replica.read(() -> true),
           read -> {
@@ -89,12 +95,6 @@ public final class CallGate implements Interceptor, AutoCloseable {
       replayed = true;
     }
     return replayed;
-  }
-
-  /** A serializable answer in JSON tells the age of its state in headers. */
-  private static boolean needsReplay(Call call) {
-    String method = call.method().name();
-    return READING_LOCALLY.contains(method) || (!call.isJson() && RANGES.contains(method));
   }
 
   /**
