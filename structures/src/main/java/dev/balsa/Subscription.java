@@ -56,7 +56,7 @@ public final class Subscription implements AutoCloseable {
       if (!isClosed) {
         listener.accept(change);
       }
-    } catch (RuntimeException thrown) {
+    } catch (Throwable thrown) {
       LOGGER.log(System.Logger.Level.WARNING, "a listener threw; it gets the next change", thrown);
     }
     // A flag that the listener has left set would end the subscription without a word.

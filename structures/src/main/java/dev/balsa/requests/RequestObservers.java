@@ -147,7 +147,7 @@ public final class RequestObservers implements NodeObserver {
     for (T receiver : receivers) {
       try {
         news.accept(receiver);
-      } catch (RuntimeException thrown) {
+      } catch (Throwable thrown) {
         if (!logged.getAndSet(true)) {
           LOG.log(
               System.Logger.Level.WARNING,

@@ -190,7 +190,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
             .execute(() -> {
               try {
                 action.run();
-              } catch (RuntimeException thrown) {
+              } catch (Throwable thrown) {
                 LOGGER.log(System.Logger.Level.WARNING, "onLost of " + this + " threw", thrown);
               }
             }));

@@ -1,0 +1,43 @@
+package dev.balsa.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Subscription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** An {@link Error} of the program's code, such as a missing class, ends no more than that call. */
+@BalsaTest(members = 3)
+class CallbackErrorsTest {
+  @Test
+  void aListenerGetsTheNextChange(TestCluster cluster) {
+    var map = cluster.member(1).map("m", String.class);
+    List<Object> seen = new ArrayList<>();
+    Subscription subscription =
+        map.listen(change -> {
+          seen.add(change);
+          throw new NoClassDefFoundError("on purpose");
+        });
+
+    map.put("a", "1");
+    map.put("b", "2");
+    cluster.advance(Duration.ofSeconds(1));
+    subscription.close();
+
+    assertThat(seen).hasSize(2);
+  }
+
+  @Test
+  void anObserverCannotMakeAnAppliedWriteFail(TestCluster cluster) {
+    cluster
+        .member(1)
+        .observe(operation ->
+            failure -> {
+              throw new NoClassDefFoundError("on purpose");
+            });
+
+    assertThat(cluster.member(1).counter("hits").add(2)).isEqualTo(2);
+  }
+}
