@@ -1,6 +1,7 @@
 package dev.balsa.bench.recipes;
 
 import dev.balsa.bench.Folders;
+import dev.balsa.bench.PeersTable;
 import dev.balsa.bench.recipes.RecipeCluster.Rates;
 import dev.balsa.core.Check;
 import java.nio.file.Files;
@@ -126,6 +127,6 @@ public final class RecipesBench implements Callable<Integer> {
   }
 
   private static double median(List<Rates> rates, ToDoubleFunction<Rates> figure) {
-    return rates.stream().mapToDouble(figure).sorted().toArray()[(rates.size() - 1) / 2];
+    return PeersTable.median(rates.stream().mapToDouble(figure));
   }
 }
