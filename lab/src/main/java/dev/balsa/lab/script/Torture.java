@@ -172,7 +172,7 @@ public final class Torture {
           heavy.book(),
           HeavyRequests.WRITTEN,
           List.of(),
-          labCluster.leader().node());
+          labCluster.client(labCluster.leader().node()));
       judge(contending.history());
       if (measure.nodes() >= OperatorErrors.SIZE_LEAST) {
         recover(writers.book());
@@ -180,9 +180,10 @@ public final class Torture {
     }
   }
 
-  private void judge(String name, WriteLedger book, String prefix, List<String> faults, long node)
+  private void judge(
+      String name, WriteLedger book, String prefix, List<String> faults, NodeClient client)
       throws IOException {
-    Map<String, String> present = labCluster.client(node).everything(prefix, READ_BACK_MILLIS);
+    Map<String, String> present = client.everything(prefix, READ_BACK_MILLIS);
     List<String> wrong = new ArrayList<>(book.contradictions(present));
     wrong.addAll(faults);
     report.check(
@@ -211,10 +212,17 @@ public final class Torture {
   /** Both the recovered cluster and the one that the other nodes are must hold every write. */
   private void recover(WriteLedger book) throws IOException, InterruptedException {
     long survivor = labCluster.leader().node();
-    try (DisasterRecovery recovery = new DisasterRecovery(labCluster, survivor)) {
-      judge("after a recovery", book, Writers.PREFIX, List.of(), survivor);
+    // The recovered cluster has another id, which a client of the former one refuses.
+    try (DisasterRecovery recovery = new DisasterRecovery(labCluster, survivor);
+        NodeClient recovered = new NodeClient(survivor, labCluster.layout().client(survivor))) {
+      judge("after a recovery", book, Writers.PREFIX, List.of(), recovered);
       report.check(recovery.startOthers());
-      judge("in the former cluster", book, Writers.PREFIX, List.of(), labCluster.leader().node());
+      judge(
+          "in the former cluster",
+          book,
+          Writers.PREFIX,
+          List.of(),
+          labCluster.client(labCluster.leader().node()));
     }
   }
 
@@ -317,7 +325,12 @@ public final class Torture {
   private void judge(Writers writers, MirrorReader reader)
       throws IOException, InterruptedException {
     report.check(Requirement.LC_24, labCluster.awaitLeader());
-    judge("writes", writers.book(), Writers.PREFIX, writers.faults(), labCluster.leader().node());
+    judge(
+        "writes",
+        writers.book(),
+        Writers.PREFIX,
+        writers.faults(),
+        labCluster.client(labCluster.leader().node()));
     report.check(
         new Fact(
             Requirement.LC_15,
