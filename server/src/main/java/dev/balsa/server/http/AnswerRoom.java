@@ -40,14 +40,15 @@ public final class AnswerRoom {
 
   private static long bytes(Request request, StoreView now) {
     return switch (request) {
-      case PutRequest put -> put.prevKv() ? bytes(put.key(), Bytes.EMPTY, now) : 0;
+      case PutRequest put -> put.prevKv() ? bytes(put.key(), Bytes.EMPTY, 0, now) : 0;
       case PutSequentialRequest put -> 0;
       case TakeRequest take -> 0;
       case AddRequest add -> 0;
       case ControlRequest control -> 0;
       case DeleteRangeRequest delete ->
-          delete.prevKv() ? bytes(delete.key(), delete.rangeEnd(), now) : 0;
-      case RangeRequest range -> range.countOnly() ? 0 : bytes(range.key(), range.rangeEnd(), now);
+          delete.prevKv() ? bytes(delete.key(), delete.rangeEnd(), 0, now) : 0;
+      case RangeRequest range ->
+          range.countOnly() ? 0 : bytes(range.key(), range.rangeEnd(), range.limit(), now);
       case TxnRequest txn ->
           Stream.concat(txn.success().stream(), txn.failure().stream())
               .mapToLong(op -> bytes(op, now))
@@ -55,10 +56,12 @@ public final class AnswerRoom {
     };
   }
 
-  private static long bytes(Bytes key, Bytes rangeEnd, StoreView now) {
-    return now.count(key, rangeEnd) > KEYS_LOOKED_AT_MAX
+  /** The first keys stand for those that another order would select: a sort takes too long here. */
+  private static long bytes(Bytes key, Bytes rangeEnd, long limit, StoreView now) {
+    long count = Math.min(now.count(key, rangeEnd), limit > 0 ? limit : Long.MAX_VALUE);
+    return count > KEYS_LOOKED_AT_MAX
         ? Integer.MAX_VALUE
-        : now.range(RangeRequest.range(key, rangeEnd)).kvs().stream()
+        : now.range(RangeRequest.range(key, rangeEnd).withLimit(count)).kvs().stream()
             .mapToLong(KeyValue::sizeBytes)
             .sum();
   }
