@@ -212,4 +212,18 @@ class OutcomeTest {
       }
     }
   }
+
+  @Test
+  void aTransactionThatReadsFewKeysDoesNotWaitForTheWorkers() throws InterruptedException {
+    try (Served served = new Served()) {
+      occupyWorkers(served);
+      try {
+        assertThat(
+                served.post(TXN, "{\"success\":[{\"request_range\":{\"key\":\"AA==\"}}]}").status())
+            .isEqualTo(200);
+      } finally {
+        releaseWorkers(served);
+      }
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.server.kv;
 
 import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.CompactionResponse;
 import dev.balsa.kv.RecentViews;
 import dev.balsa.kv.RequestBudget;
@@ -28,10 +29,11 @@ import dev.balsa.server.rpc.StoreAccess;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Etcd's KV service. */
 public final class KvService {
-  /** A range over more keys than this is read by the workers. */
+  /** A read of more keys than this goes to the workers. */
   private static final int INLINE_KEYS_MAX = 64;
 
   /** A longer request, in bytes, is checked and encoded by the workers. */
@@ -139,7 +141,7 @@ public final class KvService {
         view ->
             run(
                 call,
-                isSlow(request, view),
+                visitedKeys(request, view) > INLINE_KEYS_MAX,
                 () ->
                     answerRead(
                         call,
@@ -147,12 +149,25 @@ public final class KvService {
                         () -> recent.range(view, request, budget(call), System.nanoTime()))));
   }
 
-  private static boolean isSlow(RangeRequest request, StoreView view) {
-    boolean old = request.revision() > 0 && request.revision() < view.revision();
-    return old
-        || (!request.countOnly()
-            && !request.rangeEnd().isEmpty()
-            && view.count(request.key(), request.rangeEnd()) > INLINE_KEYS_MAX);
+  /** The work of a read. An old revision counts as endless, since changes must be undone for it. */
+  private static long visitedKeys(RangeRequest request, StoreView view) {
+    if (request.revision() > 0 && request.revision() < view.revision()) {
+      return Integer.MAX_VALUE;
+    }
+    return request.countOnly() ? 1 : visitedKeys(request.key(), request.rangeEnd(), view);
+  }
+
+  private static long visitedKeys(TxnRequest readOnly, StoreView view) {
+    return readOnly.compare().stream()
+            .mapToLong(each -> visitedKeys(each.key(), each.rangeEnd(), view))
+            .sum()
+        + Stream.concat(readOnly.success().stream(), readOnly.failure().stream())
+            .mapToLong(each -> visitedKeys((RangeRequest) each, view))
+            .sum();
+  }
+
+  private static long visitedKeys(Bytes key, Bytes rangeEnd, StoreView view) {
+    return rangeEnd.isEmpty() ? 1 : view.count(key, rangeEnd);
   }
 
   private void rangeStream(Call call, RangeRequest request) {
@@ -186,7 +201,7 @@ public final class KvService {
           view ->
               run(
                   call,
-                  true,
+                  visitedKeys(request, view) > INLINE_KEYS_MAX,
                   () ->
                       answerRead(
                           call, replies.roomOf(call), () -> view.txn(request, budget(call)))));
