@@ -39,6 +39,10 @@ public final class FakeReplica implements Replica {
   private volatile long leader = 1;
   private volatile boolean witness;
   volatile Configuration configuration = new Configuration(List.of(1L));
+  volatile long configurationIndex;
+
+  /** Whether it starts with an empty log and cannot catch up, so that linearizable reads fail. */
+  volatile boolean newcomer;
 
   /** From now on every request fails so; null for none. */
   public void fail(Throwable with) {
@@ -101,7 +105,9 @@ public final class FakeReplica implements Replica {
 
   @Override
   public <T> CompletableFuture<T> read(Supplier<T> query) {
-    return answer(query);
+    return newcomer
+        ? CompletableFuture.failedFuture(new ApiException(ApiError.NO_LEADER))
+        : answer(query);
   }
 
   @Override
@@ -150,11 +156,11 @@ public final class FakeReplica implements Replica {
             3,
             leader,
             leader,
-            applied + 7,
+            newcomer ? applied : applied + 7,
             applied + 6,
             applied + 5,
             0,
-            new ConfigurationAt(0, configuration),
+            new ConfigurationAt(configurationIndex, configuration),
             true,
             false,
             List.of());

@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -223,5 +224,40 @@ class GrpcPortTest {
             .get(Metadata.Key.of("x-balsa-outcome", Metadata.ASCII_STRING_MARSHALLER))
         + " "
         + failure.getMessage();
+  }
+
+  /** The cluster's early entries may be from long before it enabled authentication. */
+  @Test
+  void aNewMemberShowsNoStateFromBeforeItWasAdded() {
+    try (GrpcServed port = new GrpcServed()) {
+      port.put("early", 1);
+      port.replica.newcomer = true;
+      port.replica.configuration = new Configuration(List.of(2L));
+      InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+      try (BalsaServer server =
+              BalsaServer.start(
+                  anyPort,
+                  port.served.member(),
+                  ServerSettings.STANDARD,
+                  new Security.LoopbackOnly(),
+                  System::nanoTime);
+          GrpcClient client = new GrpcClient(server.boundAddress(), null)) {
+        Supplier<RangeResponse> read =
+            () ->
+                client.call(
+                    "etcdserverpb.KV/Range",
+                    ALL.toBuilder().setSerializable(true).build(),
+                    RangeResponse.getDefaultInstance(),
+                    WAIT);
+        assertThatThrownBy(read::get).hasMessageStartingWith("UNAVAILABLE");
+
+        port.replica.configurationIndex = 2;
+        port.replica.configuration = new Configuration(List.of(1L, 2L));
+        assertThatThrownBy(read::get).hasMessageStartingWith("UNAVAILABLE");
+
+        port.put("late", 1);
+        assertThat(read.get().getCount()).isEqualTo(2);
+      }
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.server.rpc;
 
 import com.google.protobuf.Message;
+import dev.balsa.core.ConfigurationAt;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.server.ApiError;
@@ -89,10 +90,15 @@ public final class CallGate implements Interceptor, AutoCloseable {
   /**
    * A restarted member applies its log only when a leader tells it the commit index. Until then its
    * store lacks writes that it has acknowledged, perhaps also the one that enabled authentication.
+   * A new member passes through such states until it has applied the entry that added it.
    */
   private boolean hasReplayed() {
-    if (!replayed && replica.status().appliedIndex() >= lastIndexAtStart) {
-      replayed = true;
+    if (!replayed) {
+      ConfigurationAt members = replica.coreStatus().configuration();
+      if (members.configuration().isMember(self)
+          && replica.status().appliedIndex() >= Math.max(lastIndexAtStart, members.index())) {
+        replayed = true;
+      }
     }
     return replayed;
   }
