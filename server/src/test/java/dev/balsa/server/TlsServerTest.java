@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
+import dev.balsa.etcd.rpc.RangeStreamResponse;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.Security;
@@ -210,6 +214,35 @@ class TlsServerTest {
               ServerSettings.STANDARD,
               new Security.UnsafePlaintext())) {
         assertThat(open.boundAddress().getPort()).isPositive();
+      }
+    }
+  }
+
+  @Test
+  void aWatchPassesLongAnswersThatAreUnreadOnItsConnection() throws Exception {
+    try (GrpcServed plain = new GrpcServed();
+        BalsaServer server = serve(plain.served, false);
+        GrpcClient client =
+            new GrpcClient(
+                InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort()),
+                ClientTls.of(folder.resolve("ca.crt"), null, null));
+        var range =
+            client.open("etcdserverpb.KV/RangeStream", RangeStreamResponse.getDefaultInstance());
+        var watch = client.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+      for (int i = 0; i < 32; i++) {
+        plain.put("long" + i, 1 << 20);
+      }
+      range.send(GrpcServed.ALL);
+      range.halfClose();
+      assertThat(range.next(GrpcServed.WAIT)).isNotNull();
+
+      WatchRequest.Builder create = WatchRequest.newBuilder();
+      create.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("short"));
+      watch.send(create.build());
+      assertThat(watch.next(GrpcServed.WAIT).getCreated()).isTrue();
+      for (int i = 0; i < 50; i++) {
+        plain.put("short", 1);
+        assertThat(watch.next(GrpcServed.WAIT).getEventsCount()).isOne();
       }
     }
   }
