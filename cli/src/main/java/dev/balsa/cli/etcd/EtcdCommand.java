@@ -84,12 +84,13 @@ public final class EtcdCommand implements Callable<Integer> {
     }
     EtcdLog log = EtcdLog.install(flags);
     flags.warnings().forEach(EtcdLog::warn);
+    SoftHeapLimit heap = new SoftHeapLimit(flags.dataDirectory());
     MemberProcess process = EtcdMember.start(flags);
+    heap.follow(process.member().store());
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process, log), "shutdownHook"));
     WarmUp.start(flags, process.server().boundAddress());
     if (EtcdMember.awaitReady(process, flags)) {
       log.announce(READY);
-      SoftHeapLimit.follow(process.member().store());
       Systemd.ready(spec.commandLine().getErr());
     }
     try {

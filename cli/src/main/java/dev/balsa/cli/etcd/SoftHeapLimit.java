@@ -3,8 +3,11 @@ package dev.balsa.cli.etcd;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import dev.balsa.kv.Store;
+import java.io.File;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Lets the memory of the process follow the size of the store. ZGC collects only when the heap
@@ -21,17 +24,31 @@ final class SoftHeapLimit {
 
   private final HotSpotDiagnosticMXBean jvm =
       ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+  private final boolean setByOperator =
+      !Set.of(VMOption.Origin.DEFAULT, VMOption.Origin.ERGONOMIC)
+          .contains(jvm.getVMOption(OPTION).getOrigin());
   private long limitBytes;
 
-  private SoftHeapLimit() {}
+  /**
+   * Sets the limit for the snapshot that the member will restore. Without it the garbage of the
+   * start would take new pages from the system, which costs more than a collection.
+   */
+  SoftHeapLimit(Path dataDirectory) {
+    adjust(snapshotBytes(dataDirectory));
+  }
 
-  /** Follows a store from now on, unless the operator has set the limit. */
-  static void follow(Store store) {
-    SoftHeapLimit limit = new SoftHeapLimit();
-    if (Set.of(VMOption.Origin.DEFAULT, VMOption.Origin.ERGONOMIC)
-        .contains(limit.jvm.getVMOption(OPTION).getOrigin())) {
-      store.addListener(view -> limit.adjust(view.sizeBytes()));
-    }
+  /** Follows a store from now on. */
+  void follow(Store store) {
+    store.addListener(view -> adjust(view.sizeBytes()));
+  }
+
+  /**
+   * The length of the longest file, which is a snapshot unless the store is small. It is 0 if the
+   * folder cannot be read; the start reports that.
+   */
+  static long snapshotBytes(Path dataDirectory) {
+    File[] files = dataDirectory.toFile().listFiles();
+    return files == null ? 0 : Stream.of(files).mapToLong(File::length).max().orElse(0);
   }
 
   static long bytesFor(long storeBytes, long heapBytes) {
@@ -40,7 +57,7 @@ final class SoftHeapLimit {
 
   private void adjust(long storeBytes) {
     long bytes = bytesFor(storeBytes, HEAP_BYTES);
-    if (bytes != limitBytes) {
+    if (bytes != limitBytes && !setByOperator) {
       limitBytes = bytes;
       jvm.setVMOption(OPTION, Long.toString(bytes));
     }
