@@ -18,6 +18,12 @@ public sealed interface Event {
   record Received(Message message) implements Event {}
 
   /**
+   * The connection to a member has closed. Only a hint: the member may be alive, and a member may
+   * die without it.
+   */
+  record Disconnected(long member) implements Event {}
+
+  /**
    * A client wants commands appended, in this order and next to each other.
    *
    * @param id chosen by the driver, unique while the server runs; comes back in {@link

@@ -23,6 +23,9 @@ final class Follower implements Role {
   private final State state;
   private long electionDeadlineNanos;
 
+  /** Replaces the election deadline if the connection to the leader closes. */
+  private long earlyDeadlineNanos;
+
   /**
    * The log is known to equal the leader's up to here, on disk or not; entries that a snapshot
    * replaced were committed.
@@ -44,6 +47,7 @@ final class Follower implements Role {
     this.verifiedIndex = state.log().start().index();
     this.promisedIndex = verifiedIndex;
     this.electionDeadlineNanos = electionDeadlineNanos;
+    this.earlyDeadlineNanos = electionDeadlineNanos;
   }
 
   @Override
@@ -268,8 +272,23 @@ final class Follower implements Role {
         state.diskMillis());
   }
 
+  /**
+   * Campaigns sooner if the leader's process has probably ended, but never before the minimum
+   * election timeout (decision 0039). Late news changes nothing: all followers would campaign at
+   * once.
+   */
+  void disconnected(long member) {
+    if (member != HardState.NONE
+        && member == state.leader()
+        && state.nowNanos() - earlyDeadlineNanos < 0) {
+      electionDeadlineNanos = earlyDeadlineNanos;
+    }
+  }
+
   private void rearm() {
-    electionDeadlineNanos = state.nowNanos() + state.timeouts().randomElectionNanos();
+    long waitNanos = state.timeouts().randomElectionNanos();
+    electionDeadlineNanos = state.nowNanos() + waitNanos;
+    earlyDeadlineNanos = state.nowNanos() + state.timeouts().shortenedNanos(waitNanos);
     leftToOthers = false;
   }
 

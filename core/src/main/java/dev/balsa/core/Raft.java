@@ -92,6 +92,11 @@ public final class Raft implements ConsensusCore {
       }
       case Event.Persisted persisted ->
           state.log().persisted(persisted.sequence(), state.nowNanos());
+      case Event.Disconnected lost -> {
+        if (role instanceof Follower follower) {
+          follower.disconnected(lost.member());
+        }
+      }
       case Event.LogRead read -> role.logRead(read);
       case Event.DiskFull full -> state.diskFilled(full.spareBytes());
       case Event.DiskHasRoom room -> state.diskHasRoom();

@@ -15,6 +15,9 @@ final class Timeouts {
   /** Steps of priority that make an election timeout. */
   private static final int RELUCTANCE = 5;
 
+  /** With ten heartbeats in an election timeout, shortened waits still spread over two. */
+  private static final int SHORTENING = 5;
+
   private final long electionNanos;
   private final long heartbeatNanos;
   private final long reluctanceNanos;
@@ -48,6 +51,12 @@ final class Timeouts {
    */
   long randomElectionNanos() {
     return electionNanos + reluctanceNanos + (random() >>> 1) % electionNanos;
+  }
+
+  /** A wait from {@link #randomElectionNanos} with a smaller random part. */
+  long shortenedNanos(long waitNanos) {
+    long leastNanos = electionNanos + reluctanceNanos;
+    return leastNanos + (waitNanos - leastNanos) / SHORTENING;
   }
 
   private long random() {

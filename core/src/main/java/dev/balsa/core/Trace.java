@@ -41,6 +41,7 @@ public final class Trace {
           "transfer #" + transfer.id() + " to=" + member(transfer.to());
       case Event.Persisted persisted -> "persisted " + persisted.sequence();
       case Event.DiskFull full -> "disk-full spare=" + full.spareBytes();
+      case Event.Disconnected lost -> "disconnected " + lost.member();
       case Event.DiskHasRoom room -> "disk-has-room";
       case Event.LogRead read ->
           "log-read for=" + read.to() + " from=" + read.fromIndex() + entries(read.entries());

@@ -42,6 +42,7 @@ public final class EventJson {
       case Event.Persisted persisted -> "persisted";
       case Event.DiskFull full -> "disk-full";
       case Event.DiskHasRoom room -> "disk-has-room";
+      case Event.Disconnected lost -> "disconnected";
       case Event.LogRead read -> "log-read";
       case Event.SnapshotTaken taken -> "snapshot-taken";
       case Event.SnapshotReceived received -> "snapshot-received";
@@ -84,6 +85,7 @@ public final class EventJson {
       case Event.Persisted persisted -> line.number("sequence", persisted.sequence());
       case Event.DiskFull full -> line.number("spareBytes", full.spareBytes());
       case Event.DiskHasRoom room -> line;
+      case Event.Disconnected lost -> line.number("peer", lost.member());
       case Event.LogRead read -> add(line.number("to", read.to()), read.entries());
       case Event.SnapshotTaken taken -> line.number("index", taken.meta().index());
       case Event.SnapshotReceived received -> line.number("index", received.meta().index());

@@ -15,6 +15,7 @@ final class EventSource {
       case Event.ChangeMembership ignored -> 10;
       case Event.Read ignored -> 11;
       case Event.TransferLeadership ignored -> 11;
+      case Event.Disconnected lost -> lost.member();
       case Event.Persisted ignored -> 12;
       case Event.DiskFull ignored -> 12;
       case Event.DiskHasRoom ignored -> 12;

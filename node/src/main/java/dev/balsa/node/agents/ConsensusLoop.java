@@ -147,9 +147,7 @@ public final class ConsensusLoop implements Agent {
       case ConsensusMail.Lost connection -> {
         requests.disconnected(connection.member());
         divergence.disconnected(connection.member());
-        if (quiescence != null) {
-          quiescence.stir(nowNanos);
-        }
+        events.add(new Event.Disconnected(connection.member()));
       }
     }
   }

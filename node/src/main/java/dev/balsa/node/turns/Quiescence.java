@@ -159,8 +159,7 @@ public final class Quiescence implements ConsensusCore {
   }
 
   /**
-   * Wakes the group for a reason that is no event of the core: a lost connection, or a client's
-   * request. A turn follows.
+   * Wakes the group for a reason that is no event of the core: a client's request. A turn follows.
    */
   public void stir(long nowNanos) {
     if (asleep) {

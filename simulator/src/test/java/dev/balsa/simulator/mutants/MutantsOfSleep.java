@@ -16,14 +16,8 @@ final class MutantsOfSleep {
               "Q1",
               "sleeping follower does not wake when its leader's process is gone",
               NODE + "agents/ConsensusLoop.java",
-              """
-              divergence.disconnected(connection.member());
-                      if (quiescence != null) {\
-              """,
-              """
-              divergence.disconnected(connection.member());
-                      if (quiescence != null && connection.member() < 0) {\
-              """),
+              "events.add(new Event.Disconnected(connection.member()));",
+              ""),
           usual(
               "Q2",
               "message does not wake a sleeping group",
