@@ -4,6 +4,7 @@ module dev.balsa.kv {
   requires transitive dev.balsa.node;
 
   exports dev.balsa.kv.requests;
+  exports dev.balsa.kv.responses;
   exports dev.balsa.kv.watch;
   exports dev.balsa.kv.auth;
   exports dev.balsa.kv;

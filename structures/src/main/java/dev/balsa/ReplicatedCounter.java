@@ -2,7 +2,7 @@ package dev.balsa;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.AddRequest;
-import dev.balsa.kv.requests.AddResponse;
+import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.requests.KeyHandle;
 import dev.balsa.requests.PendingResult;
 import dev.balsa.requests.StoreRequests;

@@ -2,9 +2,9 @@ package dev.balsa;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.requests.KeyHandle;
 import dev.balsa.requests.StoreRequests;
 import java.io.ByteArrayOutputStream;

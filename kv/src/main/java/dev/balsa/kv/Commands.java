@@ -12,7 +12,7 @@ import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.responses.Response;
 
 /**
  * Requests as proposals for the log, and answers as results of {@link Store#apply}. Safe for use by

@@ -7,7 +7,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
-import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;

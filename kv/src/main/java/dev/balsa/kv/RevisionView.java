@@ -4,7 +4,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.tree.Tree;
 import java.util.function.Predicate;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.AddRequest;
-import dev.balsa.kv.requests.AddResponse;
-import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.responses.AddResponse;
+import dev.balsa.kv.responses.ErrorResponse;
 import org.junit.jupiter.api.Test;
 
 class AddTest {

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.CompactionRequest;
-import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.Response;
-import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;

@@ -5,10 +5,10 @@ import static dev.balsa.kv.Some.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.PutSequentialRequest;
-import dev.balsa.kv.requests.PutSequentialResponse;
+import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.PutSequentialResponse;
 import org.junit.jupiter.api.Test;
 
 class PutSequentialTest {

@@ -7,7 +7,6 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
-import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.MemberAttributes;
@@ -16,6 +15,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.responses.ErrorResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,13 +3,13 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.Response;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;

@@ -3,13 +3,13 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
-import dev.balsa.kv.requests.RangeResponse;
 import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.RangeResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,7 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.log.LogSettings;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.SnapshotLimits;

@@ -10,7 +10,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.member.Deadline;
 import dev.balsa.member.Signal;
 import dev.balsa.node.RequestException;

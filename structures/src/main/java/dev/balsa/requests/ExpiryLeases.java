@@ -1,7 +1,7 @@
 package dev.balsa.requests;
 
 import dev.balsa.kv.requests.LeaseGrantRequest;
-import dev.balsa.kv.requests.LeaseGrantResponse;
+import dev.balsa.kv.responses.LeaseGrantResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;

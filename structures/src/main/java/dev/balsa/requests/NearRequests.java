@@ -3,7 +3,7 @@ package dev.balsa.requests;
 import dev.balsa.LocalRead;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.member.ProgramThreads;
 import java.time.Duration;
 import java.util.function.Function;

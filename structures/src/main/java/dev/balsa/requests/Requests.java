@@ -9,7 +9,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.machine.MachineCommand;
 import dev.balsa.member.ProgramThreads;
 import dev.balsa.member.RunningMember;

@@ -18,7 +18,6 @@ final class FolderTest {
   private static final Set<String> LISTS =
       Set.of(
           "core/src/main/java/dev/balsa/core",
-          "kv/src/main/java/dev/balsa/kv/requests",
           "simulator/src/main/java/dev/balsa/simulator/invariants");
 
   @Test

@@ -3,7 +3,7 @@ package dev.balsa.cli.client;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.DeleteRangeResponse;
+import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.process.ExitCode;
 import java.util.concurrent.Callable;

@@ -6,7 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.RangeResponse;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.ServerReply;
 import dev.balsa.server.process.ExitCode;

@@ -3,7 +3,7 @@ package dev.balsa.cli.client;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.PutResponse;
+import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.ServerReply;
 import dev.balsa.server.process.ExitCode;

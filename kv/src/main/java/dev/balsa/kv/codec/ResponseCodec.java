@@ -2,18 +2,18 @@ package dev.balsa.kv.codec;
 
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
-import dev.balsa.kv.requests.AddResponse;
-import dev.balsa.kv.requests.ControlResponse;
-import dev.balsa.kv.requests.DeleteRangeResponse;
-import dev.balsa.kv.requests.ErrorResponse;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
-import dev.balsa.kv.requests.PutResponse;
-import dev.balsa.kv.requests.PutSequentialResponse;
-import dev.balsa.kv.requests.RangeResponse;
-import dev.balsa.kv.requests.Response;
-import dev.balsa.kv.requests.ResponseOp;
-import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.kv.responses.AddResponse;
+import dev.balsa.kv.responses.ControlResponse;
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.PutResponse;
+import dev.balsa.kv.responses.PutSequentialResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.balsa.kv.requests;
 
 /**
  * Lists, raises or ends alarms, as etcd's {@code AlarmRequest}. The answer is an {@link
- * AlarmResponse}.
+ * dev.balsa.kv.responses.AlarmResponse}.
  *
  * @param action what to do
  * @param memberId the member; not used for a list

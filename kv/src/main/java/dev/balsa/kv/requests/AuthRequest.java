@@ -4,7 +4,8 @@ import dev.balsa.core.Bytes;
 
 /**
  * A change of users, roles or tokens, named as in etcd's Auth service. Passwords and tokens appear
- * only as hashes, because requests go into the log. The answer is a {@link RevisionResponse}.
+ * only as hashes, because requests go into the log. The answer is a {@link
+ * dev.balsa.kv.responses.RevisionResponse}.
  */
 public sealed interface AuthRequest extends ControlRequest {
   /** Starts to check permissions. Needs the user "root" with the role "root". */

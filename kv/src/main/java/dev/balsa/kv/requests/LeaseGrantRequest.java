@@ -1,8 +1,8 @@
 package dev.balsa.kv.requests;
 
 /**
- * Creates a lease. The answer is a {@link LeaseGrantResponse}, {@link KvError#LEASE_EXISTS}, {@link
- * KvError#LEASE_TTL_TOO_LARGE} or {@link KvError#NO_SPACE}.
+ * Creates a lease. The answer is a {@link dev.balsa.kv.responses.LeaseGrantResponse}, {@link
+ * KvError#LEASE_EXISTS}, {@link KvError#LEASE_TTL_TOO_LARGE} or {@link KvError#NO_SPACE}.
  *
  * @param id any number; with 0 the store chooses a positive one
  * @param ttlSeconds the time to live, at most {@link #TTL_SECONDS_MAX}; less than 1 counts as 1

@@ -1,8 +1,8 @@
 package dev.balsa.kv.requests;
 
 /**
- * Ends a lease and deletes its keys in one revision. The answer is a {@link RevisionResponse} or
- * {@link KvError#LEASE_NOT_FOUND}.
+ * Ends a lease and deletes its keys in one revision. The answer is a {@link
+ * dev.balsa.kv.responses.RevisionResponse} or {@link KvError#LEASE_NOT_FOUND}.
  *
  * @param id the id of the lease
  */

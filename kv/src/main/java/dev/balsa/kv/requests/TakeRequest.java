@@ -6,8 +6,8 @@ import java.util.Arrays;
 /**
  * Takes the first free element of a queue: the least key of a prefix that has no {@link #marker}.
  * The element is chosen when the command is applied, so consumers never collide and never try
- * again. Not part of etcd's API; it writes ordinary keys. The answer is a {@link RangeResponse}
- * with the element or with nothing.
+ * again. Not part of etcd's API; it writes ordinary keys. The answer is a {@link
+ * dev.balsa.kv.responses.RangeResponse} with the element or with nothing.
  *
  * <p>Without a lease the element is deleted. With a lease it stays, and gets a marker on that
  * lease. It is also written again, so its version counts how often it was handed out.

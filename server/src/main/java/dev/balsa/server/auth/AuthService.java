@@ -48,7 +48,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LineRate;
 import dev.balsa.server.ApiError;

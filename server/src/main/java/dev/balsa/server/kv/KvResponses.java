@@ -2,12 +2,12 @@ package dev.balsa.server.kv;
 
 import com.google.protobuf.Message;
 import dev.balsa.etcd.rpc.ResponseHeader;
-import dev.balsa.kv.requests.DeleteRangeResponse;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutResponse;
-import dev.balsa.kv.requests.RangeResponse;
-import dev.balsa.kv.requests.ResponseOp;
-import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PutResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.server.rpc.Protos;
 import java.util.List;
 

@@ -13,7 +13,7 @@ import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.requests.RevisionResponse;
+import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.server.ServedMember;
 import dev.balsa.server.http.AnswerRoom;
 import dev.balsa.server.http.Reservation;
@@ -81,7 +81,7 @@ public final class LeaseService {
         call,
         new dev.balsa.kv.requests.LeaseGrantRequest(
             request.getID(), Math.max(request.getTTL(), ttlSecondsMin)),
-        dev.balsa.kv.requests.LeaseGrantResponse.class,
+        dev.balsa.kv.responses.LeaseGrantResponse.class,
         lease ->
             call.answer(
                 LeaseGrantResponse.newBuilder()

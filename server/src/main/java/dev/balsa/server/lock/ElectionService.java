@@ -15,7 +15,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.server.ApiError;
 import dev.balsa.server.ApiException;
 import dev.balsa.server.http.WorkerPool;

@@ -120,7 +120,7 @@ public final class MaintenanceService {
       store.propose(
           call,
           new dev.balsa.kv.requests.AlarmRequest(action, request.getMemberID(), type),
-          dev.balsa.kv.requests.AlarmResponse.class,
+          dev.balsa.kv.responses.AlarmResponse.class,
           done -> call.answer(alarms(done.revision(), done.alarms())));
     }
   }

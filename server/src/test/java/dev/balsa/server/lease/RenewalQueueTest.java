@@ -3,9 +3,9 @@ package dev.balsa.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.kv.requests.LeaseRenewRequest;
-import dev.balsa.kv.requests.LeaseRenewResponse;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.responses.LeaseRenewResponse;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.node.RequestException;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.ControlRequest;
-import dev.balsa.kv.requests.Response;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.simulator.Plan;
 import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;

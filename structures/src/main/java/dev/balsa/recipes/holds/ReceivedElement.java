@@ -7,7 +7,7 @@ import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.requests.TxnResponse;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.member.Signal;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.LockLostException;

@@ -1,4 +1,6 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
+
+import dev.balsa.kv.requests.RequestOp;
 
 /** The answer to a {@link RequestOp}, as etcd's {@code ResponseOp}. */
 public sealed interface ResponseOp extends Response

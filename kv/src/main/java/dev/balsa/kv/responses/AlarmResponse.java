@@ -1,5 +1,7 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
 
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
 import java.util.List;
 
 /**

@@ -1,4 +1,6 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
+
+import dev.balsa.kv.requests.AddRequest;
 
 /**
  * The answer to {@link AddRequest}.

@@ -1,6 +1,7 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.PutSequentialRequest;
 
 /**
  * The answer to {@link PutSequentialRequest}.

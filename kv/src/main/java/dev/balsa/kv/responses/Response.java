@@ -1,4 +1,7 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
+
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Request;
 
 /** The answer to a {@link Request}. */
 public sealed interface Response

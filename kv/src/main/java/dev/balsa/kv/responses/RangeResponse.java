@@ -1,5 +1,7 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
 
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
 import java.util.List;
 
 /**

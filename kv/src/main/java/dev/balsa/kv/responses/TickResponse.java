@@ -1,5 +1,6 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
 
+import dev.balsa.kv.requests.TickRequest;
 import java.util.List;
 
 /**

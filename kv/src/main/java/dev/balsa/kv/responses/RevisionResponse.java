@@ -1,4 +1,6 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
+
+import dev.balsa.kv.requests.ControlRequest;
 
 /**
  * The answer to a {@link ControlRequest} that was done and has no other result.

@@ -1,4 +1,6 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
+
+import dev.balsa.kv.requests.ControlRequest;
 
 /** The answer to a {@link ControlRequest}. */
 public sealed interface ControlResponse extends Response

@@ -1,4 +1,6 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.responses;
+
+import dev.balsa.kv.requests.KvError;
 
 /**
  * The answer to a request that could not be done; nothing was changed.
