@@ -76,8 +76,8 @@ final class ArrowTest {
   private static final Map<String, Set<String>> FOREIGN =
       Map.of(
           "io.netty", Set.of("net", "server", "examples"),
-          "com.google.protobuf", Set.of("server", "etcd-api", "bench"),
-          "io.grpc", Set.of("server", "bench"),
+          "com.google.protobuf", Set.of("server", "etcd-api"),
+          "io.grpc", Set.of("server"),
           "org.teavm", Set.of("playground", "page"),
           "tools.jackson", Set.of("structures", "lab"),
           "picocli", Set.of("cli", "lab", "bench"),

@@ -1,9 +1,9 @@
 package dev.balsa.bench.etcd;
 
-import com.google.protobuf.ByteString;
 import dev.balsa.bench.PeersTable;
 import dev.balsa.bench.etcd.AimTable.Server;
 import dev.balsa.bench.memory.LoadClient;
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -184,7 +184,7 @@ public final class EtcdBench implements Callable<Integer> {
     note(server, Aim.S2, new CallLoad(cluster, put).run(256, time).perSecond());
     note(server, Aim.S14, new WatchLoad().run(cluster, 16, time).perSecond());
     note(server, Aim.S15, new WatchLoad().run(cluster, 1, time).p99Micros());
-    ByteString large = LoadClient.value(1024);
+    Bytes large = LoadClient.value(1024);
     note(
         server,
         Aim.S3,

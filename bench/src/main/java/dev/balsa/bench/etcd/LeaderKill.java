@@ -1,8 +1,8 @@
 package dev.balsa.bench.etcd;
 
 import dev.balsa.bench.memory.LoadClient;
-import io.grpc.CallOptions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -85,6 +85,6 @@ final class LeaderKill {
         members.get(member % members.size()),
         KvCalls.key(0),
         KvCalls.VALUE,
-        CallOptions.DEFAULT.withDeadlineAfter(seconds, TimeUnit.SECONDS));
+        Duration.ofSeconds(seconds));
   }
 }

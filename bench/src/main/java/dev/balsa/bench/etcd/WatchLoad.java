@@ -1,12 +1,11 @@
 package dev.balsa.bench.etcd;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import dev.balsa.bench.memory.LoadClient;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
+import dev.balsa.server.client.AsyncGrpcClient;
+import dev.balsa.server.rpc.Protos;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -24,7 +23,7 @@ import org.HdrHistogram.Recorder;
 final class WatchLoad {
   private static final int WATCHERS = 100;
   private static final int CONNECTIONS = 12;
-  private static final ByteString KEY = ByteString.copyFromUtf8("watchkey");
+  private static final Bytes KEY = Bytes.utf8("watchkey");
 
   private final Recorder eventNanos = new Recorder(3);
   private final Semaphore created = new Semaphore(0);
@@ -38,15 +37,15 @@ final class WatchLoad {
     // A watcher on a member that is behind would see the puts of the measurement before.
     cluster.awaitLeader();
     WatchRequest.Builder create = WatchRequest.newBuilder();
-    create.getCreateRequestBuilder().setKey(KEY);
+    create.getCreateRequestBuilder().setKey(Protos.bytes(KEY));
     for (int i = 0; i < WATCHERS; i++) {
-      ClientCall<Message, ?> stream =
+      AsyncGrpcClient.OpenCall stream =
           connections
               .get(i % CONNECTIONS)
-              .open("Watch/Watch", WatchResponse.getDefaultInstance(), this::receive)
-              .call();
+              .grpc()
+              .open("Watch/Watch", WatchResponse.getDefaultInstance(), this::receive);
       stream.request(Integer.MAX_VALUE);
-      stream.sendMessage(create.build());
+      stream.send(create.build());
     }
     await(created, WATCHERS, "watchers");
     CallLoad puts = new CallLoad(cluster, WatchLoad::put);
@@ -60,9 +59,9 @@ final class WatchLoad {
     return KvCalls.put(
         client,
         KEY,
-        ByteString.copyFrom(
-            ByteBuffer.allocate(KvCalls.VALUE.size()).putLong(0, System.nanoTime())),
-        CallOptions.DEFAULT);
+        Bytes.wrap(
+            ByteBuffer.allocate(KvCalls.VALUE.length()).putLong(0, System.nanoTime()).array()),
+        null);
   }
 
   private void receive(WatchResponse response) {

@@ -3,6 +3,7 @@ package dev.balsa.bench.memory;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.server.client.AsyncGrpcClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class CountingWatch {
   private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
   private final AtomicLong events = new AtomicLong();
-  private final LoadClient.OpenCall stream;
+  private final AsyncGrpcClient.OpenCall stream;
   private long revision;
 
   CountingWatch(LoadClient client, String prefix, long startRevision) {
@@ -23,9 +24,9 @@ final class CountingWatch {
         .setRangeEnd(keys.getRangeEnd())
         .setStartRevision(startRevision)
         .setPrevKv(true);
-    stream = client.open("Watch/Watch", WatchResponse.getDefaultInstance(), this::receive);
-    stream.call().request(1);
-    stream.call().sendMessage(request.build());
+    stream = client.grpc().open("Watch/Watch", WatchResponse.getDefaultInstance(), this::receive);
+    stream.request(1);
+    stream.send(request.build());
   }
 
   CompletableFuture<?> created() {
@@ -34,7 +35,7 @@ final class CountingWatch {
   }
 
   void read() {
-    stream.call().request(Integer.MAX_VALUE);
+    stream.request(Integer.MAX_VALUE);
   }
 
   /** The events so far. Throws if the stream has failed, or has broken the order of revisions. */

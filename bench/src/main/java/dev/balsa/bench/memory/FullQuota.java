@@ -1,19 +1,19 @@
 package dev.balsa.bench.memory;
 
-import com.google.protobuf.ByteString;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.CompactionResponse;
 import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.etcd.rpc.DeleteRangeResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
-import io.grpc.Status;
+import dev.balsa.server.client.GrpcFailure;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 /** Fills the store, goes on writing, and then makes room without defragmenting or disarming. */
 record FullQuota(long quotaBytes) implements Workload {
-  private static final ByteString VALUE = LoadClient.value(1024);
+  private static final Bytes VALUE = LoadClient.value(1024);
   private static final int BATCH = 100;
   private static final int LATER_WRITES = 200;
 
@@ -22,7 +22,7 @@ record FullQuota(long quotaBytes) implements Workload {
     LoadClient client = member.connect();
     report.exactly(
         "refusals that ended the filling",
-        refusals(client, "q/", (int) (quotaBytes / VALUE.size())),
+        refusals(client, "q/", (int) (quotaBytes / VALUE.length())),
         1);
     report.note("keys", client.count("q/"));
     report.atMost(
@@ -44,12 +44,14 @@ record FullQuota(long quotaBytes) implements Workload {
           DeleteRangeRequest.newBuilder().setKey(keys.getKey()).setRangeEnd(keys.getRangeEnd());
       revision =
           client
+              .grpc()
               .call("KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance())
               .join()
               .getHeader()
               .getRevision();
     }
     client
+        .grpc()
         .call(
             "KV/Compact",
             CompactionRequest.newBuilder().setRevision(revision),
@@ -65,8 +67,7 @@ record FullQuota(long quotaBytes) implements Workload {
       client.putAll(keys, BATCH, i -> LoadClient.put(prefix + i, VALUE));
       return 0;
     } catch (CompletionException failure) {
-      if (!"etcdserver: mvcc: database space exceeded"
-          .equals(Status.fromThrowable(failure).getDescription())) {
+      if (!"etcdserver: mvcc: database space exceeded".equals(GrpcFailure.of(failure).text())) {
         throw failure;
       }
       return 1;

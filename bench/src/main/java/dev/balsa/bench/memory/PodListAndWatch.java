@@ -1,8 +1,9 @@
 package dev.balsa.bench.memory;
 
-import com.google.protobuf.ByteString;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.server.rpc.Protos;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
  */
 record PodListAndWatch(int pods) implements Workload {
   private static final String PREFIX = "/registry/pods/";
-  private static final ByteString POD = LoadClient.value(4096);
+  private static final Bytes POD = LoadClient.value(4096);
 
   @Override
   public long quotaBytes() {
-    return (16 << 20) + 2 * (POD.size() + 512L) * pods;
+    return (16 << 20) + 2 * (POD.length() + 512L) * pods;
   }
 
   @Override
@@ -40,7 +41,7 @@ record PodListAndWatch(int pods) implements Workload {
       page =
           client.range(
               request.setKey(
-                  page.getKvsList().getLast().getKey().concat(ByteString.copyFromUtf8("\0"))));
+                  page.getKvsList().getLast().getKey().concat(Protos.bytes(Bytes.utf8("\0")))));
       listed += page.getKvsList().stream().filter(pod -> pod.getVersion() == 1).count();
     }
     report.exactly("pods listed as they were at the first page", listed, pods);

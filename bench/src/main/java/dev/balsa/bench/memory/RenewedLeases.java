@@ -1,10 +1,11 @@
 package dev.balsa.bench.memory;
 
-import com.google.protobuf.ByteString;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.LeaseGrantRequest;
 import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
+import dev.balsa.server.client.AsyncGrpcClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -44,7 +45,7 @@ final class RenewedLeases implements Workload {
   @Override
   public void run(MeasuredMember member, CaseReport report) throws IOException {
     LoadClient client = member.connect();
-    List<LoadClient.OpenCall> streams = Stream.generate(() -> open(member)).limit(10).toList();
+    List<AsyncGrpcClient.OpenCall> streams = Stream.generate(() -> open(member)).limit(10).toList();
     report.note("leases of 10 s", leases);
     try (ScheduledExecutorService renewer = Executors.newSingleThreadScheduledExecutor()) {
       long start = System.nanoTime();
@@ -55,13 +56,15 @@ final class RenewedLeases implements Workload {
           GRANTS_OUTSTANDING,
           i -> {
             granted = i + 1 - GRANTS_OUTSTANDING;
-            return client.call(
-                "Lease/LeaseGrant",
-                LeaseGrantRequest.newBuilder().setID(i + 1L).setTTL(TTL_SECONDS),
-                LeaseGrantResponse.getDefaultInstance());
+            return client
+                .grpc()
+                .call(
+                    "Lease/LeaseGrant",
+                    LeaseGrantRequest.newBuilder().setID(i + 1L).setTTL(TTL_SECONDS),
+                    LeaseGrantResponse.getDefaultInstance());
           });
       granted = leases;
-      client.putAll(leases, 100, i -> LoadClient.put("l/" + i, ByteString.EMPTY).setLease(i + 1L));
+      client.putAll(leases, 100, i -> LoadClient.put("l/" + i, Bytes.EMPTY).setLease(i + 1L));
       measure(member, report);
       report.exactly("renewals that found no lease", expired.get(), 0);
       report.exactly("keys that are still there", client.count("l/"), leases);
@@ -88,10 +91,11 @@ final class RenewedLeases implements Workload {
         "CPU of the member, percent of a core", (member.cpuMillis() - cpuBefore) * 100 / millis);
   }
 
-  private LoadClient.OpenCall open(MeasuredMember member) {
-    LoadClient.OpenCall stream =
+  private AsyncGrpcClient.OpenCall open(MeasuredMember member) {
+    AsyncGrpcClient.OpenCall stream =
         member
             .connect()
+            .grpc()
             .open(
                 "Lease/LeaseKeepAlive",
                 LeaseKeepAliveResponse.getDefaultInstance(),
@@ -101,20 +105,17 @@ final class RenewedLeases implements Workload {
                     expired.incrementAndGet();
                   }
                 });
-    stream.call().request(Integer.MAX_VALUE);
+    stream.request(Integer.MAX_VALUE);
     return stream;
   }
 
-  private void renew(List<LoadClient.OpenCall> streams, long startNanos) {
+  private void renew(List<AsyncGrpcClient.OpenCall> streams, long startNanos) {
     for (long due = LoadClient.millisSince(startNanos) * leases / ROUND_MILLIS;
         position < due;
         position++) {
       int id = (int) (position % leases) + 1;
       if (id <= granted) {
-        streams
-            .get(id % streams.size())
-            .call()
-            .sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        streams.get(id % streams.size()).send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
       }
     }
   }

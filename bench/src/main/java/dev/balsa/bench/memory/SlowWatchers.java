@@ -1,6 +1,6 @@
 package dev.balsa.bench.memory;
 
-import com.google.protobuf.ByteString;
+import dev.balsa.core.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 record SlowWatchers(int watchers) implements Workload {
   private static final int PUTS_PER_WATCHER = 5;
-  private static final ByteString VALUE = LoadClient.value(2048);
+  private static final Bytes VALUE = LoadClient.value(2048);
 
   @Override
   public long quotaBytes() {
@@ -44,7 +44,7 @@ record SlowWatchers(int watchers) implements Workload {
     member.await("the events", () -> received.getAsLong() >= puts);
     report.note(
         "events that they have not read, MiB",
-        ((long) puts * VALUE.size() * (watchers - readers)) >> 20);
+        ((long) puts * VALUE.length() * (watchers - readers)) >> 20);
     report.exactly("events that the others received", received.getAsLong(), puts);
     member.reportHeap(report);
 

@@ -114,7 +114,7 @@ public final class GrpcClient implements AutoCloseable {
   }
 
   /** Describes a method to grpc-java. The arguments are those of {@link #call}. */
-  public static <A extends Message> MethodDescriptor<Message, A> describe(String method, A answer) {
+  static <A extends Message> MethodDescriptor<Message, A> describe(String method, A answer) {
     return MethodDescriptor.newBuilder(new Protobuf<Message>(answer), new Protobuf<>(answer))
         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
         .setFullMethodName(method)

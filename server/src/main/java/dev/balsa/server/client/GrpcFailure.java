@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.CompletionException;
 
 /**
  * A failed call of a {@link GrpcClient}, for modules that do not know gRPC.
@@ -14,7 +15,8 @@ import java.util.Objects;
 public record GrpcFailure(String text, boolean isTransient) {
   /** Describes the exception of a call. Throws any other exception again. */
   public static GrpcFailure of(RuntimeException thrown) {
-    if (!(thrown instanceof StatusRuntimeException failed)) {
+    Throwable direct = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    if (!(direct instanceof StatusRuntimeException failed)) {
       throw thrown;
     }
     Status status = failed.getStatus();
