@@ -15,7 +15,8 @@
   <properties>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- Seeds are long computations: the optimising compiler pays. -->
-    <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xmx1g -Xmn600m</surefire.jvm.args>
+    <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
+    <surefire.pages/>
   </properties>
 
   <dependencies>
@@ -24,4 +25,19 @@
       <artifactId>balsa-kv</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- As for "balsa simulate". Other systems than Linux refuse the option. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <surefire.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</surefire.pages>
+      </properties>
+    </profile>
+  </profiles>
 </project>
