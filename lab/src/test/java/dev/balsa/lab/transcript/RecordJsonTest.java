@@ -49,6 +49,7 @@ class RecordJsonTest {
             new Event.TransferLeadership(7, 0),
             new Event.Persisted(8),
             new Event.DiskFull(0),
+            new Event.Disconnected(2),
             new Event.DiskHasRoom(),
             new Event.SnapshotTaken(new SnapshotMeta(9, 2, THREE), 8),
             new Event.SnapshotReceived(new SnapshotMeta(9, 2, THREE)),
