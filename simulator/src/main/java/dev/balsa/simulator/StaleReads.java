@@ -68,14 +68,12 @@ public final class StaleReads {
   }
 
   private long committedAt(long nanos) {
-    long index = 0;
-    for (Commit commit : commits) {
-      if (commit.nanos() >= nanos) {
-        break;
+    for (Commit commit : commits.reversed()) {
+      if (commit.nanos() < nanos) {
+        return commit.index();
       }
-      index = commit.index();
     }
-    return index;
+    return 0;
   }
 
   private void ask() {

@@ -1,8 +1,10 @@
 package dev.balsa.simulator.faults;
 
+import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.MembershipView;
+import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.World;
@@ -69,7 +71,7 @@ public final class MemberChanges {
         process
             .node()
             .changeMembers(now -> {
-              MembershipTarget change = new Draw(now, asked, own).change();
+              MembershipTarget change = new Draw(now, asked, own).change(process.node().status());
               world.trace(asked, "is asked to change " + now + " to " + change);
               return change;
             });
@@ -146,11 +148,34 @@ public final class MemberChanges {
      * The next change; where members are lost for good it never takes the majority from the
      * remaining ones.
      */
-    MembershipTarget change() {
+    MembershipTarget change(NodeStatus leader) {
       MembershipTarget drawn = drawn();
-      return world.atlas().mayDecide(drawn.voters())
+      return world.atlas().mayDecide(drawn.voters()) && !reliesOnHiddenLoss(drawn, leader)
           ? drawn
           : new MembershipTarget(now.voters(), now.learners(), List.of());
+    }
+
+    /**
+     * Whether a removal, which does not wait for staged voters, would leave a majority only with a
+     * lost member that the leader still hears. The core must avoid such a step by itself if that
+     * member is silent.
+     */
+    private boolean reliesOnHiddenLoss(MembershipTarget drawn, NodeStatus leader) {
+      Configuration inForce = leader.members().configuration();
+      List<Long> left =
+          inForce.voters().stream()
+              .filter(id -> drawn.voters().contains(id) || !inForce.next().contains(id))
+              .toList();
+
+      return inForce.next().containsAll(drawn.voters())
+          && left.stream().anyMatch(id -> !world.atlas().isGood(id) && hears(leader, id))
+          && !world.atlas().mayDecide(left);
+    }
+
+    private boolean hears(NodeStatus leader, long id) {
+      long millis = leader.heardMillis(id);
+      return id == asked
+          || (millis >= 0 && millis <= world.plan().consensus().electionTimeoutMillis());
     }
 
     private MembershipTarget drawn() {
