@@ -92,6 +92,7 @@ public final class World {
             plan.configuration(),
             plan.machines(),
             plan.electionNanos(),
+            plan.leadership().leaseDriftPermille(),
             id -> machine(id).clockNanos());
     this.network = new SimNetwork(this, random.fork("network"), plan.network(), plan.machines());
     this.clients = new Clients(this, random.fork("clients"));

@@ -68,17 +68,24 @@ public final class InvariantChecker {
    */
   public InvariantChecker(
       Configuration configuration, long electionNanos, LongUnaryOperator clocks) {
-    this(configuration, configuration.voters().size(), electionNanos, clocks);
+    this(configuration, configuration.voters().size(), electionNanos, 0, clocks);
   }
 
   /**
    * As the other constructor, for a cluster with membership changes.
    *
    * @param machines the most members that it may have later, from 1
+   * @param driftPermille the error of a clock that leases allow for
    */
   public InvariantChecker(
-      Configuration configuration, int machines, long electionNanos, LongUnaryOperator clocks) {
-    this(new ObservedCluster(configuration, machines), c -> Rules.of(c, electionNanos, clocks));
+      Configuration configuration,
+      int machines,
+      long electionNanos,
+      int driftPermille,
+      LongUnaryOperator clocks) {
+    this(
+        new ObservedCluster(configuration, machines),
+        c -> Rules.of(c, electionNanos, driftPermille, clocks));
   }
 
   private InvariantChecker(

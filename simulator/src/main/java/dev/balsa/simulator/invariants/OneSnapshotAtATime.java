@@ -8,14 +8,22 @@ import java.util.List;
 
 /**
  * A leader sends a follower a snapshot only after the transfer before has ended, and none with only
- * entries that the follower has acknowledged (§7); otherwise the transfers would never end.
+ * entries that the follower has acknowledged (§7); otherwise the transfers would never end. And it
+ * does send one to a follower whose next entry it has discarded.
  */
 final class OneSnapshotAtATime implements Property {
   private static final String NAME = "a snapshot is sent once, to a member that needs it";
 
+  /** After a failed transfer the next one waits for a new round. */
+  private static final int WAITED_ROUNDS_MAX = 2;
+
   private static final class Follower {
     long acknowledged;
     long sendingIndex;
+    long askedRound;
+
+    /** Rounds in which it needed a snapshot, and none was on its way. */
+    int waitedRounds;
   }
 
   private final PerMember<PerMember<Follower>> leaders =
@@ -50,6 +58,9 @@ final class OneSnapshotAtATime implements Property {
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.SendSnapshot send) {
         check(member, send, leaders.of(member).of(send.to()));
+      } else if (effects.get(i) instanceof Effect.Send send
+          && send.message() instanceof Message.AppendEntries request) {
+        asked(member, request, leaders.of(member).of(request.to()));
       }
     }
   }
@@ -77,5 +88,18 @@ final class OneSnapshotAtATime implements Property {
               + follower.acknowledged);
     }
     follower.sendingIndex = send.meta().index();
+    follower.waitedRounds = 0;
+  }
+
+  /** A leader asks below the match index only if it has discarded the entry after it. */
+  private static void asked(Member member, Message.AppendEntries request, Follower follower) {
+    if (request.prevLogIndex() >= request.matchIndex() || follower.sendingIndex > 0) {
+      follower.waitedRounds = 0;
+    } else if (request.round() != follower.askedRound
+        && ++follower.waitedRounds > WAITED_ROUNDS_MAX) {
+      throw new BrokenProperty(
+          NAME, member + " sends member " + request.to() + " neither entries nor a snapshot");
+    }
+    follower.askedRound = request.round();
   }
 }

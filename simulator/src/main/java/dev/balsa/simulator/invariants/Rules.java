@@ -8,7 +8,8 @@ final class Rules {
   private Rules() {}
 
   /** All of them; the arguments are those of {@link InvariantChecker}. */
-  static List<Property> of(ObservedCluster cluster, long electionNanos, LongUnaryOperator clocks) {
+  static List<Property> of(
+      ObservedCluster cluster, long electionNanos, int driftPermille, LongUnaryOperator clocks) {
     return List.of(
         new TermsBeginWithElections(),
         new EntersHigherTerms(),
@@ -26,6 +27,7 @@ final class Rules {
         new CampaignsAtOnceIfTold(),
         new HandsOver(electionNanos),
         new LeasesHold(cluster, electionNanos, clocks),
+        new LeaseAllowsForDrift(cluster, electionNanos, driftPermille),
         new OneChangeAtATime(cluster),
         new ConfigurationsOverlap(cluster),
         new MembersAsTheLogSays(cluster),

@@ -56,6 +56,8 @@
  * meanwhile</td><td>dissertation §3.10</td><td>HandsOver</td></tr>
  * <tr><td>the holder of a lease cannot be replaced; a promised vote is given to no other server; a
  * leader that hands over has no lease</td><td>dissertation §6.4.1</td><td>LeasesHold</td></tr>
+ * <tr><td>a lease allows for the drift of clocks</td><td>dissertation
+ * §6.4.1</td><td>LeaseAllowsForDrift</td></tr>
  * <tr><td>members are changed in one step after the other, and not before an entry of the term is
  * committed</td><td>dissertation §4.1, Ongaro's correction of
  * 2015</td><td>OneChangeAtATime</td></tr>

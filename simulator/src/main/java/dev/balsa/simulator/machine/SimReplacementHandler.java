@@ -8,6 +8,8 @@ import dev.balsa.node.RequestException;
 import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.World;
 import dev.balsa.simulator.invariants.BrokenProperty;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,12 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
   private final Incarnation process;
   private final ReplicaReplacement replacement;
 
+  /** The replacements whose change is open. */
+  private final Set<Long> joining = new HashSet<>();
+
+  /** Whether the present request has found its former member gone, and begun no change. */
+  private boolean putOff;
+
   SimReplacementHandler(World world, Incarnation process) {
     this.world = world;
     this.process = process;
@@ -30,6 +38,9 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
   /** A replacement asks to join the cluster. */
   void joinRequested(long successor) {
     RaftNode node = process.node();
+    boolean mustWait =
+        joining.contains(successor) || node.status().members().configuration().isJoint();
+    putOff = false;
     replacement.joinRequested(
         node.status(),
         successor,
@@ -38,6 +49,13 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
           process.asked();
           return changed;
         });
+    if (putOff && !mustWait) {
+      world.guard(() -> {
+        throw new BrokenProperty(
+            "a member that lost its data comes back",
+            MemberId.text(successor) + " has to wait, although a change could begin");
+      });
+    }
   }
 
   /**
@@ -59,11 +77,14 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
 
   @Override
   public void gone(long former) {
+    putOff = true;
     world.checker().readmits(machine().member(), former, machine().clockNanos());
   }
 
   @Override
   public void begins(long former, long successor) {
+    putOff = false;
+    joining.add(successor);
     world.trace(
         machine().member(),
         "gives " + MemberId.text(successor) + " the place of " + MemberId.text(former));
@@ -71,6 +92,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
 
   @Override
   public void ended(long former, long successor, @Nullable Throwable failure) {
+    joining.remove(successor);
     if (failure == null) {
       world.mark(SimMarks.READMITTED);
     } else if (failure instanceof RequestException) {

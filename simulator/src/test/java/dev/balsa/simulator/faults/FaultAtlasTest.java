@@ -31,7 +31,7 @@ class FaultAtlasTest {
   @Test
   void whereMembersChangeEveryConfigurationAheadKeepsAMajority() {
     InvariantChecker checker =
-        new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 4, 1, id -> 0);
+        new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 4, 1, 0, id -> 0);
     FaultAtlas atlas = FaultAtlas.ofChanging(checker.cluster());
     assertThat(atlas.admits(4)).as("it is no member").isFalse();
     assertThat(atlas.admits(1)).isTrue();

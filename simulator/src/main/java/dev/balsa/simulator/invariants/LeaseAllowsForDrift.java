@@ -1,0 +1,59 @@
+package dev.balsa.simulator.invariants;
+
+import dev.balsa.core.Effect;
+import dev.balsa.core.Mark;
+import dev.balsa.core.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+
+/**
+ * A lease would also hold if the leader's clock were as slow, and the others as fast, as the
+ * settings allow (dissertation §6.4.1). {@link LeasesHold} judges by the clocks of the run, which
+ * are seldom that far apart.
+ */
+final class LeaseAllowsForDrift implements Property {
+  private final ObservedCluster cluster;
+  private final long leaseNanos;
+
+  /** For each leader, its own time at the last answer of each follower. */
+  private final PerMember<Map<Long, Long>> answers = new PerMember<>(HashMap::new);
+
+  LeaseAllowsForDrift(ObservedCluster cluster, long electionNanos, int driftPermille) {
+    this.cluster = cluster;
+    this.leaseNanos = electionNanos * (1000 - driftPermille) / (1000 + driftPermille);
+  }
+
+  @Override
+  public void hearing(Member member, Message message, long nowNanos) {
+    if (message instanceof Message.AppendEntriesResponse answer && answer.promiseMillis() > 0) {
+      answers.of(member).put(answer.from(), nowNanos);
+    }
+  }
+
+  @Override
+  public void turned(Member member, long nowNanos, List<Effect> effects) {
+    for (int i = 0; i < effects.size(); i++) {
+      if (effects.get(i) instanceof Effect.Noted noted && noted.mark() == Mark.LEASE_READ) {
+        granted(member, nowNanos);
+      }
+    }
+  }
+
+  private void granted(Member leader, long nowNanos) {
+    LongPredicate bound =
+        id ->
+            id == leader.id
+                || (answers.of(leader).get(id) instanceof Long nanos
+                    && nowNanos - nanos <= leaseNanos);
+    if (!Quorum.agrees(cluster.inForceAt(leader), bound)) {
+      throw new BrokenProperty(
+          "a lease allows for the drift of clocks",
+          leader
+              + " grants a read by lease, and no majority has answered for "
+              + leaseNanos / 1_000
+              + " us");
+    }
+  }
+}
