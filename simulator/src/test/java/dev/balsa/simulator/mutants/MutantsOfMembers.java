@@ -29,7 +29,7 @@ final class MutantsOfMembers {
                   known.add(new ConfigurationAt(index, configuration));\
               """,
               """
-              ConfigurationAt before = last();
+              ConfigurationAt before = newest();
                   known.clear();
                   known.add(new ConfigurationAt(index, before.configuration()));\
               """),

@@ -29,5 +29,5 @@ final class MutantsOfWitnesses {
               "state of a witness compared with that of others",
               NODE + "Witness.java",
               "return machine instanceof Witness\n",
-              "return machine instanceof Witness && hashes.all().size() > 0\n"));
+              "return machine instanceof Witness && hashes == null\n"));
 }
