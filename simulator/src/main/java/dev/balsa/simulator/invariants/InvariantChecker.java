@@ -63,19 +63,10 @@ public final class InvariantChecker {
    * For a cluster that has not started; also checks every rule of the paper: a missing step is
    * noticed before it does harm.
    *
-   * @param electionNanos the minimum election timeout
-   * @param clocks gives the time on the clock of a member
-   */
-  public InvariantChecker(
-      Configuration configuration, long electionNanos, LongUnaryOperator clocks) {
-    this(configuration, configuration.voters().size(), electionNanos, 0, clocks);
-  }
-
-  /**
-   * As the other constructor, for a cluster with membership changes.
-   *
    * @param machines the most members that it may have later, from 1
+   * @param electionNanos the minimum election timeout
    * @param driftPermille the error of a clock that leases allow for
+   * @param clocks gives the time on the clock of a member
    */
   public InvariantChecker(
       Configuration configuration,
