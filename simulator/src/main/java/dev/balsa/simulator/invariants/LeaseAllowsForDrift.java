@@ -43,10 +43,10 @@ final class LeaseAllowsForDrift implements Property {
 
   private void granted(Member leader, long nowNanos) {
     LongPredicate bound =
-        id ->
-            id == leader.id
-                || (answers.of(leader).get(id) instanceof Long nanos
-                    && nowNanos - nanos <= leaseNanos);
+        id -> {
+          Long nanos = answers.of(leader).get(id);
+          return id == leader.id || (nanos != null && nowNanos - nanos <= leaseNanos);
+        };
     if (!Quorum.agrees(cluster.inForceAt(leader), bound)) {
       throw new BrokenProperty(
           "a lease allows for the drift of clocks",
