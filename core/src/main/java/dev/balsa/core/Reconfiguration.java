@@ -77,8 +77,14 @@ final class Reconfiguration {
     return ConfigurationCodec.encode(configuration).length() <= state.settings().commandBytesMax();
   }
 
+  /**
+   * A server reports a commit only when its own disk has the entry. So a leader that loses its vote
+   * waits for its disk, too: otherwise it would step down before its client hears of the success.
+   */
   private boolean isCommitted() {
-    return state.log().configurations().latestIndex() <= state.commitIndex();
+    long index = state.log().configurations().latestIndex();
+    return index <= state.commitIndex()
+        && (index <= state.log().durableIndex() || state.configuration().votes(state.id()));
   }
 
   /** Whether enough future voters are alive, or new, so that nothing is known of them yet. */
@@ -173,7 +179,9 @@ final class Reconfiguration {
     behind.forEach(step::remove);
     List<Long> leaving = new ArrayList<>(staging.voters());
     leaving.removeAll(step);
-    leaving.sort(Comparator.comparing(followers::isHeard).reversed());
+    // The leader stays before all others, since its departure costs an election.
+    leaving.sort(
+        Comparator.comparing(followers::isHeard).thenComparing(id -> id == state.id()).reversed());
     int least = Math.min(staging.voters().size(), staging.next().size());
     step.addAll(leaving.subList(0, Math.max(0, least - step.size())));
     return List.copyOf(step);

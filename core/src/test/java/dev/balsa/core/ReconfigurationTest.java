@@ -130,6 +130,32 @@ class ReconfigurationTest {
     assertThat(server.raft().configuration().next()).containsExactly(1L, 4L, 5L);
   }
 
+  /** The client of a change hears "unknown" if the leader steps down before it reports the end. */
+  @Test
+  void aLeaderThatRemovesItselfReportsTheCommitAlthoughItsDiskIsTheSlowest() {
+    OneServer server = OneServer.of(3).settled();
+    server.change(1, List.of(2L, 3L), NONE);
+    server.persisted();
+    server.receive(ok(2, 1, 1, 1, 2), ok(3, 1, 1, 1, 2));
+    server.receive(ok(2, 1, 1, 2, 3), ok(3, 1, 1, 2, 3));
+    assertThat(server.change(2, THREE, NONE)).contains("refused #2 change-in-progress leader=1");
+    assertThat(server.persisted())
+        .contains("configuration at=3 committed voters=[2, 3]", "role follower term=1");
+  }
+
+  @Test
+  void aLeaderThatRemovesItselfDoesNotWaitForADiskThatHangs() {
+    OneServer server = OneServer.of(3).settled();
+    server.change(1, List.of(2L, 3L), NONE);
+    server.persisted();
+    server.receive(ok(2, 1, 1, 1, 2), ok(3, 1, 1, 1, 2));
+    for (int round = 1; round <= 10; round++) {
+      server.receive(ok(2, 1, round, 2, 3), ok(3, 1, round, 2, 3));
+      server.elapse(20);
+    }
+    assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
+  }
+
   @Test
   void aRemovalWaitsForNewcomersIfNoMajorityWouldAnswerWithoutThem() {
     OneServer server = OneServer.of(3).settled();
