@@ -139,6 +139,8 @@ class RaftNodeTest {
       List<CompletableFuture<?>> later = requests(leader, 100);
       // Each leader commits it and stops; without a majority the last member never learns of that.
       Await.until("two members have stopped", () -> stopped(cluster).size() >= 2);
+      // Both followers may be faster than the leader, which holds the request.
+      Await.until("the leader has stopped", () -> stopped(cluster).contains(leader));
       for (Member member : stopped(cluster)) {
         assertThat(Await.failure(member.node().terminated()))
             .isInstanceOf(IllegalStateException.class)
