@@ -108,6 +108,10 @@ trim() {
 scriptDir="$(dirname "$0")"
 scriptName="$(basename "$0")"
 
+# Balsa: run Maven on the same JDK as ./balsa.
+JAVA_HOME=$("$scriptDir/bin/find-jdk.sh" 25) || exit 2
+export JAVA_HOME
+
 # parse distributionUrl and optional distributionSha256Sum, requires .mvn/wrapper/maven-wrapper.properties
 while IFS="=" read -r key value; do
   case "${key-}" in

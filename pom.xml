@@ -27,9 +27,10 @@
     <url>https://balsa.dev</url>
   </scm>
 
-  <!-- In the order of the arrows: a module uses only modules above it. -->
+  <!-- A module depends only on modules above it. -->
   <modules>
     <module>bom</module>
+    <module>test-support</module>
     <module>core</module>
     <module>log</module>
     <module>node</module>
@@ -57,12 +58,23 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What people embed keeps this; programs override it with 25. One JDK 25 compiles both. -->
+    <!-- Libraries target Java 21; the server and the tools override this with 25. JDK 25 compiles both. -->
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- Modules may append -Xep:… flags for what only their dependencies make noisy. -->
+
+    <!-- A module may add Error Prone flags, and options for its test JVM. -->
     <errorprone.module.args />
-    <nullaway.tests>OFF</nullaway.tests>
     <surefire.jvm.args />
+
+    <!-- JUnit tag expressions. A tier's profile turns its own expression on and the quick one off. -->
+    <tier.quick>none() | quick</tier.quick>
+    <tier.lint>off</tier.lint>
+    <tier.system>off</tier.system>
+    <tier.browser>off</tier.browser>
+    <tier.faults>off</tier.faults>
+    <balsa.effort>quick</balsa.effort>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Set by JaCoCo in the coverage profile. -->
+    <coverage.agent />
 
     <version.assertj>3.27.7</version.assertj>
     <version.bcrypt>0.10.2</version.bcrypt>
@@ -71,6 +83,7 @@
     <version.grpc>1.83.0</version.grpc>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <version.jackson>3.2.4</version.jackson>
+    <version.jacoco>0.8.16</version.jacoco>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
@@ -195,21 +208,6 @@
         <artifactId>HdrHistogram</artifactId>
         <version>${version.hdrhistogram}</version>
       </dependency>
-
-      <dependency>
-        <groupId>org.junit</groupId>
-        <artifactId>junit-bom</artifactId>
-        <version>${version.junit}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.assertj</groupId>
-        <artifactId>assertj-bom</artifactId>
-        <version>${version.assertj}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -219,16 +217,6 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -268,68 +256,17 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${version.errorprone}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${version.nullaway}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
               <id>default-compile</id>
               <configuration>
                 <compilerArgs>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xlint:all,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic,-exports,-serial</arg>
                   <arg>-Werror</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.balsa -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:MissingSummary:OFF ${errorprone.module.args}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <!--
-              The jar plugin runs the jar tool of whichever JDK Maven itself runs on, and that tool must be able to
-              read the module descriptor: so it alone is compiled again, for 17.
-            -->
-            <execution>
-              <id>module-info</id>
-              <phase>process-classes</phase>
-              <goals>
-                <goal>compile</goal>
-              </goals>
-              <configuration>
-                <release>17</release>
-                <includes>
-                  <include>module-info.java</include>
-                </includes>
-                <proc>none</proc>
-                <annotationProcessorPaths combine.self="override" />
-                <compilerArgs combine.self="override">
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -338,23 +275,8 @@
               <configuration>
                 <useModulePath>false</useModulePath>
                 <compilerArgs>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xlint:all,-path,-processing,-classfile,-exports,-serial,-this-escape</arg>
                   <arg>-Werror</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:${nullaway.tests} -XepOpt:NullAway:AnnotatedPackages=dev.balsa -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:MissingSummary:OFF ${errorprone.module.args}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -364,10 +286,31 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Tests see packages as the class path does; module-info is checked by the compiler. -->
+            <!-- Tests run on the class path; the compiler checks module-info. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>--sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED -Xshare:auto -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea ${surefire.jvm.args}</argLine>
+            <groups>${tier.quick} | ${tier.lint} | ${tier.system} | ${tier.browser} | ${tier.faults}</groups>
+            <systemPropertyVariables>
+              <balsa.effort>${balsa.effort}</balsa.effort>
+            </systemPropertyVariables>
+            <!-- A fixed heap and processor count keep results independent of the machine's size. -->
+            <argLine>-Xms32m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+              </includes>
+              <googleJavaFormat>
+                <version>${version.google-java-format}</version>
+              </googleJavaFormat>
+            </java>
           </configuration>
         </plugin>
       </plugins>
@@ -377,9 +320,10 @@
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.7.0</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
-            <id>maven-version</id>
+            <id>tool-versions</id>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -387,23 +331,13 @@
               <rules>
                 <requireMavenVersion>
                   <version>[3.9.6,)</version>
-                  <message>This Maven is too old for the build's plugins. Use ./mvnw</message>
+                  <message>The build needs Maven 3.9.6 or later. Run ./mvnw instead of mvn.</message>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Maven must run on JDK 25 or later. Set JAVA_HOME to such a JDK, or run ./mvnw, which finds one.</message>
+                </requireJavaVersion>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
             </configuration>
           </execution>
         </executions>
@@ -412,32 +346,161 @@
   </build>
 
   <profiles>
-    <!-- google-java-format needs JDK 21; where Maven itself runs on less, bin/check-format does this check. -->
+    <!-- Brings JUnit and AssertJ. It is a profile so that the launcher's build does not download them. -->
     <profile>
-      <id>format</id>
+      <id>tests</id>
       <activation>
-        <jdk>[21,)</jdk>
+        <property>
+          <name>!launcher</name>
+        </property>
+        <file>
+          <exists>${basedir}/src/test</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-test-support</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <!--
+      The build behind ./balsa (bin/build.sh). It runs no checks and loads as few plug-ins as possible, because a new user
+      waits for it. It has a separate output directory, so that no other build reuses its unchecked classes.
+    -->
+    <profile>
+      <id>launcher</id>
+      <activation>
+        <property>
+          <name>launcher</name>
+        </property>
       </activation>
       <build>
+        <directory>${maven.multiModuleProjectDirectory}/target/launcher/maven/${project.artifactId}</directory>
         <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <showWarnings>false</showWarnings>
+                  <compilerArgs combine.self="override" />
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tool-versions</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Test tiers, which can be combined: -Psystem,browser. See CONTRIBUTING.md. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <tier.quick>off</tier.quick>
+        <tier.lint>lint</tier.lint>
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -XepOpt:NullAway:AnnotatedPackages=dev.balsa -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:MissingSummary:OFF ${errorprone.module.args}</errorprone>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${version.errorprone}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${version.nullaway}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone} -Xep:NullAway:ERROR</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <!-- The compiler plug-in would skip classes that an earlier build compiled without Error Prone. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>recompile</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/main/java/**/*.java</include>
-                  <include>src/test/java/**/*.java</include>
-                </includes>
-                <googleJavaFormat>
-                  <version>${version.google-java-format}</version>
-                </googleJavaFormat>
-              </java>
-            </configuration>
             <executions>
               <execution>
-                <phase>verify</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
@@ -447,8 +510,47 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>system</id>
+      <properties>
+        <tier.quick>off</tier.quick>
+        <tier.system>system</tier.system>
+        <balsa.effort>ci</balsa.effort>
+      </properties>
+    </profile>
+    <profile>
+      <id>browser</id>
+      <properties>
+        <tier.quick>off</tier.quick>
+        <tier.browser>browser</tier.browser>
+        <balsa.effort>ci</balsa.effort>
+      </properties>
+    </profile>
+    <profile>
+      <id>faults</id>
+      <properties>
+        <tier.quick>off</tier.quick>
+        <tier.faults>faults</tier.faults>
+        <balsa.effort>ci</balsa.effort>
+      </properties>
+    </profile>
 
-    <!-- What Maven Central wants beside each jar: sources, documentation and a pom without a parent. See bin/release. -->
+    <!-- -Dtest=Name runs the named tests whatever their tier, and shows their output. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tier.quick>none() | any()</tier.quick>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+
+    <!-- What Maven Central requires beside each jar: sources, Javadoc and a POM without a parent. See bin/release. -->
     <profile>
       <id>libraries</id>
       <build>

@@ -25,6 +25,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
+      <version>${version.junit}</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

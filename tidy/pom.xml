@@ -14,6 +14,9 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- This module has only tests, and therefore no jar. -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <build>

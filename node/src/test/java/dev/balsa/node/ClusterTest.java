@@ -2,6 +2,7 @@ package dev.balsa.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Await;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +38,7 @@ class ClusterTest {
       ThreadCluster.Member follower = cluster.follower();
       for (int i = 1; i <= 50; i++) {
         follower.write("w" + i);
-        assertThat(Await.answer(follower.node().readLocal(follower.machine()::applied))).hasSize(i);
+        assertThat(Await.result(follower.node().readLocal(follower.machine()::applied))).hasSize(i);
       }
     }
   }

@@ -11,6 +11,7 @@ import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.TurnedCluster.Member;
+import dev.balsa.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -10,6 +10,7 @@ import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.RoleName;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.TurnedCluster.Member;
+import dev.balsa.testing.Await;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;

@@ -9,6 +9,7 @@ import dev.balsa.core.Settings;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,13 +113,13 @@ class RaftHostTest {
       }
     }
     for (CompletableFuture<Bytes> answer : answers) {
-      Await.answer(answer);
+      Await.result(answer);
     }
     for (int group = 1; group <= GROUPS; group++) {
       String own = "group " + group + " by ";
       for (long member : VOTERS.voters()) {
         int number = group;
-        Await.answer(node(group, member).read(() -> true));
+        Await.result(node(group, member).read(() -> true));
         assertThat(applied(number, member)).hasSize(3).allMatch(text -> text.startsWith(own));
       }
     }
@@ -130,14 +131,14 @@ class RaftHostTest {
   @Test
   void aGroupThatFailsStopsAloneAndTheOthersGoOn() throws Exception {
     startGroups(3);
-    Await.answer(write(node(2, 1), "before"));
+    Await.result(write(node(2, 1), "before"));
     CompletableFuture<Bytes> poisoned = node(2, 1).propose(ListMachine.POISON);
     assertThat(Await.failure(poisoned)).isInstanceOf(RequestException.class);
     // Without a majority the last member never learns that the command is committed.
     assertThat(Await.failure(node(2, 1).terminated())).hasMessageContaining("cannot apply entry");
     for (int group : List.of(1, 3)) {
       for (long member : VOTERS.voters()) {
-        Await.answer(write(node(group, member), "after"));
+        Await.result(write(node(group, member), "after"));
         assertThat(node(group, member).status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
       }
     }
@@ -147,12 +148,12 @@ class RaftHostTest {
   @Test
   void groupsComeAndGoWhileOthersRun() throws Exception {
     startGroups(2);
-    Await.answer(write(node(1, 2), "one"));
+    Await.result(write(node(1, 2), "one"));
     node(1, 2).close();
     assertThat(host(2).groups()).isEqualTo(1);
-    Await.answer(write(node(2, 2), "meanwhile"));
+    Await.result(write(node(2, 2), "meanwhile"));
     start(1, 2);
-    Await.answer(node(1, 2).read(() -> true));
+    Await.result(node(1, 2).read(() -> true));
     assertThat(applied(1, 2)).containsExactly("one");
   }
 
@@ -160,7 +161,7 @@ class RaftHostTest {
   void survivesTheEndOfAMember() throws Exception {
     startGroups(GROUPS);
     for (int group = 1; group <= GROUPS; group++) {
-      Await.answer(write(node(group, 1), "first"));
+      Await.result(write(node(group, 1), "first"));
     }
     host(3).close();
     List<CompletableFuture<Bytes>> answers = new ArrayList<>();
@@ -168,7 +169,7 @@ class RaftHostTest {
       answers.add(write(node(group, 1), "second"));
     }
     for (CompletableFuture<Bytes> answer : answers) {
-      assertThat(Await.answer(answer).utf8()).isEqualTo("2");
+      assertThat(Await.result(answer).utf8()).isEqualTo("2");
     }
   }
 
@@ -176,7 +177,7 @@ class RaftHostTest {
   @Test
   void aWriteThatCannotCommitHasItsAnswerInTime() throws Exception {
     startGroups(1);
-    Await.answer(write(node(1, 1), "before"));
+    Await.result(write(node(1, 1), "before"));
     long leader = node(1, 1).status().leader();
     Objects.requireNonNull(networks.get(1)).isolate(leader);
     assertThat(Await.failure(write(node(1, leader), "never"))).isInstanceOf(RequestException.class);

@@ -13,6 +13,7 @@ import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.ThreadCluster.Member;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ class RaftNodeTest {
       List<CompletableFuture<?>> atFollower = requests(follower, 2000);
       leader.node().close();
       assertThat(allDone(atLeader)).isTrue();
-      Await.answer(leader.node().terminated());
+      Await.result(leader.node().terminated());
       assertThat(leader.node().status().phase()).isEqualTo(NodeStatus.Phase.STOPPED);
       leader.node().close();
       assertNotDone(leader.node().propose(Bytes.utf8("late")), Reason.STOPPED);
@@ -109,8 +110,8 @@ class RaftNodeTest {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 1)) {
       RaftNode node = cluster.member(1).node();
       CompletableFuture<Void> chained = node.propose(Bytes.utf8("a")).thenRun(node::close);
-      Await.answer(chained);
-      Await.answer(node.terminated());
+      Await.result(chained);
+      Await.result(node.terminated());
     }
   }
 
@@ -124,7 +125,7 @@ class RaftNodeTest {
             CompletableFuture.runAsync(node::close, task -> Thread.ofPlatform().start(task)));
       }
       for (CompletableFuture<Void> closer : closers) {
-        Await.answer(closer);
+        Await.result(closer);
       }
       assertThat(node.terminated()).isCompleted();
     }

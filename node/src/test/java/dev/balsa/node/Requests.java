@@ -10,6 +10,7 @@ import dev.balsa.node.turns.ApplierMail;
 import dev.balsa.node.turns.Quota;
 import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
+import dev.balsa.testing.Await;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;

@@ -7,6 +7,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

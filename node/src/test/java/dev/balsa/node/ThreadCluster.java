@@ -10,6 +10,7 @@ import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,11 +38,11 @@ final class ThreadCluster implements AutoCloseable {
   /** One member while it runs. */
   public record Member(long id, RaftNode node, ListMachine machine) {
     String write(String command) throws Exception {
-      return Await.answer(node.propose(Bytes.utf8(command))).utf8();
+      return Await.result(node.propose(Bytes.utf8(command))).utf8();
     }
 
     public List<String> read() throws Exception {
-      return Await.answer(node.read(machine::applied));
+      return Await.result(node.read(machine::applied));
     }
   }
 

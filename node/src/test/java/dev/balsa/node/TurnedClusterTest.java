@@ -11,6 +11,7 @@ import dev.balsa.node.PeerMessage.ForwardedProposal;
 import dev.balsa.node.PeerMessage.ForwardedProposalResponse;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.TurnedCluster.Member;
+import dev.balsa.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

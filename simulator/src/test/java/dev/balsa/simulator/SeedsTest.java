@@ -3,7 +3,7 @@ package dev.balsa.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Mark;
-import dev.balsa.simulator.mutants.Sources;
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

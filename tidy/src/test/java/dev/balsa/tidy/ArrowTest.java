@@ -25,6 +25,7 @@ final class ArrowTest {
           arrow(
               "bom",
               LIBRARY + " simulator testkit micrometer opentelemetry shedlock spring-integration"),
+          arrow("test-support", ""),
           arrow("core", ""),
           arrow("log", "core"),
           arrow("node", "core log"),
@@ -193,8 +194,10 @@ final class ArrowTest {
     Matcher matcher = BALSA.matcher(source.code());
     while (matcher.find()) {
       String name = matcher.group(1) == null ? "" : matcher.group(1);
-      String to = MODULE_OF_PACKAGE.getOrDefault(name, name);
-      if (!to.equals(from) && !allowed.contains(to)) {
+      String to =
+          name.equals("testing") ? "test-support" : MODULE_OF_PACKAGE.getOrDefault(name, name);
+      boolean supportsATest = source.isTest() && to.equals("test-support");
+      if (!to.equals(from) && !allowed.contains(to) && !supportsATest) {
         found.add(
             new Violation(
                 source.path(), source.lineAt(matcher.start()), from + " may not use " + to));

@@ -2,11 +2,11 @@ package dev.balsa.node.turns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.Await;
 import dev.balsa.node.RecordingRunner;
 import dev.balsa.node.turns.Mailbox.Bounds;
 import dev.balsa.node.turns.Mailbox.Lane;
 import dev.balsa.node.turns.Mailbox.Outcome;
+import dev.balsa.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +55,7 @@ class MailboxStressTest {
       mail.clear();
     }
     for (CompletableFuture<Void> producer : producers) {
-      Await.answer(producer);
+      Await.result(producer);
     }
     assertThat(mailbox.close()).isEmpty();
   }

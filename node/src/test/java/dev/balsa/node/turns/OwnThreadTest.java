@@ -2,8 +2,8 @@ package dev.balsa.node.turns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.Await;
 import dev.balsa.node.NanoClock;
+import dev.balsa.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

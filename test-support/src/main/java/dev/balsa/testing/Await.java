@@ -1,0 +1,83 @@
+package dev.balsa.testing;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+
+/** Waits for other threads or processes without spinning. Thread-safe. */
+public final class Await {
+  /** A timeout that only a hung test reaches, even on an overloaded machine. */
+  public static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  private static final long MIN_POLL_NANOS = 100_000;
+  private static final long MAX_POLL_NANOS = 20_000_000;
+
+  private Await() {}
+
+  /**
+   * Polls a condition on the calling thread until it is true.
+   *
+   * @param description the condition in words, for the failure message
+   * @throws AssertionError if the condition throws a checked exception, the thread is interrupted,
+   *     or {@link #TIMEOUT} elapses
+   */
+  public static void until(String description, Callable<Boolean> condition) {
+    long start = System.nanoTime();
+    for (long pause = MIN_POLL_NANOS;
+        !holds(description, condition);
+        pause = Math.min(pause + pause / 4, MAX_POLL_NANOS)) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new AssertionError("interrupted while waiting until " + description);
+      }
+      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+        throw new AssertionError("timed out waiting until " + description);
+      }
+      LockSupport.parkNanos(pause);
+    }
+  }
+
+  /**
+   * Waits for a future and returns its result.
+   *
+   * @throws ExecutionException if the future completed exceptionally
+   * @throws AssertionError if the thread is interrupted or {@link #TIMEOUT} elapses
+   */
+  public static <T> T result(Future<T> future) throws ExecutionException {
+    try {
+      return future.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new AssertionError("timed out waiting for a future", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while waiting for a future", e);
+    }
+  }
+
+  /**
+   * Waits for a future to complete exceptionally and returns the cause.
+   *
+   * @throws AssertionError if the future completes normally, the thread is interrupted, or {@link
+   *     #TIMEOUT} elapses
+   */
+  public static Throwable failure(Future<?> future) {
+    try {
+      throw new AssertionError("expected a failure, but the result is " + result(future));
+    } catch (ExecutionException e) {
+      return e.getCause() == null ? e : e.getCause();
+    }
+  }
+
+  private static boolean holds(String description, Callable<Boolean> condition) {
+    try {
+      return condition.call();
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new AssertionError("failed while waiting until " + description, e);
+    }
+  }
+}

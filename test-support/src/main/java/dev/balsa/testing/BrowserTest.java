@@ -1,0 +1,18 @@
+package dev.balsa.testing;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+
+/**
+ * Assigns a test class or method to the browser tier ({@code -Pbrowser}): tests that need TeaVM,
+ * Chromium or Node.js.
+ */
+@Tag("browser")
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+public @interface BrowserTest {}

@@ -1,0 +1,27 @@
+package dev.balsa.testing;
+
+/**
+ * Scales randomized and exhaustive tests. The system property {@code balsa.effort} selects the
+ * level: {@code quick} (the default), {@code ci} (the default of the other tiers) or {@code long}
+ * (used by {@code bin/campaign}).
+ */
+public final class Effort {
+  private Effort() {}
+
+  /**
+   * Returns the argument that corresponds to the selected level.
+   *
+   * @throws IllegalArgumentException if {@code balsa.effort} has an unknown value
+   */
+  public static <T> T choose(T quick, T ci, T longRun) {
+    String level = System.getProperty("balsa.effort", "quick");
+    return switch (level) {
+      case "quick" -> quick;
+      case "ci" -> ci;
+      case "long" -> longRun;
+      default ->
+          throw new IllegalArgumentException(
+              "-Dbalsa.effort must be quick, ci or long, but is '" + level + "'");
+    };
+  }
+}
