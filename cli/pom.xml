@@ -164,6 +164,29 @@
   </build>
 
   <profiles>
+    <!-- The launcher always builds into an empty directory, which saves it a plug-in. -->
+    <profile>
+      <id>launcher</id>
+      <activation>
+        <property>
+          <name>launcher</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unlink-jar</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- The list of all libraries in the program. See bin/release. -->
     <profile>
       <id>components</id>

@@ -10,7 +10,7 @@
 
   <artifactId>balsa-launcher</artifactId>
   <name>Balsa launcher</name>
-  <description>Builds the program for ./balsa in a checkout, without Maven. Run from its source.</description>
+  <description>Tests of ./balsa and its scripts, and the program behind bin/hostile-surroundings.</description>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>

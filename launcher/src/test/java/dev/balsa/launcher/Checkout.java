@@ -2,6 +2,7 @@ package dev.balsa.launcher;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,32 +11,32 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
- * A small checkout with the real launcher and a JDK that only says how it was called. Its "build"
- * says so as well, and notes the checksum as the real one does.
+ * A minimal checkout with the real launcher scripts. Its JDK prints its arguments, and its Maven
+ * only creates the product and appends its arguments to {@code target/maven-calls}.
  */
 final class Checkout {
   private static final String JAVA =
       """
       #!/bin/sh
-      built() {
-        echo "$1"
-        mkdir -p "$2"
-        echo "$3" >"$2/built-from"
-        exit
-      }
-      case $* in
-        *ProgramBuild.java* | *PageBuild.java*)
-          while [ "${1##*.}" != java ]; do shift; done
-          case $1 in
-            */PageBuild.java) built 'page built' "$2/target/launcher/page" "$3" ;;
-            *) built built "$2/target/launcher" "$3" ;;
-          esac
-      esac
       echo "LC_ALL=${LC_ALL-unset}"
-      for word; do printf '<%s>\\n' "$word"; done
+      for word; do
+        printf '<%s>\\n' "$word"
+        case $word in -XX:AOTCacheOutput=*) echo cache >"${word#*=}" ;; esac
+      done
+      """;
+  private static final String MAVEN =
+      """
+      #!/bin/sh
+      echo "$*" >>target/maven-calls
+      if [ -f before-maven.sh ]; then . ./before-maven.sh; fi
+      case $* in
+        *'-pl page'*) product=balsa-page/index.html ;;
+        *) product=balsa-cli/balsa.jar ;;
+      esac
+      mkdir -p "target/launcher/maven/${product%/*}"
+      echo product >"target/launcher/maven/$product"
       """;
 
   final Path root;
@@ -52,15 +53,6 @@ final class Checkout {
     executable(write(root.resolve("runtime/bin/java"), JAVA));
   }
 
-  /** The folder of the real checkout that this test belongs to. */
-  static Path real() {
-    Path folder = Path.of("").toAbsolutePath();
-    while (!Files.exists(folder.resolve("mvnw"))) {
-      folder = folder.getParent();
-    }
-    return folder;
-  }
-
   /** Makes one with a single module, and a JDK beside it. */
   static Checkout make(Path root) throws IOException {
     Path jdk = root.resolveSibling("jdk of a test");
@@ -69,22 +61,27 @@ final class Checkout {
       executable(write(jdk.resolve("bin").resolve(program), JAVA));
     }
     for (String file :
-        List.of("balsa", "bin/find-jdk.sh", "bin/find-utf8.sh", "bin/sources-checksum.sh")) {
-      executable(write(root.resolve(file), Files.readString(real().resolve(file))));
+        List.of(
+            "balsa",
+            "bin/find-jdk.sh",
+            "bin/find-utf8.sh",
+            "bin/build.sh",
+            "bin/run-maven.sh",
+            "bin/test-summary.sh")) {
+      executable(write(root.resolve(file), Files.readString(Sources.root().resolve(file))));
     }
     for (String file :
         List.of(
             "pom.xml",
             "a/pom.xml",
             "docs/faq.md",
-            "launcher/libraries.txt",
-            "launcher/page-libraries.txt",
             "core/pom.xml",
             "playground/pom.xml",
             "page/pom.xml",
             "page/src/main/page/page.js")) {
       write(root.resolve(file), file);
     }
+    executable(write(root.resolve("mvnw"), MAVEN));
     write(root.resolve("a/src/main/java/A.java"), "class A {}");
     return new Checkout(root, jdk);
   }
@@ -99,16 +96,27 @@ final class Checkout {
     return this;
   }
 
-  /** Runs a command in a folder, with no other variable than the JDK and those that were given. */
-  List<String> run(Path folder, String... command) throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+  /** Returns the arguments of each Maven run so far. */
+  List<String> mavenCalls() throws IOException {
+    Path calls = root.resolve("target/maven-calls");
+    return Files.exists(calls) ? Files.readAllLines(calls) : List.of();
+  }
+
+  /** Starts a command with only the JDK and the given variables in its environment. */
+  Process start(Path directory, String... command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.redirectErrorStream(true).environment().clear();
     builder.environment().put("BALSA_JAVA_HOME", jdk.toString());
     builder.environment().putAll(environment);
-    Process process = builder.start();
+    return builder.start();
+  }
+
+  /** Runs a command and returns its output, followed by the exit code unless that is 0. */
+  List<String> run(Path directory, String... command) throws IOException, InterruptedException {
+    Process process = start(directory, command);
     List<String> lines =
         new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList();
-    if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
+    if (process.waitFor() != 0) {
       List<String> failed = new ArrayList<>(lines);
       failed.add("exit code " + process.exitValue());
       return failed;
@@ -121,7 +129,7 @@ final class Checkout {
     return Files.writeString(file, text);
   }
 
-  private static void executable(Path file) throws IOException {
+  static void executable(Path file) throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 }

@@ -2,6 +2,8 @@ package dev.balsa.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher trusts nothing around it. The JDK of these tests only prints how it was called. */
+@SystemTest
 class LauncherTest {
+  private static final String PROGRAM_BUILD = "-B -Dlauncher -pl cli -am package";
+  private static final String PAGE_BUILD = "-B -Dlauncher -pl page -am package";
+
   @TempDir Path folder;
   private Checkout checkout;
 
@@ -35,8 +41,11 @@ class LauncherTest {
         .with("BASH_FUNC_cd%%", "() {  builtin cd \"$@\" && echo entered\n}")
         .with("BASH_FUNC_find%%", "() {  echo found\n}");
     List<String> lines = checkout.run(folder, "a checkout with ü/balsa", "get", "a key");
-    assertThat(lines).startsWith("built").contains("<get>", "<a key>");
-    assertThat(lines.get(1)).startsWith("LC_ALL=");
+    assertThat(lines).contains("<get>", "<a key>");
+    assertThat(lines.stream().takeWhile(line -> !line.startsWith("LC_ALL=")))
+        .isNotEmpty()
+        .allMatch(line -> line.matches("Buil(ding|t) Balsa.*"));
+    assertThat(checkout.mavenCalls()).hasSize(1);
     String jar = checkout.root.toRealPath().resolve("target/launcher/balsa.jar").toString();
     assertThat(lines).contains("<-jar>", "<" + jar + ">");
   }
@@ -45,7 +54,8 @@ class LauncherTest {
   void theSameFromBashWhateverItsShIs() throws Exception {
     checkout.with("CDPATH", ".:" + folder).with("BASH_FUNC_cd%%", "() {  echo entered\n}");
     List<String> lines = checkout.run(folder, "bash", "a checkout with ü/balsa", "get", "a key");
-    assertThat(lines).startsWith("built").contains("<get>", "<a key>").doesNotContain("entered");
+    assertThat(lines).contains("<get>", "<a key>").doesNotContain("entered");
+    assertThat(checkout.mavenCalls()).hasSize(1);
   }
 
   @Test
@@ -110,22 +120,102 @@ class LauncherTest {
     checkout.becomeRelease();
     Path program = checkout.root.toRealPath().resolve("lib");
     assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "page"))
-        .doesNotContain("built", "page built")
         .contains("<-Dbalsa.page=" + program.resolve("page/index.html") + ">")
         .contains("<" + program.resolve("balsa.jar") + ">");
+    assertThat(checkout.mavenCalls()).isEmpty();
   }
 
   @Test
   void thePageIsBuiltWhenItIsAskedForAndOnlyIfItsSourcesChanged() throws Exception {
     String balsa = checkout.root.resolve("balsa").toString();
-    assertThat(checkout.run(folder, balsa, "page", "--help")).doesNotContain("page built");
+    checkout.run(folder, balsa, "page", "--help");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD);
     String page = checkout.root.toRealPath().resolve("target/launcher/page/index.html").toString();
     assertThat(checkout.run(folder, balsa, "page"))
-        .contains("page built", "<-Dbalsa.page=" + page + ">")
+        .contains("<-Dbalsa.page=" + page + ">")
         .endsWith("<page>");
-    assertThat(checkout.run(folder, balsa, "page")).doesNotContain("page built", "built");
+    checkout.run(folder, balsa, "page");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
     Files.writeString(checkout.root.resolve("page/src/main/page/page.js"), "changed");
-    assertThat(checkout.run(folder, balsa, "page")).contains("page built").doesNotContain("built");
+    checkout.run(folder, balsa, "page");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD, PAGE_BUILD);
+  }
+
+  @Test
+  void theProgramAndTheServerEachGetAnAotCache() throws Exception {
+    String balsa = checkout.root.resolve("balsa").toString();
+    Path output = checkout.root.toRealPath().resolve("target/launcher");
+    assertThat(checkout.run(folder, balsa, "status"))
+        .contains("<-XX:AOTCache=" + output.resolve("balsa.aot") + ">");
+    assertThat(checkout.run(folder, balsa, "etcd"))
+        .contains("<-XX:AOTCache=" + output.resolve("etcd/balsa.aot") + ">");
+    assertThat(checkout.mavenCalls()).hasSize(1);
+  }
+
+  @Test
+  void concurrentLaunchersBuildOnce() throws Exception {
+    Checkout.write(
+        checkout.root.resolve("before-maven.sh"), "until [ -f proceed ]; do sleep 0.1; done");
+    String balsa = checkout.root.resolve("balsa").toString();
+    Process first = checkout.start(folder, balsa, "status");
+    try {
+      Await.until("the first build runs", () -> !checkout.mavenCalls().isEmpty());
+      Process second = checkout.start(folder, balsa, "status");
+      assertThat(second.inputReader().readLine()).startsWith("Waiting for another build in ");
+      Checkout.write(checkout.root.resolve("proceed"), "");
+      assertThat(second.inputReader().lines()).contains("<status>");
+      assertThat(first.inputReader().lines()).contains("<status>");
+      assertThat(checkout.mavenCalls()).hasSize(1);
+    } finally {
+      first.descendants().forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  @Test
+  void aFailedBuildReportsTheErrorAndIsRepeated() throws Exception {
+    assertThat(built(checkout)).isTrue();
+    Path source = checkout.root.resolve("a/src/main/java/A.java");
+    Files.writeString(source, "class A {");
+    Path failure =
+        Checkout.write(
+            checkout.root.resolve("before-maven.sh"),
+            "echo '[INFO] noise'; echo '[ERROR] A.java:[1,9] reached end of file'; exit 1");
+    Path log = checkout.root.toRealPath().resolve("target/launcher/build.log");
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+        .endsWith(
+            "[ERROR] A.java:[1,9] reached end of file",
+            "Cannot build Balsa: Maven failed. Its output is in " + log,
+            "exit code 1");
+    Files.delete(failure);
+    assertThat(built(checkout)).isTrue();
+  }
+
+  @Test
+  void aFailedDownloadSuggestsAProxyOrMirror() throws Exception {
+    Checkout.write(
+        checkout.root.resolve("before-maven.sh"), "echo 'wget: Failed to fetch maven.zip'; exit 1");
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+        .contains("wget: Failed to fetch maven.zip")
+        .anyMatch(line -> line.contains("https_proxy") && line.contains("MVNW_REPOURL"))
+        .endsWith("exit code 1");
+  }
+
+  @Test
+  void theProxyAndTheMirrorReachMaven() throws Exception {
+    checkout.with("https_proxy", "http://proxy.example:3128/");
+    checkout.with("MVNW_REPOURL", "https://mirror.example/maven");
+    assertThat(built(checkout)).isTrue();
+    assertThat(checkout.mavenCalls().getFirst())
+        .contains("-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128")
+        .contains("-Dmaven.repo.central=https://mirror.example/maven");
+  }
+
+  @Test
+  void anUnwritableOutputDirectoryIsReported() throws Exception {
+    Checkout.write(checkout.root.resolve("target"), "a file blocks the directory, even for root");
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+        .anyMatch(line -> line.contains("target/launcher is not writable"))
+        .endsWith("exit code 1");
   }
 
   @Test
@@ -141,9 +231,10 @@ class LauncherTest {
   }
 
   private boolean built(Checkout where) throws IOException, InterruptedException {
+    int before = where.mavenCalls().size();
     List<String> lines = where.run(folder, where.root.resolve("balsa").toString(), "status");
     assertThat(lines).contains("<status>");
-    return lines.contains("built");
+    return where.mavenCalls().size() > before;
   }
 
   @Test

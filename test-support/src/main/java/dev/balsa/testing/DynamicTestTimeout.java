@@ -1,6 +1,7 @@
 package dev.balsa.testing;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -13,7 +14,9 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 public final class DynamicTestTimeout implements InvocationInterceptor {
   @Override
   public void interceptDynamicTest(
-      Invocation<Void> invocation, DynamicTestInvocationContext test, ExtensionContext context) {
+      Invocation<@Nullable Void> invocation,
+      DynamicTestInvocationContext test,
+      ExtensionContext context) {
     // JUnit reads a value without a unit as seconds.
     long seconds =
         context

@@ -77,7 +77,8 @@ public final class HostileSurroundings {
     if (name.equals(READ_ONLY)) {
       if (isAdministrator()) {
         String tool = "setpriv";
-        if (!isOnPath(tool)) {
+        // In CI the case runs, and fails, without the tool.
+        if (!isOnPath(tool) && !"true".equals(System.getenv("CI"))) {
           skipped++;
           System.out.printf("skip  %s: the program %s is missing%n", name, tool);
           return;
@@ -101,7 +102,7 @@ public final class HostileSurroundings {
    * Copies the files that the launcher reads, with new times as {@code cp -r} does, and locks it.
    */
   private Path copyWithoutWriting(Path copy) throws IOException {
-    Set<String> left = Set.of(".git", "maven", "lib", "generated", "test");
+    Set<String> left = Set.of(".git", "test");
     Files.walkFileTree(
         root,
         new SimpleFileVisitor<>() {

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  * end with it.
  */
 final class Place implements AutoCloseable {
-  private static final int PORT_FIRST = 17_100;
-  private static final int PORT_LAST = 17_999;
+  private static final int PORT_FIRST = 10_100;
+  private static final int PORT_LAST = 10_999;
   private static int nextPort = PORT_FIRST;
 
   final Path folder;

@@ -1,0 +1,153 @@
+#!/bin/sh
+# Builds one product for ./balsa in target/launcher, unless it was already built from the current sources.
+#
+#   bin/build.sh program          balsa.jar and its AOT cache
+#   bin/build.sh page             page/index.html
+#   bin/build.sh etcd COLLECTOR   etcd/balsa.aot, the server's AOT cache; a cache is valid for only one garbage collector
+#
+# Progress goes to standard error. Exit codes: 1 the build failed, 2 no JDK was found.
+set -euf
+unset CDPATH
+root=$(cd -P -- "$(dirname -- "$0")/.." && pwd -P)
+output=$root/target/launcher
+case ${1:-} in
+  program) name=Balsa directory=$output ;;
+  page) name='the page' directory=$output/page ;;
+  etcd) name="the server's cache" directory=$output/etcd ;;
+  *) echo 'Usage: bin/build.sh program | page | etcd COLLECTOR' >&2 && exit 2 ;;
+esac
+log=$directory/build.log
+
+# Compares contents rather than modification times, so that a copy of a built checkout needs no build.
+checksum=$(
+  cd "$root"
+  set +f
+  if [ "$1" = page ]; then
+    set -- pom.xml core playground page ! -path '*/target/*' ! -path '*/src/test/*'
+  else
+    set -- pom.xml ./*/pom.xml ./*/src/main docs/faq.md
+    for module in playground page launcher test-support; do set -- "$@" ! -path "./$module/*"; done
+  fi
+  find "$@" -type f -exec cksum {} + | LC_ALL=C sort | cksum
+)
+
+exit_if_current() {
+  if [ -r "$directory/built-from" ] && read -r built_from <"$directory/built-from" && [ "$built_from" = "$checksum" ]; then
+    exit 0
+  fi
+}
+
+# A terminal gets one line that is rewritten; anything else gets a line for each step.
+erase=
+if [ -t 2 ] && [ "${TERM:-}" != dumb ]; then erase=$(printf '\r\033[K'); fi
+message() { printf '%s%s\n' "$erase" "$*" >&2; }
+progress() {
+  if [ "$erase" ]; then printf '%sBuilding %s: %s' "$erase" "$name" "$*" >&2; else message "Building $name: $*"; fi
+}
+fail() {
+  message "Cannot build $name: $*"
+  exit 1
+}
+
+# Locks file descriptor 9; with -n, fails instead of waiting. The kernel releases the lock however the build exits.
+lock() {
+  if command -v flock >/dev/null; then
+    flock "$@" 9
+  elif command -v perl >/dev/null; then # macOS has no flock command
+    perl -MFcntl=:flock -e 'open(my $f, ">&=", 9) or die $!; exit !flock($f, LOCK_EX | (@ARGV ? LOCK_NB : 0))' -- "$@"
+  else
+    fail 'the build lock needs flock or perl. Install one of them.'
+  fi
+}
+
+# Copies Maven's output to the log and shows its progress.
+follow_maven() {
+  step='starting Maven'
+  downloads=0
+  while IFS= read -r line; do
+    printf '%s\n' "$line" >&3
+    case $line in
+      '[INFO] Building '*' ['*/*']')
+        count=${line##*\[}
+        count=${count%\]}
+        step="module ${count%/*} of ${count#*/}"
+        if [ -z "$erase" ]; then
+          [ "${count%/*}" = 1 ] && progress "compiling ${count#*/} modules"
+          continue
+        fi
+        ;;
+      '[INFO] --- shade:'*) step='packaging' ;;
+      '[INFO] --- exec:'*) step='translating the core to JavaScript' ;;
+      '[INFO] Downloaded from '*)
+        downloads=$((downloads + 1))
+        [ "$erase" ] || continue
+        ;;
+      *) continue ;;
+    esac
+    if [ $downloads -gt 0 ]; then progress "$step, $downloads files downloaded"; else progress "$step"; fi
+  done 3>"$log"
+}
+
+# maven MODULE FILE: builds a module from scratch and moves its product into place, so running processes keep the old file.
+maven() {
+  module=$1
+  product=$output/maven/balsa-$module/$2
+  set -- -B -Dlauncher -pl "$module" -am package
+  # Maven ignores the two variables that apply to the wrapper's own download.
+  if [ "${MVNW_REPOURL:-}" ]; then set -- "-Dmaven.repo.central=$MVNW_REPOURL" "$@"; fi
+  proxy=${https_proxy:-${HTTPS_PROXY:-}}
+  proxy=${proxy#*://}
+  proxy=${proxy%/}
+  if [ "$proxy" ]; then
+    case $proxy in *:*) ;; *) proxy=$proxy:80 ;; esac
+    set -- -Daether.transport.apache.useSystemProperties=true "-Dhttps.proxyHost=${proxy%:*}" "-Dhttps.proxyPort=${proxy##*:}" "$@"
+  fi
+  rm -rf "$output/maven"
+  progress 'starting Maven'
+  (cd "$root" && MAVEN_VERBOSE=true ./mvnw "$@" </dev/null 2>&1 && echo 'Maven succeeded.') | follow_maven
+  if [ "$(tail -n 1 "$log")" != 'Maven succeeded.' ]; then
+    message "$({ grep '^\[ERROR\] [^ ]' "$log" || tail -n 5 "$log"; } | grep -v -e ' FAILURE' -e 'Maven with\|Maven using\|\[Help 1\] http\|For more info\|After correcting' | head -n 10 | cut -c 1-500)"
+    if grep -q -e 'Could not transfer' -e 'Failed to fetch' "$log"; then
+      message 'The first build downloads Maven and libraries. Behind a proxy, set https_proxy; for a mirror, set MVNW_REPOURL.'
+    fi
+    fail "Maven failed. Its output is in $log"
+  fi
+  mv -f "$product" "$directory"
+  rm -rf "$output/maven"
+}
+
+# Records an AOT cache from a training run with the given JVM arguments. Balsa only starts more slowly without one, so a
+# failure is not an error.
+record_cache() {
+  progress 'recording the startup cache'
+  rm -f "$directory/balsa.aot"
+  if "$java_home/bin/java" -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=deny \
+    "-XX:AOTCacheOutput=$directory/balsa.aot.part" "$@" </dev/null >"$directory/cache.log" 2>&1; then
+    mv -f "$directory/balsa.aot.part" "$directory/balsa.aot" 2>/dev/null || :
+  fi
+}
+
+exit_if_current
+java_home=$("$root/bin/find-jdk.sh" 25) || exit 2
+if ! { mkdir -p "$directory" && true >>"$output/lock"; } 2>/dev/null; then
+  fail "$output is not writable. Run ./balsa once as the owner of the checkout, or work in a copy."
+fi
+exec 9>>"$output/lock"
+if ! lock -n; then
+  message "Waiting for another build in $root"
+  lock
+  exit_if_current
+fi
+
+started=$(date +%s)
+rm -f "$directory/built-from"
+case $1 in
+  program)
+    maven cli balsa.jar
+    record_cache -XX:+UseSerialGC -jar "$output/balsa.jar" --help
+    ;;
+  page) maven page index.html ;;
+  etcd) record_cache "$2" -cp "$output/balsa.jar" dev.balsa.cli.etcd.TrainingRun ;;
+esac
+echo "$checksum" >"$directory/built-from"
+message "Built $name in $(($(date +%s) - started)) s."
