@@ -1,13 +1,14 @@
 #!/bin/sh
-# Prints the home of a JDK that can run Balsa, or says in one sentence what is missing and exits 2. Reads only the
-# "release" file that each JDK carries, so it starts no JVM and takes milliseconds.
+# Prints the home directory of a JDK that can run Balsa. If there is none, offers to download one; if that is declined or
+# fails, explains why on standard error and exits with 2.
 #
-#   bin/find-jdk.sh [lowest feature release, 25 if not given]
+#   bin/find-jdk.sh [minimum feature release, default 25]
 #
-# BALSA_JAVA_HOME decides if it is set. Otherwise JAVA_HOME, the java on the PATH and the usual places are looked at, and
-# the oldest release that is new enough wins: what was tested most, whatever else is installed.
+# BALSA_JAVA_HOME overrides the search. Otherwise the oldest release that is new enough wins, because it is the best
+# tested. Every launch runs this script, so it reads each JDK's "release" file instead of starting a JVM.
+# docs/faq.md#which-java describes the variables that control the download.
 
-set +f # names of folders are patterns here
+set +f # the search uses patterns, even if the caller exported noglob
 wanted=${1:-25}
 best=
 best_release=
@@ -37,6 +38,21 @@ consider() {
   fi
 }
 
+exit_if_found() {
+  [ -n "$best" ] || return 0
+  printf '%s\n' "$best"
+  exit 0
+}
+
+# Checked even if a JDK exists, so that a script with a typo fails on its author's machine too.
+case ${BALSA_JDK_DOWNLOAD:-} in
+  '' | yes | no) ;;
+  *)
+    printf 'BALSA_JDK_DOWNLOAD must be "yes" or "no", but is "%s". More: docs/faq.md#which-java\n' "$BALSA_JDK_DOWNLOAD" >&2
+    exit 2
+    ;;
+esac
+
 if [ -n "${BALSA_JAVA_HOME:-}" ]; then
   read_release "$BALSA_JAVA_HOME"
   if [ -n "$release" ] && [ "$release" -ge "$wanted" ]; then
@@ -49,6 +65,7 @@ if [ -n "${BALSA_JAVA_HOME:-}" ]; then
 fi
 
 [ -n "${JAVA_HOME:-}" ] && consider "$JAVA_HOME"
+[ -n "${CONDA_PREFIX:-}" ] && consider "$CONDA_PREFIX/lib/jvm"
 on_path=$(command -v java 2>/dev/null)
 if [ -n "$on_path" ]; then
   resolved=$(readlink -f "$on_path" 2>/dev/null || printf '%s' "$on_path")
@@ -60,26 +77,51 @@ for home in \
   /opt/java/* \
   /opt/jdk* \
   /opt/*jdk* \
-  "$HOME"/.sdkman/candidates/java/* \
-  "$HOME"/.jdks/* \
-  "$HOME"/.local/share/mise/installs/java/* \
-  "$HOME"/.asdf/installs/java/* \
+  "${HOME:-}"/.sdkman/candidates/java/* \
+  "${HOME:-}"/.jdks/* \
+  "${HOME:-}"/.local/share/mise/installs/java/* \
+  "${HOME:-}"/.asdf/installs/java/* \
   /Library/Java/JavaVirtualMachines/*/Contents/Home \
-  "$HOME"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+  "${HOME:-}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+  /home/linuxbrew/.linuxbrew/opt/openjdk*/libexec \
   /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
   /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
   [ -e "$home/release" ] && consider "$home"
 done
+exit_if_found
 
-if [ -n "$best" ]; then
-  printf '%s\n' "$best"
-  exit 0
+# Downloads are kept per platform, because different machines can share a home directory.
+system=$(uname -s)
+case $system in
+  Linux) case $(ldd --version 2>&1) in *musl*) system=linux-musl ;; *) system=linux ;; esac ;;
+  Darwin) system=macos ;;
+esac
+processor=$(uname -m)
+case $processor in
+  x86_64) processor=x64 ;;
+  aarch64) processor=arm64 ;;
+esac
+platform=$system-$processor
+
+cache=
+if [ -n "${HOME:-}" ]; then
+  if [ "$system" = macos ]; then cache=$HOME/Library/Caches; else cache=$HOME/.cache; fi
 fi
+default_cache=$cache
+case ${XDG_CACHE_HOME:-} in /*) cache=$XDG_CACHE_HOME ;; esac # the XDG specification says to ignore relative paths
+for each in "$cache" "$default_cache"; do
+  [ -n "$each" ] || continue
+  for home in "$each/balsa/jdks/$platform"/*; do
+    consider "$home"
+    consider "$home/Contents/Home"
+  done
+done
+exit_if_found
+
 if [ -n "$newest" ]; then
   found="the newest found is JDK $newest"
 else
   found="none was found"
 fi
-printf 'Balsa needs JDK %s or newer, but %s: install one (https://adoptium.net) or set BALSA_JAVA_HOME. More: docs/faq.md#which-java\n' \
-  "$wanted" "$found" >&2
-exit 2
+printf 'Balsa needs JDK %s or newer, but %s.\n' "$wanted" "$found" >&2
+exec "$(dirname -- "$0")/install-jdk.sh" "$wanted" "$platform" "${cache:+$cache/balsa/jdks/$platform}"
