@@ -1,0 +1,78 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '23 2 * * *' # not on the hour, when GitHub delays scheduled runs
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: nightly-${{ github.ref }}
+
+jobs:
+  campaign:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - name: Install etcd for the comparison
+        run: |
+          sudo apt-get -q update
+          sudo apt-get -q install -y --no-install-recommends etcd-server etcd-client
+          sudo systemctl stop etcd
+      - run: bin/campaign --minutes 120
+      - name: Upload the results
+        if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: campaign
+          path: target/campaign/
+          retention-days: 30
+
+  acceptance:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # The suites install Debian's binary and source packages as root, create namespaces and start containers.
+    container:
+      image: debian:bookworm
+      options: --privileged --init --tmpfs /run:exec
+    defaults:
+      run:
+        shell: bash # enables pipefail
+    env:
+      DEBIAN_FRONTEND: noninteractive
+    steps:
+      - name: Install the tools that the image lacks
+        run: |
+          apt-get -q update
+          apt-get -q install -y --no-install-recommends \
+            binutils ca-certificates curl git iproute2 jq procps unzip xz-utils
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+      - run: .ci/acceptance 2>&1 | tee acceptance.log
+      - name: Fail if a part was skipped
+        run: tail -n 1 acceptance.log | grep ', 0 skipped$'
+      - name: Upload the logs
+        if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: acceptance-logs
+          path: |
+            acceptance.log
+            target/acceptance/*.log
+            target/etcd-suites/*/*/*.log
+          retention-days: 14
