@@ -83,7 +83,7 @@ for home in \
   "${HOME:-}"/.asdf/installs/java/* \
   /Library/Java/JavaVirtualMachines/*/Contents/Home \
   "${HOME:-}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
-  /home/linuxbrew/.linuxbrew/opt/openjdk*/libexec \
+  "${HOMEBREW_PREFIX:-/usr/local}"/opt/openjdk*/libexec \
   /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
   /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
   [ -e "$home/release" ] && consider "$home"
