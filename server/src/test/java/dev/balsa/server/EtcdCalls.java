@@ -15,20 +15,19 @@ import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to a member, with the calls that tests of streams need again and again. */
 public final class EtcdCalls implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final InetSocketAddress address;
   private final GrpcClient grpc;
@@ -40,7 +39,7 @@ public final class EtcdCalls implements AutoCloseable {
   }
 
   public <A extends Message> A call(String method, Message.Builder request, A answer) {
-    return grpc.call(method, request.build(), answer, TIMEOUT);
+    return grpc.call(method, request.build(), answer, Await.TIMEOUT);
   }
 
   /** Opens a stream and sends its first request. */
@@ -51,7 +50,7 @@ public final class EtcdCalls implements AutoCloseable {
   }
 
   public static <A> A next(GrpcStream<A> stream) {
-    return Objects.requireNonNull(stream.next(TIMEOUT), "no message came");
+    return Objects.requireNonNull(stream.next(Await.TIMEOUT), "no message came");
   }
 
   /** Returns the revision. */
@@ -106,7 +105,7 @@ public final class EtcdCalls implements AutoCloseable {
     }
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + path))
-            .timeout(TIMEOUT)
+            .timeout(Await.TIMEOUT)
             .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
             .build();
     return http.send(request, HttpResponse.BodyHandlers.ofLines())

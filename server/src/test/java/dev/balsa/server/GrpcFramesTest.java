@@ -3,6 +3,7 @@ package dev.balsa.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -39,8 +40,9 @@ class GrpcFramesTest {
   }
 
   @Test
+  @SystemTest
   void aClientThatDoesNotTakeALongAnswerIsDisconnected() throws IOException {
-    try (GrpcServed port = new GrpcServed(Served.clientTimeouts(60_000, 20_000, 10));
+    try (GrpcServed port = new GrpcServed(Served.writeTimeout(10));
         Socket socket = connect(port.served)) {
       port.put("a", 100_000);
       open(socket, 1, "Range", "localhost");
@@ -51,12 +53,13 @@ class GrpcFramesTest {
   }
 
   @Test
+  @SystemTest
   void aClientThatDoesNotTakeTheEndOfAStreamIsDisconnected() throws IOException {
     // Loading gRPC must not count against the short idle timeout.
     try (GrpcServed first = new GrpcServed()) {
       first.put("a", 1);
     }
-    try (GrpcServed port = new GrpcServed(Served.clientTimeouts(2_000, 20_000, 10_000))) {
+    try (GrpcServed port = new GrpcServed(Served.idleTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
       port.put("a", 100_000);
       try (Socket socket = connect(port.served)) {
         open(socket, 1, "RangeStream", "localhost");
@@ -68,7 +71,7 @@ class GrpcFramesTest {
 
   private static Socket connect(Served served) throws IOException {
     Socket socket = new Socket(served.address().getAddress(), served.address().getPort());
-    socket.setSoTimeout(30_000);
+    socket.setSoTimeout(TestSettings.LONG_MILLIS);
     socket.setTcpNoDelay(true);
     for (byte each : "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1)) {
       socket.getOutputStream().write(each);

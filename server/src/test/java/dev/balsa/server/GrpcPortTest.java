@@ -16,6 +16,7 @@ import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.server.http.RateLimits;
+import dev.balsa.testing.SystemTest;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.net.InetAddress;
@@ -68,8 +69,10 @@ class GrpcPortTest {
   }
 
   @Test
+  @SystemTest
   void aWriteWithoutAnAnswerIsUnknownAndAReadIsNotDone() throws Exception {
-    try (GrpcServed port = new GrpcServed(Served.memberTimeouts(1000, 1000))) {
+    try (GrpcServed port =
+        new GrpcServed(Served.answerTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
       port.replica.fallSilent();
       assertThat(failure(() -> port.range(ALL)))
           .isEqualTo("not-done UNAVAILABLE: etcdserver: request timed out");
@@ -92,6 +95,7 @@ class GrpcPortTest {
   }
 
   @Test
+  @SystemTest
   void onlyCallsThatAskForALeaderEndWithoutOne() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       GrpcStream<HealthCheckResponse> patient = health(port);
@@ -120,6 +124,7 @@ class GrpcPortTest {
   }
 
   @Test
+  @SystemTest
   void aWriteUnderWayIsAnsweredWhileTheServerCloses() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       GrpcStream<HealthCheckResponse> stream = health(port);
@@ -138,7 +143,7 @@ class GrpcPortTest {
   void oneConnectionHasHundredsOfStreamsButOneClientOnlyHalfOfAll() throws Exception {
     try (GrpcServed port =
         new GrpcServed(
-            ServerSettings.STANDARD.with(new GrpcSettings(Integer.MAX_VALUE, 5000, 0, 0, 400)))) {
+            TestSettings.SERVER.with(new GrpcSettings(Integer.MAX_VALUE, 5000, 0, 0, 400)))) {
       GrpcStream<HealthCheckResponse> first = health(port);
       for (int i = 1; i < 200; i++) {
         health(port);
@@ -167,7 +172,9 @@ class GrpcPortTest {
   @Test
   void theRateOfAClientHolds() throws Exception {
     try (GrpcServed port =
-        new GrpcServed(ServerSettings.STANDARD.with(RateLimits.STANDARD.withBytes(64 << 10, 1)))) {
+        new GrpcServed(
+            new Served(
+                TestSettings.SERVER.with(RateLimits.STANDARD.withBytes(64 << 10, 1)), () -> 0))) {
       port.put("a", 1500 << 10);
       assertThat(failure(() -> port.put("a", 1)))
           .startsWith("not-done RESOURCE_EXHAUSTED")
@@ -238,7 +245,7 @@ class GrpcPortTest {
               BalsaServer.start(
                   anyPort,
                   port.served.member(),
-                  ServerSettings.STANDARD,
+                  TestSettings.SERVER,
                   new Security.LoopbackOnly(),
                   System::nanoTime);
           GrpcClient client = new GrpcClient(server.boundAddress(), null)) {

@@ -8,11 +8,12 @@ import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
+import dev.balsa.testing.Await;
 import java.time.Duration;
 
 /** A server before a fake member, with a gRPC client. */
 final class GrpcServed implements AutoCloseable {
-  static final Duration WAIT = Duration.ofSeconds(30);
+  static final Duration WAIT = Await.TIMEOUT;
   static final RangeRequest ALL =
       RangeRequest.newBuilder()
           .setKey(ByteString.copyFromUtf8("\0"))
@@ -24,11 +25,15 @@ final class GrpcServed implements AutoCloseable {
   final GrpcClient client;
 
   GrpcServed() {
-    this(ServerSettings.STANDARD);
+    this(TestSettings.SERVER);
   }
 
   GrpcServed(ServerSettings settings) {
-    served = new Served(settings);
+    this(new Served(settings));
+  }
+
+  GrpcServed(Served served) {
+    this.served = served;
     replica = served.replica;
     client = new GrpcClient(served.address(), null);
   }

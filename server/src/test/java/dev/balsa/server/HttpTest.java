@@ -8,6 +8,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerCalls;
 import dev.balsa.net.Security;
+import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ class HttpTest {
   private static final String KEY = "{\"key\":\"YQ==\"}";
 
   @Test
-  void requestsSentAheadAreAnsweredInOrder() {
+  void requestsSentAheadAreAnsweredInOrder() throws InterruptedException {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       StringBuilder ahead = new StringBuilder();
@@ -38,7 +39,7 @@ class HttpTest {
         assertThat(put.json().get("header").get("revision").number()).isEqualTo(i + 2);
         assertThat(http.receive().body()).contains("nothing is at /nothing/" + i + "\"");
       }
-      assertThat(sender.isAlive()).isFalse();
+      sender.join();
     }
   }
 
@@ -256,13 +257,15 @@ class HttpTest {
   }
 
   @Test
+  @SystemTest
   void whoIsSlowIsToldAndWhoIsSilentIsLetGo() {
-    try (Served served = new Served(Served.clientTimeouts(100, 50, 1000))) {
-      try (RawHttp http = served.connect()) {
-        http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 100\r\n\r\nhalf");
-        assertThat(http.receive().status()).isEqualTo(408);
-        assertThat(http.isClosed()).isTrue();
-      }
+    try (Served served = new Served(Served.requestTimeout(50));
+        RawHttp http = served.connect()) {
+      http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 100\r\n\r\nhalf");
+      assertThat(http.receive().status()).isEqualTo(408);
+      assertThat(http.isClosed()).isTrue();
+    }
+    try (Served served = new Served(Served.idleTimeout(100))) {
       try (RawHttp http = served.connect()) {
         assertThat(http.isClosed()).isTrue();
       }
@@ -274,30 +277,16 @@ class HttpTest {
   }
 
   @Test
+  @SystemTest
   void whoDoesNotReadIsLetGo() {
-    ServerSettings impatient = Served.clientTimeouts(60_000, 60_000, 200);
-    try (Served served = new Served(impatient)) {
+    try (Served served = new Served(Served.writeTimeout(200));
+        RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[1_500_000]);
-      served.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
-      try (RawHttp http = served.connect()) {
-        String range = RawHttp.request("POST", RANGE, KEY);
-        // Some answers fit into the buffers of the system; the rest waits for a reader.
-        Thread sender =
-            Thread.ofVirtual()
-                .start(() -> {
-                  try {
-                    http.send(range.repeat(50));
-                  } catch (UncheckedIOException e) {
-                    assertThat(e).isNotNull();
-                  }
-                });
-        long deadline = System.nanoTime() + 20_000_000_000L;
-        while (served.connectionCount() > 0) {
-          assertThat(System.nanoTime()).isLessThan(deadline);
-          Thread.onSpinWait();
-        }
-        assertThat(sender).isNotNull();
-      }
+      String put = "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
+      assertThat(http.post("/v3/kv/put", put).status()).isEqualTo(200);
+      // Some answers fit into the buffers of the system; the rest waits for a reader.
+      http.send(RawHttp.request("POST", RANGE, KEY).repeat(50));
+      served.awaitConnections(0);
     }
   }
 
@@ -321,7 +310,7 @@ class HttpTest {
   void healthChecksGetInBesideAnAddressFullOfIdleConnections() {
     List<RawHttp> idle = new ArrayList<>();
     try (Served served = new Served()) {
-      for (int i = 0; i < ServerSettings.STANDARD.connections().connectionsPerAddressMax(); i++) {
+      for (int i = 0; i < TestSettings.SERVER.connections().connectionsPerAddressMax(); i++) {
         RawHttp http = served.connect();
         idle.add(http);
         if (i % 3 == 1) {
@@ -363,7 +352,7 @@ class HttpTest {
               List::of,
               served.events,
               handler -> new PeerCalls(new Security.LoopbackOnly(), 1));
-      assertThatThrownBy(() -> BalsaServer.start(served.address(), member, ServerSettings.STANDARD))
+      assertThatThrownBy(() -> BalsaServer.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("cannot listen for clients on")
           .hasMessageContaining("Address already in use");

@@ -8,6 +8,7 @@ import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.testing.SystemTest;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,8 +122,7 @@ class KvGatewayTest {
   @Test
   void theQuotaIsAnAnswer() {
     StoreLimits limits = new StoreLimits(100, 1000, 2000, 10, 3, 1000);
-    try (Served served =
-        new Served(ServerSettings.STANDARD, limits, new EventHub(1, Bytes::utf8))) {
+    try (Served served = new Served(TestSettings.SERVER, limits, new EventHub(1, Bytes::utf8))) {
       String value = Base64.getEncoder().encodeToString(new byte[900]);
       RawHttp.Reply reply = served.post(PUT, "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
       assertThat(reply.status()).isEqualTo(429);
@@ -171,8 +171,9 @@ class KvGatewayTest {
   }
 
   @Test
+  @SystemTest
   void aMemberThatIsStuckDoesNotKeepItsClients() {
-    ServerSettings impatient = Served.memberTimeouts(50, 50);
+    ServerSettings impatient = Served.answerTimeout(50);
     try (Served served = new Served(impatient)) {
       served.replica.fallSilent();
       RawHttp.Reply write = served.post(PUT, SOME_PUT);
@@ -185,8 +186,9 @@ class KvGatewayTest {
   }
 
   @Test
+  @SystemTest
   void healthDoesNotWaitLongForAMemberThatIsStuck() {
-    ServerSettings impatient = Served.memberTimeouts(10_000, 50);
+    ServerSettings impatient = Served.healthTimeout(50);
     try (Served served = new Served(impatient)) {
       served.replica.fallSilent();
       RawHttp.Reply reply = served.get("/health");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.MemberStatus;
 import dev.balsa.server.json.JsonValue;
@@ -22,8 +21,7 @@ class OneMemberTest {
   void whatWasAnsweredIsThereAfterARestartAndTheEventsTellTheStory(@TempDir Path directory)
       throws Exception {
     try (RunningMember running = new RunningMember(directory);
-        GatewayClient client =
-            new GatewayClient(List.of(running.address()), ClientSettings.STANDARD)) {
+        GatewayClient client = new GatewayClient(List.of(running.address()), TestSettings.CLIENT)) {
       for (int i = 0; i < 100; i++) {
         client.put(PutRequest.of(Bytes.utf8("key" + i), Bytes.utf8("value")));
       }
@@ -39,8 +37,7 @@ class OneMemberTest {
           });
     }
     try (RunningMember running = new RunningMember(directory);
-        GatewayClient client =
-            new GatewayClient(List.of(running.address()), ClientSettings.STANDARD)) {
+        GatewayClient client = new GatewayClient(List.of(running.address()), TestSettings.CLIENT)) {
       assertThat(client.range(RangeRequest.prefix(Bytes.utf8("key"))).response().count())
           .isEqualTo(100);
       MemberStatus status = client.status(running.address());

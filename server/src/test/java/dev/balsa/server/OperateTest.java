@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RequestException;
 import dev.balsa.server.json.JsonValue;
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,10 +49,7 @@ class OperateTest {
 
   @Test
   void alarmsAndDashboardUseMetricsThatExist() throws IOException {
-    Path root = Path.of("").toAbsolutePath();
-    while (!Files.exists(root.resolve("mvnw"))) {
-      root = root.getParent();
-    }
+    Path root = Sources.root();
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
       String metrics = get(http, "/metrics").body();

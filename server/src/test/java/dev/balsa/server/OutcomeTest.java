@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.server.http.WorkerPool;
+import dev.balsa.testing.Sources;
+import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -75,8 +77,9 @@ class OutcomeTest {
   }
 
   @Test
+  @SystemTest
   void aWriteWhoseTimeEndsBeforeItsTurnNeverHappens() throws InterruptedException {
-    ServerSettings impatient = Served.memberTimeouts(100, 100);
+    ServerSettings impatient = Served.answerTimeout(100);
     try (Served served = new Served(impatient)) {
       occupyWorkers(served);
       RawHttp.Reply late = served.post(PUT, put("late", LONG));
@@ -161,14 +164,15 @@ class OutcomeTest {
   }
 
   @Test
+  @SystemTest
   void noWriteThatIsSaidNotToBeDoneEverHappens() throws InterruptedException {
-    long seed = System.nanoTime();
+    long seed = Sources.number();
     System.out.println("seed " + seed);
     ServerSettings busy =
         Served.settings(
             new ServerSettings.ReplyLimits(LONG, 2 * LONG),
-            ServerSettings.STANDARD.connections(),
-            new ServerSettings.Timeouts(60_000, 20_000, 10_000, 20, 20));
+            TestSettings.SERVER.connections(),
+            Served.answerTimeout(20).timeouts());
     Queue<String> notDone = new ConcurrentLinkedQueue<>();
     Queue<String> done = new ConcurrentLinkedQueue<>();
     try (Served served = new Served(busy)) {

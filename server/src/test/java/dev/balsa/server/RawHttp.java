@@ -34,7 +34,7 @@ public final class RawHttp implements AutoCloseable {
   RawHttp(InetSocketAddress address, InetAddress from) {
     try {
       socket = new Socket(address.getAddress(), address.getPort(), from, 0);
-      socket.setSoTimeout(20_000);
+      socket.setSoTimeout(TestSettings.LONG_MILLIS);
       in = new BufferedInputStream(socket.getInputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -3,10 +3,10 @@ package dev.balsa.server;
 import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 
 /** A real cluster of one member in this process, with its client port on a free port. */
@@ -15,24 +15,22 @@ public final class RunningMember implements AutoCloseable {
   public final BalsaServer server;
 
   public RunningMember(Path directory) throws IOException {
-    this(directory, ServerSettings.STANDARD);
+    this(directory, TestSettings.SERVER);
   }
 
   public RunningMember(Path directory, ServerSettings settings) throws IOException {
     EventHub events = new EventHub(1, Bytes::utf8);
     member =
-        Balsa.cluster("127.0.0.1:" + freePort()).directory(directory).observer(events).start(1);
+        Balsa.cluster("127.0.0.1:" + Ports.reserve())
+            .settings(TestSettings.MEMBER)
+            .directory(directory)
+            .observer(events)
+            .start(1);
     server =
         BalsaServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             ServedMember.of(member, events),
             settings);
-  }
-
-  public static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   public InetSocketAddress address() {

@@ -1,5 +1,7 @@
 package dev.balsa.server;
 
+import static dev.balsa.server.TestSettings.LONG_MILLIS;
+
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Effect;
 import dev.balsa.core.HardState;
@@ -17,6 +19,7 @@ import dev.balsa.server.ServerSettings.ReplyLimits;
 import dev.balsa.server.ServerSettings.RequestLimits;
 import dev.balsa.server.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.testing.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A server on a free port before a fake member. */
 public final class Served implements AutoCloseable {
-  private static final ServerSettings STANDARD = ServerSettings.STANDARD;
+
+  private static final int HEALTH_MILLIS = TestSettings.SERVER.timeouts().healthTimeoutMillis();
 
   /** What {@link RawHttp} calls it. */
   private static final Set<String> HOSTS = Set.of("h");
@@ -39,7 +43,7 @@ public final class Served implements AutoCloseable {
   private volatile long cluster = -2;
 
   public Served() {
-    this(STANDARD);
+    this(TestSettings.SERVER);
   }
 
   /** Its node has begun to lead. */
@@ -108,56 +112,68 @@ public final class Served implements AutoCloseable {
             nanoClock);
   }
 
-  /** Standard settings with other limits for the bodies of requests. */
+  /** Test settings with other limits for the bodies of requests. */
   public static ServerSettings bodies(int bodyBytesMax, long bodiesBytesMax) {
-    return STANDARD.with(new RequestLimits(bodyBytesMax, bodiesBytesMax, 16 << 10, 100));
+    return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, bodiesBytesMax, 16 << 10, 100));
   }
 
-  /** Standard settings with other limits for long answers. */
+  /** Test settings with other limits for long answers. */
   public static ServerSettings replies(long replyBytesMax, long repliesBytesMax) {
     return settings(
         new ReplyLimits(replyBytesMax, repliesBytesMax),
-        STANDARD.connections(),
-        STANDARD.timeouts());
+        TestSettings.SERVER.connections(),
+        TestSettings.SERVER.timeouts());
   }
 
-  /** Standard settings with other limits for connections. */
+  /** Test settings with other limits for connections. */
   public static ServerSettings connections(
       int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
     return settings(
-        STANDARD.replies(),
+        TestSettings.SERVER.replies(),
         new ConnectionLimits(connectionsMax, connectionsPerAddressMax, eventStreamsMax),
-        STANDARD.timeouts());
+        TestSettings.SERVER.timeouts());
   }
 
-  /** Standard settings with other times to wait for clients. */
-  public static ServerSettings clientTimeouts(
-      int idleTimeoutMillis, int requestTimeoutMillis, int writeTimeoutMillis) {
-    return settings(
-        STANDARD.replies(),
-        STANDARD.connections(),
-        new Timeouts(idleTimeoutMillis, requestTimeoutMillis, writeTimeoutMillis, 15_000, 2_000));
+  /** Test settings with a timeout for idle connections. */
+  public static ServerSettings idleTimeout(int millis) {
+    return timeouts(new Timeouts(millis, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
   }
 
-  /** Standard settings with other times to wait for the member. */
-  public static ServerSettings memberTimeouts(int answerTimeoutMillis, int healthTimeoutMillis) {
-    return settings(
-        STANDARD.replies(),
-        STANDARD.connections(),
-        new Timeouts(60_000, 20_000, 10_000, answerTimeoutMillis, healthTimeoutMillis));
+  /** Test settings with a timeout for receiving a request. */
+  static ServerSettings requestTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, millis, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
+  }
+
+  /** Test settings with a timeout for clients that do not read their response. */
+  public static ServerSettings writeTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, millis, LONG_MILLIS, HEALTH_MILLIS));
+  }
+
+  /** Test settings with a timeout for the member's response. */
+  static ServerSettings answerTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis, HEALTH_MILLIS));
+  }
+
+  /** Test settings with a timeout for the read behind a health check. */
+  static ServerSettings healthTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis));
+  }
+
+  private static ServerSettings timeouts(Timeouts timeouts) {
+    return settings(TestSettings.SERVER.replies(), TestSettings.SERVER.connections(), timeouts);
   }
 
   static ServerSettings settings(
       ReplyLimits replies, ConnectionLimits connections, Timeouts timeouts) {
     return new ServerSettings(
-        STANDARD.threads(),
-        STANDARD.requests(),
+        TestSettings.SERVER.threads(),
+        TestSettings.SERVER.requests(),
         replies,
         connections,
         timeouts,
-        STANDARD.rates(),
-        STANDARD.grpc(),
-        STANDARD.services());
+        TestSettings.SERVER.rates(),
+        TestSettings.SERVER.grpc(),
+        TestSettings.SERVER.services());
   }
 
   BalsaServer server() {
@@ -194,10 +210,8 @@ public final class Served implements AutoCloseable {
   }
 
   /** Waits until the server has so many connections. */
-  void awaitConnections(int count) {
-    while (connectionCount() != count) {
-      Thread.onSpinWait();
-    }
+  public void awaitConnections(int count) {
+    Await.until("the server has " + count + " connections", () -> connectionCount() == count);
   }
 
   @Override

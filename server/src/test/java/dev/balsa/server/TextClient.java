@@ -23,6 +23,7 @@ import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.gateway.GatewayPaths;
 import dev.balsa.server.json.JsonValue;
+import dev.balsa.testing.Await;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -30,7 +31,6 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -58,8 +58,6 @@ public final class TextClient implements AutoCloseable {
               Collectors.toUnmodifiableMap(
                   method -> method.getService().getName() + "/" + method.getName(),
                   method -> method));
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /**
    * The fields of a message by paths such as kvs.0.key. An error has the fields code and message.
@@ -124,7 +122,7 @@ public final class TextClient implements AutoCloseable {
     try (GrpcStream<Message> stream = open(method, request(method, request))) {
       Answer answer = next(stream);
       if (!describe(method).isServerStreaming() && answer.get("code").isEmpty()) {
-        assertNull(stream.next(TIMEOUT));
+        assertNull(stream.next(Await.TIMEOUT));
       }
       return answer;
     }
@@ -175,7 +173,7 @@ public final class TextClient implements AutoCloseable {
       var http =
           (java.net.HttpURLConnection)
               URI.create("http://127.0.0.1:" + address.getPort() + path).toURL().openConnection();
-      http.setReadTimeout((int) TIMEOUT.toMillis());
+      http.setReadTimeout(TestSettings.LONG_MILLIS);
       if (token != null) {
         http.setRequestProperty("Authorization", token);
       }

@@ -22,6 +22,7 @@ import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.http.ClientName;
 import dev.balsa.server.http.RateLimits;
+import dev.balsa.testing.SystemTest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -60,12 +61,12 @@ class TlsServerTest {
   private GatewayClient client(BalsaServer server, ClientTls tls) {
     return new GatewayClient(
         List.of(InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort())),
-        ClientSettings.STANDARD,
+        TestSettings.CLIENT,
         tls);
   }
 
   private BalsaServer serve(Served served, boolean demanding) throws IOException {
-    return serve(served, demanding, ServerSettings.STANDARD, System::nanoTime);
+    return serve(served, demanding, TestSettings.SERVER, System::nanoTime);
   }
 
   private BalsaServer serve(
@@ -115,7 +116,7 @@ class TlsServerTest {
               client(server, ClientTls.of(ca, issue("client", List.of()), key("client")));
           GatewayClient nameless = client(server, ClientTls.of(ca, null, null));
           GatewayClient plain =
-              new GatewayClient(List.of(server.boundAddress()), ClientSettings.STANDARD)) {
+              new GatewayClient(List.of(server.boundAddress()), TestSettings.CLIENT)) {
         assertThat(known.put(put("a")).revision()).isPositive();
         assertThat(known.get(Bytes.utf8("a"))).isPresent();
         assertThatThrownBy(() -> nameless.get(Bytes.utf8("a")))
@@ -129,19 +130,20 @@ class TlsServerTest {
   @Test
   void clientsAreToldApartByTheirCertificates() throws Exception {
     RateLimits one = RateLimits.STANDARD.withRequests(1, 1);
-    ServerSettings settings = ServerSettings.STANDARD.with(one);
+    ServerSettings settings = TestSettings.SERVER.with(one);
     try (Served served = new Served();
         BalsaServer server = serve(served, true, settings, () -> 0)) {
       Path ca = folder.resolve("ca.crt");
-      ClientSettings hasty = new ClientSettings(900, 900, 1 << 20, true);
+      ClientSettings noRetries =
+          new ClientSettings(TestSettings.LONG_MILLIS, TestSettings.LONG_MILLIS, 1 << 20, false);
       List<InetSocketAddress> address =
           List.of(InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort()));
       try (GatewayClient app =
               new GatewayClient(
-                  address, hasty, ClientTls.of(ca, issue("app", List.of()), key("app")));
+                  address, noRetries, ClientTls.of(ca, issue("app", List.of()), key("app")));
           GatewayClient job =
               new GatewayClient(
-                  address, hasty, ClientTls.of(ca, issue("job", List.of()), key("job")))) {
+                  address, noRetries, ClientTls.of(ca, issue("job", List.of()), key("job")))) {
         assertThat(app.put(put("a")).revision()).isPositive();
         assertThatThrownBy(() -> app.put(put("a")))
             .isInstanceOf(GatewayException.NotDone.class)
@@ -161,6 +163,7 @@ class TlsServerTest {
   }
 
   @Test
+  @SystemTest
   void certificatesAreReplacedWhileRequestsGoOn() throws Exception {
     try (Served served = new Served();
         BalsaServer server = serve(served, false)) {
@@ -192,7 +195,7 @@ class TlsServerTest {
                 List.of(
                     InetSocketAddress.createUnresolved(
                         "localhost", server.boundAddress().getPort())),
-                ClientSettings.STANDARD,
+                TestSettings.CLIENT,
                 ClientTls.of(folder.resolve("ca.crt"), null, null))) {
       assertThatThrownBy(() -> client.get(Bytes.utf8("a")))
           .isInstanceOf(GatewayException.NotDone.class)
@@ -205,13 +208,13 @@ class TlsServerTest {
     try (Served served = new Served()) {
       assertThatExceptionOfType(InsecureListenException.class)
           .isThrownBy(() ->
-              BalsaServer.start(new InetSocketAddress(0), served.member(), ServerSettings.STANDARD))
+              BalsaServer.start(new InetSocketAddress(0), served.member(), TestSettings.SERVER))
           .withMessageContaining("will not listen for clients on 0.0.0.0:0");
       try (BalsaServer open =
           BalsaServer.start(
               new InetSocketAddress(0),
               served.member(),
-              ServerSettings.STANDARD,
+              TestSettings.SERVER,
               new Security.UnsafePlaintext())) {
         assertThat(open.boundAddress().getPort()).isPositive();
       }

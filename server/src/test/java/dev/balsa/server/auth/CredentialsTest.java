@@ -18,8 +18,8 @@ import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.server.ServedMember;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
-import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.ClientTls;
 import dev.balsa.server.client.GatewayClient;
 import java.io.IOException;
@@ -138,7 +138,7 @@ final class CredentialsTest {
       assertEquals(told ? 0 : 3, ann.ask("KV/Put", "key:'a'").number("code"));
       assertEquals(told ? 7 : 3, ann.ask("KV/Put", "key:'b'").number("code"));
       assertEquals(16, member.client(port, tls, "forged").ask("KV/Put", "key:'a'").number("code"));
-      try (GatewayClient json = new GatewayClient(List.of(port), ClientSettings.STANDARD, tls)) {
+      try (GatewayClient json = new GatewayClient(List.of(port), TestSettings.CLIENT, tls)) {
         assertThatThrownBy(() -> json.range(RangeRequest.of(Bytes.utf8("a"))))
             .hasMessage(KvError.USER_EMPTY.text());
       }

@@ -11,6 +11,7 @@ import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.client.GrpcStream;
+import dev.balsa.testing.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -86,7 +87,8 @@ final class HostileClientTest {
                 !name.matches("Watch/.*|.*/(?:Lock|Campaign|Observe|Snapshot|Alarm|AuthDisable)"))
             .sorted()
             .toList();
-    for (int i = 0; i < Integer.getInteger("balsa.noise.steps", 400); i++) {
+    int steps = Effort.choose(400, 400, 20_000);
+    for (int i = 0; i < steps; i++) {
       String method = methods.get(i % methods.size());
       Message request = noise(TextClient.request(method, "").getDescriptorForType(), random, 4);
       TextClient.Answer answer = send(root, method, request);

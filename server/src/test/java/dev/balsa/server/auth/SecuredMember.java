@@ -7,7 +7,7 @@ import dev.balsa.server.BalsaServer;
 import dev.balsa.server.Replica;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.ServedMember;
-import dev.balsa.server.ServerSettings;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.client.ClientTls;
 import dev.balsa.server.events.EventHub;
@@ -35,7 +35,7 @@ final class SecuredMember implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
 
   SecuredMember(Path directory, AuthSettings settings) throws IOException {
-    running = new RunningMember(directory.resolve("data"), ServerSettings.STANDARD.with(settings));
+    running = new RunningMember(directory.resolve("data"), TestSettings.SERVER.with(settings));
     closers.add(running::close);
     anonymous = client(running.address(), null, null);
     for (String name : List.of("root", "ann")) {
@@ -89,7 +89,7 @@ final class SecuredMember implements AutoCloseable {
         BalsaServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             behind,
-            ServerSettings.STANDARD);
+            TestSettings.SERVER);
     closers.add(server::close);
     return server.boundAddress();
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.server.TestSettings;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -66,8 +68,7 @@ class BrokenConnectionTest {
 
     GatewayClient client() {
       return new GatewayClient(
-          List.of((InetSocketAddress) socket.getLocalSocketAddress()),
-          new ClientSettings(1_000, 3_000, 1 << 20, true));
+          List.of((InetSocketAddress) socket.getLocalSocketAddress()), TestSettings.CLIENT);
     }
 
     @Override
@@ -122,6 +123,7 @@ class BrokenConnectionTest {
   }
 
   @Test
+  @SystemTest
   void anAnswerThatDripsEndsWithTheTimeForTheRequest() throws Exception {
     Behaviour dripping =
         (client, out) -> {
@@ -140,7 +142,9 @@ class BrokenConnectionTest {
         };
     try (Server server = new Server(dripping);
         GatewayClient asking = server.client()) {
-      ClientSettings hasty = new ClientSettings(1_000, 300, 1 << 20, true);
+      ClientSettings hasty =
+          new ClientSettings(
+              TestSettings.LONG_MILLIS, TestSettings.PAUSE_TOLERANT_MILLIS, 1 << 20, true);
       assertThatExceptionOfType(GatewayException.NotDone.class)
           .isThrownBy(() -> asking.with(hasty).range(RangeRequest.of(Bytes.utf8("a"))))
           .withMessageContaining("no answer in time");

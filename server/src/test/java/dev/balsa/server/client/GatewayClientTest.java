@@ -18,8 +18,11 @@ import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.node.RequestException;
 import dev.balsa.server.Served;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.http.RateLimits;
 import dev.balsa.server.json.JsonValue;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -29,7 +32,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 class GatewayClientTest {
-  private static final ClientSettings QUICK = new ClientSettings(1000, 3000, 1 << 20, true);
+
   private static final PutRequest PUT = PutRequest.of(bytes("a"), bytes("1"));
 
   @Test
@@ -184,11 +187,15 @@ class GatewayClientTest {
   }
 
   @Test
+  @SystemTest
   void aWriteWhoseAnswerNeverComesIsUnknownAndAReadGoesOn() {
-    ClientSettings hasty = new ClientSettings(1000, 400, 1 << 20, true);
+    ClientSettings hasty = timeout(TestSettings.PAUSE_TOLERANT_MILLIS);
+    // A read divides its time between the endpoints.
+    ClientSettings reading = timeout(2 * TestSettings.PAUSE_TOLERANT_MILLIS);
     try (Served stuck = new Served();
         Served good = new Served();
-        GatewayClient client = new GatewayClient(List.of(stuck.address(), good.address()), hasty)) {
+        GatewayClient client =
+            new GatewayClient(List.of(stuck.address(), good.address()), reading)) {
       stuck.replica.fallSilent();
       assertThat(client.range(RangeRequest.of(bytes("a"))).response().count()).isZero();
       try (GatewayClient writer = new GatewayClient(List.of(stuck.address()), hasty)) {
@@ -213,16 +220,13 @@ class GatewayClientTest {
   }
 
   @Test
+  @SystemTest
   void aConnectionThatWasClosedMeanwhileIsNotUsedForAWrite() {
-    ServerSettings forgetful = Served.clientTimeouts(600, 600, 600);
+    ServerSettings forgetful = Served.idleTimeout(TestSettings.PAUSE_TOLERANT_MILLIS);
     try (Served served = new Served(forgetful);
         GatewayClient client = client(served.address())) {
       client.put(PUT);
-      long deadline = System.nanoTime() + 20_000_000_000L;
-      while (served.connectionCount() > 0) {
-        assertThat(System.nanoTime()).isLessThan(deadline);
-        Thread.onSpinWait();
-      }
+      served.awaitConnections(0);
       assertThat(client.put(PUT).response().revision()).isEqualTo(3);
     }
   }
@@ -312,15 +316,15 @@ class GatewayClientTest {
   void whoWouldHaveToWaitLongerThanItHasTimeSaysSoAtOnce() {
     AtomicLong nanos = new AtomicLong();
     RateLimits narrow = new RateLimits(0, 1, 64 << 10, 1, 10, 0);
-    try (Served served = new Served(ServerSettings.STANDARD.with(narrow), nanos::get);
+    try (Served served = new Served(TestSettings.SERVER.with(narrow), nanos::get);
         GatewayClient client =
             client(pause -> fail("there is no time for that"), served.address())) {
-      client.put(PutRequest.of(bytes("a"), Bytes.wrap(new byte[200 << 10])));
+      client.put(PutRequest.of(bytes("a"), Bytes.wrap(new byte[1500 << 10])));
       assertThatExceptionOfType(GatewayException.NotDone.class)
-          .isThrownBy(() -> client.put(PUT))
+          .isThrownBy(() -> client.with(timeout(31_000)).put(PUT))
           .withMessageStartingWith("nothing was done: ")
           .withMessageContaining("over its limit of 65536 bytes per second")
-          .withMessageContaining("try again in 5 s");
+          .withMessageContaining("try again in 32 s");
     }
   }
 
@@ -340,11 +344,11 @@ class GatewayClientTest {
   }
 
   private static ServerSettings oncePerSecond() {
-    return ServerSettings.STANDARD.with(new RateLimits(1, 1, 0, 1, 10, 0));
+    return TestSettings.SERVER.with(new RateLimits(1, 1, 0, 1, 10, 0));
   }
 
   private static GatewayClient client(LongConsumer pauseNanos, InetSocketAddress... endpoints) {
-    return new GatewayClient(List.of(endpoints), QUICK, null, pauseNanos);
+    return new GatewayClient(List.of(endpoints), TestSettings.CLIENT, null, pauseNanos);
   }
 
   @Test
@@ -352,7 +356,9 @@ class GatewayClientTest {
     try (Served served = new Served();
         GatewayClient client =
             new GatewayClient(
-                List.of(served.address()), new ClientSettings(1000, 3000, 1024, true))) {
+                List.of(served.address()),
+                new ClientSettings(
+                    TestSettings.LONG_MILLIS, TestSettings.LONG_MILLIS, 1024, true))) {
       client.put(PutRequest.of(bytes("a"), Bytes.wrap(new byte[2000])));
       assertThatExceptionOfType(GatewayException.NotDone.class)
           .isThrownBy(() -> client.get(bytes("a")))
@@ -365,7 +371,8 @@ class GatewayClientTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new ClientSettings(0, 1, 1024, true))
         .withMessage("connectTimeoutMillis is 0; it must be from 1 to 600000");
-    assertThatIllegalArgumentException().isThrownBy(() -> new GatewayClient(List.of(), QUICK));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new GatewayClient(List.of(), TestSettings.CLIENT));
     try (GatewayClient client =
         client(InetSocketAddress.createUnresolved("no-such-host.invalid", 1))) {
       assertThatExceptionOfType(GatewayException.NotDone.class)
@@ -375,15 +382,16 @@ class GatewayClientTest {
   }
 
   private static GatewayClient client(InetSocketAddress... endpoints) {
-    return new GatewayClient(List.of(endpoints), QUICK);
+    return new GatewayClient(List.of(endpoints), TestSettings.CLIENT);
   }
 
   /** An address without a listener. */
-  private static InetSocketAddress free() throws java.io.IOException {
-    try (java.net.ServerSocket socket =
-        new java.net.ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
-    }
+  private static InetSocketAddress free() {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
+  }
+
+  private static ClientSettings timeout(int millis) {
+    return new ClientSettings(TestSettings.LONG_MILLIS, millis, 1 << 20, true);
   }
 
   private static Bytes bytes(String text) {

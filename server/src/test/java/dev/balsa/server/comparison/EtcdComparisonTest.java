@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.auth.AuthSettings;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
@@ -13,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Balsa answers as a real etcd does, but for ids, times and the {@link KnownDifferences}. System
- * properties: {@code balsa.etcd} names the program, {@code balsa.comparison.seed} the seed, and
- * {@code balsa.comparison.steps} the number of steps of each test.
+ * properties: {@code balsa.etcd} names the program, and {@code balsa.comparison.seed} the seed.
  */
+@SystemTest
 final class EtcdComparisonTest {
   private static final long SEED = Long.getLong("balsa.comparison.seed", 1);
-  private static final int STEPS = Integer.getInteger("balsa.comparison.steps", 400);
+  private static final int STEPS = Effort.choose(400, 400, 2_000);
 
   @TempDir Path directory;
 
@@ -51,7 +54,7 @@ final class EtcdComparisonTest {
   }
 
   private void compare(BiConsumer<Comparison, RandomRequests> workload) throws Exception {
-    ServerSettings settings = ServerSettings.STANDARD.with(new AuthSettings(null, 300, 4, false));
+    ServerSettings settings = TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
     try (EtcdProcess etcd = new EtcdProcess(directory);
         RunningMember balsa = new RunningMember(directory.resolve("balsa"), settings);
         Comparison servers = new Comparison(etcd.address, balsa.address())) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.Served;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.TestSettings;
+import dev.balsa.testing.SystemTest;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,7 +30,7 @@ class RateLimitTest {
   }
 
   private Served serve(RateLimits rates) {
-    return new Served(ServerSettings.STANDARD.with(rates), nanos::get);
+    return new Served(TestSettings.SERVER.with(rates), nanos::get);
   }
 
   private void passSeconds(long seconds) {
@@ -131,6 +133,7 @@ class RateLimitTest {
   }
 
   @Test
+  @SystemTest
   void afterARefusalTheConnectionPauses() {
     int pauseMillis = 100;
     try (Served served = serve(pausing(pauseMillis).withRequests(1, 2));

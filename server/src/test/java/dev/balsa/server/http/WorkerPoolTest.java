@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.server.Served;
-import dev.balsa.server.ServerSettings;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.gateway.JsonCall;
 import dev.balsa.server.gateway.JsonLimits;
 import dev.balsa.server.kv.KvService;
@@ -21,7 +21,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -78,7 +77,7 @@ class WorkerPoolTest {
         };
     try (WorkerPool workers = new WorkerPool(1, clientLimits)) {
       workers.run(exchange(clientLimits.of("any"), ""), broken, dropped::countDown);
-      assertThat(dropped.await(20, TimeUnit.SECONDS)).isTrue();
+      dropped.await();
       assertThat(answeredStatus()).isEqualTo(500);
     }
   }
@@ -94,9 +93,9 @@ class WorkerPoolTest {
       new KvService(
               served.member(),
               new StoreAccess(served.member()),
-              ServerSettings.STANDARD,
+              TestSettings.SERVER,
               workers,
-              new ReplyBudget(ServerSettings.STANDARD.replies(), clientLimits))
+              new ReplyBudget(TestSettings.SERVER.replies(), clientLimits))
           .addTo(methods);
       ClientAccount client = clientLimits.of("reader");
       RpcMethod range = methods.methods().getFirst();

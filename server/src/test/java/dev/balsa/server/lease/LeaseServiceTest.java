@@ -14,6 +14,7 @@ import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,10 +46,12 @@ class LeaseServiceTest {
 
   @Test
   void aLeaseIsListedWithItsKeysUntilItIsRevoked() {
+    long startNanos = System.nanoTime();
     client.grant(1, 600);
     client.put("attached", "", 1);
     LeaseTimeToLiveResponse alive = timeToLive(1);
-    assertThat(alive.getTTL()).isBetween(540L, 600L);
+    long elapsedSeconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+    assertThat(alive.getTTL()).isBetween(540 - elapsedSeconds, 600L);
     assertThat(alive.getGrantedTTL()).isEqualTo(600);
     assertThat(alive.getKeysList()).containsExactly(copyFromUtf8("attached"));
     assertThat(
@@ -94,7 +97,7 @@ class LeaseServiceTest {
       assertThat(answer.getID()).isEqualTo(id);
       assertThat(answer.getTTL()).isEqualTo(id == 3500 ? 600 : 0);
     }
-    assertThat(stream.next(Duration.ofSeconds(60))).isNull();
+    assertThat(stream.next(Await.TIMEOUT)).isNull();
     assertThat(stream.hasEnded()).isTrue();
     assertThat(member.member.store().appliedIndex() - entriesBefore).isLessThan(3000);
   }

@@ -17,6 +17,7 @@ import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.rpc.Protos;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,7 @@ class EtcdMirrorTest {
   }
 
   @Test
+  @SystemTest
   void theCopyGetsTheWritesLeasesAndCompactionsAfterItsSnapshot() throws IOException {
     calls.grant(1, 600);
     calls.put("a", "1", 1);
@@ -83,6 +85,7 @@ class EtcdMirrorTest {
   }
 
   @Test
+  @SystemTest
   void aCopyThatDiffersOrFallsBehindACompactionIsRefused() throws IOException {
     EtcdImport wrong = EtcdMirror.fetch(source);
     EtcdImport late = EtcdMirror.fetch(source);

@@ -7,8 +7,12 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.Served;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.json.JsonValue;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class EventStreamTest {
@@ -53,7 +57,7 @@ class EventStreamTest {
   @Test
   void aReaderThatIsSlowLosesLinesAndIsToldHowMany() {
     EventHub hub = new EventHub(1, Bytes::utf8, 100);
-    try (Served served = new Served(ServerSettings.STANDARD, StoreLimits.STANDARD, hub);
+    try (Served served = new Served(TestSettings.SERVER, StoreLimits.STANDARD, hub);
         Lines lines = new Lines(served, "/events")) {
       Served.lead(hub, 1);
       assertThat(lines.next().get("term").number()).isEqualTo(1);
@@ -79,17 +83,22 @@ class EventStreamTest {
   }
 
   @Test
+  @SystemTest
   void aReaderThatTakesNothingIsCutOff() {
     EventHub hub = new EventHub(1, Bytes::utf8, 8192);
-    ServerSettings impatient = Served.clientTimeouts(60_000, 60_000, 200);
+    ServerSettings impatient = Served.writeTimeout(200);
     try (Served served = new Served(impatient, StoreLimits.STANDARD, hub);
         Lines lines = new Lines(served, "/events")) {
       assertThat(lines).isNotNull();
-      long deadline = System.nanoTime() + 20_000_000_000L;
-      for (int term = 1; served.connectionCount() > 0; term++) {
-        assertThat(System.nanoTime()).isLessThan(deadline);
-        Served.lead(hub, term);
-      }
+      AtomicLong term = new AtomicLong();
+      Await.until(
+          "the reader is disconnected",
+          () -> {
+            for (int i = 0; i < 1000; i++) {
+              Served.lead(hub, term.incrementAndGet());
+            }
+            return served.connectionCount() == 0;
+          });
     }
   }
 
@@ -103,11 +112,7 @@ class EventStreamTest {
         assertThat(refused.status()).isEqualTo(429);
         assertThat(refused.body()).contains("1 readers of /events are here already");
       }
-      long deadline = System.nanoTime() + 10_000_000_000L;
-      while (served.connectionCount() > 0) {
-        assertThat(System.nanoTime()).isLessThan(deadline);
-        Thread.onSpinWait();
-      }
+      served.awaitConnections(0);
       try (Lines lines = new Lines(served, "/events")) {
         Served.lead(served.events, 1);
         assertThat(lines.next().get("term").number()).isEqualTo(1);

@@ -16,10 +16,10 @@ import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
-import dev.balsa.server.ServerSettings;
-import dev.balsa.server.client.ClientSettings;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.MemberStatus;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,12 +31,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SystemTest
 class WatchServiceTest {
   private static final String MEGABYTE = "x".repeat(1_000_000);
 
   /** Each event loop has 8 MiB for unsent events, so a message may have 4 MiB. */
   private static final WatchSettings SETTINGS =
-      new WatchSettings(50, 1 << 20, (8L << 20) * ServerSettings.STANDARD.threads(), 200);
+      new WatchSettings(50, 1 << 20, (8L << 20) * TestSettings.SERVER.threads(), 200);
 
   private static RunningMember member;
 
@@ -44,7 +45,7 @@ class WatchServiceTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
-    member = new RunningMember(directory, ServerSettings.STANDARD.with(SETTINGS));
+    member = new RunningMember(directory, TestSettings.SERVER.with(SETTINGS));
   }
 
   @AfterEach
@@ -179,7 +180,7 @@ class WatchServiceTest {
     next(stream);
     next(stream);
     try (GatewayClient gateway =
-        new GatewayClient(List.of(member.address()), ClientSettings.STANDARD)) {
+        new GatewayClient(List.of(member.address()), TestSettings.CLIENT)) {
       MemberStatus status = gateway.status(member.address());
       assertThat(status.watchers()).isPositive();
       assertThat(status.leases()).isEqualTo(member.member.store().view().leases().size());

@@ -1,0 +1,55 @@
+package dev.balsa.server;
+
+import dev.balsa.MemberSettings;
+import dev.balsa.server.client.ClientSettings;
+import dev.balsa.server.grpc.GrpcSettings;
+import dev.balsa.server.watch.WatchSettings;
+import dev.balsa.testing.Await;
+
+/** Settings whose timeouts do not expire during a test, unless the test is about them. */
+public final class TestSettings {
+  /** A timeout that is not the subject of the test. */
+  public static final int LONG_MILLIS = (int) Await.TIMEOUT.toMillis();
+
+  /**
+   * A timeout that the test waits for, but that must not expire during the steps before it, even if
+   * the JVM is paused.
+   */
+  public static final int PAUSE_TOLERANT_MILLIS = 5_000;
+
+  private static final long HEAP_BYTES = 2L << 30;
+
+  /** The limits of a server with a 2 GiB heap and one event loop, regardless of the machine. */
+  public static final ServerSettings SERVER = server();
+
+  public static final ClientSettings CLIENT =
+      new ClientSettings(LONG_MILLIS, LONG_MILLIS, 256 << 20, true);
+
+  /** For a cluster of one, which elects itself without waiting for the election timeout. */
+  static final MemberSettings MEMBER =
+      MemberSettings.STANDARD
+          .with(MemberSettings.STANDARD.consensus().withTimes(60_000, 80))
+          .with(MemberSettings.STANDARD.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
+
+  private TestSettings() {}
+
+  private static ServerSettings server() {
+    ServerSettings base = ServerSettings.forHeap(HEAP_BYTES);
+    WatchSettings watches = base.services().watches();
+    return new ServerSettings(
+            1,
+            base.requests(),
+            base.replies(),
+            base.connections(),
+            new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000),
+            base.rates(),
+            new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0, HEAP_BYTES / 8192),
+            base.services())
+        .with(
+            new WatchSettings(
+                watches.progressIntervalMillis(),
+                watches.watcherBytesMax(),
+                watches.unsentBytesMax(),
+                LONG_MILLIS));
+  }
+}
