@@ -151,7 +151,12 @@ public final class MemberArguments {
 
   /** The bounds of its client port. */
   ServerSettings serverSettings() {
-    return ServerSettings.STANDARD.with(rates.limits()).withHosts(clientPort.hosts());
+    return ServerSettings.STANDARD
+        .withRoomFor(
+            memberSettings.store().commandBytesMax(),
+            memberSettings.node().timeouts().requestTimeoutMillis())
+        .with(rates.limits())
+        .withHosts(clientPort.hosts());
   }
 
   /** Where health checks and metrics have a port of their own. */
