@@ -2,6 +2,8 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.LintTest;
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** Each command in a page or a help text is one that the real command line understands. */
+@LintTest
 class CommandsInTextsTest {
   private static final int COLUMNS = 80;
   private static final Pattern CODE_SPAN = Pattern.compile("(?<!`)`([^`]+)`(?!`)");
@@ -33,6 +36,9 @@ class CommandsInTextsTest {
 
   /** Options of other programs. */
   private static final Set<String> FOREIGN = Set.of("--release");
+
+  /** Building it is expensive, so each test parses all of its commands with one instance. */
+  private final CommandLine commandLine = Main.commandLine("");
 
   @Test
   void everyCommandOfThePagesIsUnderstood() throws IOException {
@@ -133,7 +139,7 @@ class CommandsInTextsTest {
    * @param mention whether it may leave out what a sentence about a command leaves out
    * @return how many commands it was
    */
-  private static int check(Path page, String line, boolean mention, List<String> wrong) {
+  private int check(Path page, String line, boolean mention, List<String> wrong) {
     List<String> words = new ArrayList<>();
     Matcher matcher = WORD.matcher(line.strip().replaceFirst("^\\$ ", ""));
     while (matcher.find()) {
@@ -154,7 +160,7 @@ class CommandsInTextsTest {
       return 1;
     }
     try {
-      Main.commandLine("").parseArgs(words.toArray(String[]::new));
+      commandLine.parseArgs(words.toArray(String[]::new));
     } catch (MissingParameterException missing) {
       if (!partial) {
         wrong.add(page.getFileName() + ": " + line.strip() + ": " + missing.getMessage());
@@ -180,9 +186,9 @@ class CommandsInTextsTest {
     return command.getUsageMessage(Ansi.OFF);
   }
 
-  private static Set<CommandLine> all() {
+  private Set<CommandLine> all() {
     Set<CommandLine> all = new LinkedHashSet<>();
-    collect(Main.commandLine(""), all);
+    collect(commandLine, all);
     return all;
   }
 
@@ -193,10 +199,7 @@ class CommandsInTextsTest {
   }
 
   private static List<Path> pages() throws IOException {
-    Path root = Path.of("").toAbsolutePath();
-    while (!Files.exists(root.resolve("mvnw"))) {
-      root = root.getParent();
-    }
+    Path root = Sources.root();
     List<Path> pages = new ArrayList<>();
     for (Path folder : List.of(root, root.resolve("docs"), root.resolve("docs/decisions"))) {
       try (Stream<Path> files = Files.list(folder)) {

@@ -3,6 +3,7 @@ package dev.balsa.cli.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.Run;
+import dev.balsa.server.json.JsonValue;
 import dev.balsa.simulator.FailedSeed;
 import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Simulation.Campaign;
@@ -12,6 +13,7 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+/** Uses seeds 10 and 11 because their runs are short. */
 @SuppressWarnings("NullAway.Init")
 class SimulateCommandTest {
   private static final FailedSeed BROKEN = new FailedSeed(7, "some property", "some detail");
@@ -22,15 +24,15 @@ class SimulateCommandTest {
 
   @BeforeAll
   static void play() throws InterruptedException {
-    report = new Campaign(new Options(1, 6, 1)).run((soFar, failed) -> {});
+    report = new Campaign(new Options(1, 11, 1)).run((soFar, failed) -> {});
   }
 
   @Test
   void playsSeedsAndAddsThemUp() {
-    Run run = Run.of("simulate", "--seeds", "2", "--from", "5", "--threads", "1");
+    Run run = Run.of("simulate", "--seeds", "2", "--from", "10", "--threads", "1");
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
-        .startsWith("Playing seeds 5 to 6, 1 at a time")
+        .startsWith("Playing seeds 10 to 11, 1 at a time")
         .contains("2 seeds, 0 failed; ", " cluster-hours, ", " operations checked, ", " events/s");
     assertThat(run.err()).as("no bar where no terminal is").isEmpty();
   }
@@ -40,32 +42,37 @@ class SimulateCommandTest {
     assertThat(firstSeed()).isNotEqualTo(firstSeed());
   }
 
-  private static String firstSeed() {
-    Run run = Run.of("simulate", "--seeds", "1", "--json");
+  /** Ignores whether the seed passes: it is random, and the test's result must not be. */
+  private static long firstSeed() {
+    return JsonValue.parse(Run.of("simulate", "--seeds", "1", "--json").out()).get("from").number();
+  }
+
+  @Test
+  void printsTheTotalsAsJson() {
+    Run run = Run.of("simulate", "--seeds", "1", "--from", "11", "--json");
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
         .startsWith("{\"seeds\":1,\"failed\":0,")
         .contains("\"interrupted\":false", "\"failures\":[]");
-    return run.out().replaceFirst("(?s).*\"from\":(\\d+).*", "$1");
   }
 
   @Test
   void replaysASeedWithEveryTurn() {
-    Run run = Run.of("simulate", "--seed", "5");
+    Run run = Run.of("simulate", "--seed", "11");
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
-        .startsWith("Plan[seed=5,")
-        .contains(" member 1 ", "seed 5 ends at ", "seed 5 holds.");
-    assertThat(Run.of("simulate", "--seed", "5").out()).isEqualTo(run.out());
-    assertThat(Run.of("simulate", "--seed", "5", "--json").out().strip())
-        .isEqualTo("{\"seed\":5,\"holds\":true}");
+        .startsWith("Plan[seed=11,")
+        .contains(" member 1 ", "seed 11 ends at ", "seed 11 holds.");
+    assertThat(Run.of("simulate", "--seed", "11").out()).isEqualTo(run.out());
+    assertThat(Run.of("simulate", "--seed", "11", "--json").out().strip())
+        .isEqualTo("{\"seed\":11,\"holds\":true}");
   }
 
   @Test
   void hasNothingToShrinkWhereASeedHolds() {
-    Run run = Run.of("simulate", "--shrink", "5");
+    Run run = Run.of("simulate", "--shrink", "11");
     assertThat(run.code()).isZero();
-    assertThat(run.out()).isEqualTo("seed 5 holds." + System.lineSeparator());
+    assertThat(run.out()).isEqualTo("seed 11 holds." + System.lineSeparator());
   }
 
   @Test
@@ -98,6 +105,6 @@ class SimulateCommandTest {
   }
 
   private SimulateProgress progress(boolean json, boolean terminal) {
-    return new SimulateProgress(2, 6, new PrintWriter(out), new PrintWriter(err), json, terminal);
+    return new SimulateProgress(2, 11, new PrintWriter(out), new PrintWriter(err), json, terminal);
   }
 }
