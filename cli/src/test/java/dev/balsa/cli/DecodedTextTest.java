@@ -2,13 +2,13 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,22 +33,27 @@ class DecodedTextTest {
   }
 
   @Test
+  @SystemTest
   void withoutAUtf8LocaleTextsOutsideAsciiAreRefusedAndNoFolderIsMade() throws Exception {
-    assertThat(underC(folder, "set", "name", "café"))
+    // The shell produces the UTF-8 bytes, because this JVM's locale may not be able to.
+    assertThat(underC("exec \"$@\" \"$(printf 'caf\\303\\251')\"", "set", "name"))
         .startsWith("2\n")
         .contains("cannot be read", "Nothing was done");
-    Path named = Files.createDirectory(folder.resolve("ü"));
-    assertThat(underC(named, "log", "cat", "data")).startsWith("2\n").contains("of this folder");
-    assertThat(underC(named, "--help")).startsWith("0\n").contains("Usage: balsa");
+    String inNamed = "d=$(printf '\\303\\274'); mkdir -p \"$d\" && cd \"$d\" && exec \"$@\"";
+    assertThat(underC(inNamed, "log", "cat", "data")).startsWith("2\n").contains("of this folder");
+    assertThat(underC(inNamed, "--help")).startsWith("0\n").contains("Usage: balsa");
     try (var files = Files.list(folder)) {
-      assertThat(files).containsExactly(named);
+      assertThat(files).hasSize(1);
     }
   }
 
-  /** Exit code and output of a process that has no UTF-8 locale. */
-  private static String underC(Path workingFolder, String... arguments)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
+  /**
+   * Returns the exit code and output of a process that has no UTF-8 locale.
+   *
+   * @param script a shell script that gets the command line as its arguments
+   */
+  private String underC(String script, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh"));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-cp");
     command.add(
@@ -56,10 +61,10 @@ class DecodedTextTest {
     command.add(Main.class.getName());
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.directory(workingFolder.toFile()).environment().put("LC_ALL", "C");
+    builder.directory(folder.toFile()).environment().put("LC_ALL", "C");
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    Await.result(process.onExit());
     return process.exitValue() + "\n" + output;
   }
 }

@@ -2,25 +2,32 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.process.PortOwner;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DoctorCommandTest {
+  private static final int BASE_PORT = reserveBasePort();
+
   @TempDir Path folder;
 
-  /** A base port for a lab of one node with two free ports. */
-  private static int freeBase() throws IOException {
+  /** Reserves ports until two of them are as far apart as a node's peer and client ports. */
+  private static int reserveBasePort() {
+    Set<Integer> reserved = new HashSet<>();
     while (true) {
-      int port = Fixture.freePorts(1).getFirst();
-      if (port <= 64_000 && PortOwner.free(port) && PortOwner.free(port + 1000)) {
-        return port;
+      int port = Ports.reserve();
+      if (reserved.contains(port - Layout.CLIENT_PORT_OFFSET)) {
+        return port - Layout.CLIENT_PORT_OFFSET;
       }
+      reserved.add(port);
     }
   }
 
@@ -35,7 +42,7 @@ class DoctorCommandTest {
 
   @Test
   void lc01AFitMachineIsReady() throws IOException {
-    Run run = doctor(folder, freeBase());
+    Run run = doctor(folder, BASE_PORT);
     assertThat(run.code()).as(run.out()).isZero();
     assertThat(run.out())
         .contains(
@@ -56,7 +63,7 @@ class DoctorCommandTest {
 
   @Test
   void aBusyPortIsNotReady() throws IOException {
-    int base = freeBase();
+    int base = BASE_PORT;
     try (ServerSocket busy = new ServerSocket(base, 1, InetAddress.getLoopbackAddress())) {
       Run run = doctor(folder, base);
       assertThat(run.code()).isEqualTo(2);
@@ -68,14 +75,14 @@ class DoctorCommandTest {
   @Test
   void aFolderThatIsAFileIsNotReady() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "x");
-    Run run = doctor(file, freeBase());
+    Run run = doctor(file, BASE_PORT);
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out()).contains("cannot write here").contains("Not ready: see disk.");
   }
 
   @Test
   void jsonHasTheVerdict() throws IOException {
-    Run run = doctor(folder, freeBase(), "--json");
+    Run run = doctor(folder, BASE_PORT, "--json");
     assertThat(run.out())
         .startsWith(
             "{\"ready\":true,\"verdict\":\"Ready: nodes can run"

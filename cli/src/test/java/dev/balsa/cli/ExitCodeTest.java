@@ -3,6 +3,7 @@ package dev.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Sources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,11 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ExitCodeTest {
   static Path docs() {
-    Path path = Path.of("").toAbsolutePath();
-    while (!Files.exists(path.resolve("mvnw"))) {
-      path = path.getParent();
-    }
-    return path.resolve("docs");
+    return Sources.root().resolve("docs");
   }
 
   @Test

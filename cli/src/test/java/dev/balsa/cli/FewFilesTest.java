@@ -2,7 +2,8 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.script.Poll;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that may open few files, among clients that connect and ask nothing. */
+@SystemTest
 class FewFilesTest {
-  private static final int PATIENCE_MILLIS = 120_000;
 
   /** The jar of the program is one file; a class path may have many. */
   private static final int FILES_MAX =
@@ -35,7 +36,7 @@ class FewFilesTest {
     List<SpawnedMember> members =
         SpawnedMember.cluster(1, "ulimit -n " + FILES_MAX, folder, SpawnedMember.Console.FILE);
     try (SpawnedMember member = members.getFirst()) {
-      Poll.millisUntil("a write", PATIENCE_MILLIS, () -> set(member, "first", "value") == 0);
+      Await.until("a write", () -> set(member, "first", "value") == 0);
       int clientPort = Integer.parseInt(member.endpoint().replaceAll(".*:", ""));
       for (int i = 0; i < IDLE_CLIENTS; i++) {
         idle.add(new Socket(InetAddress.getLoopbackAddress(), clientPort));
@@ -44,8 +45,7 @@ class FewFilesTest {
       String megabyte = "x".repeat(1_000_000);
       for (int i = 0; i < WRITES; i++) {
         int write = i;
-        Poll.millisUntil(
-            "write " + i, PATIENCE_MILLIS, () -> set(member, "key" + write % 4, megabyte) == 0);
+        Await.until("write " + i, () -> set(member, "key" + write % 4, megabyte) == 0);
         assertThat(member.isAlive()).as(printed()).isTrue();
       }
       assertThat(printed()).contains("connections at a time, not 4096", "ulimit -n");
@@ -57,7 +57,7 @@ class FewFilesTest {
   }
 
   private static int set(SpawnedMember member, String key, String value) {
-    return Run.of("set", "--endpoints", member.endpoint(), key, value).code();
+    return Run.client("set", "--endpoints", member.endpoint(), key, value).code();
   }
 
   private String printed() throws IOException {

@@ -1,11 +1,9 @@
 package dev.balsa.cli;
 
+import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.cli.member.MemberArguments;
-import dev.balsa.cli.member.MemberRun;
 import dev.balsa.server.process.MemberProcess;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.balsa.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +21,11 @@ public final class Fixture implements AutoCloseable {
     this.process = process;
   }
 
-  public static Fixture start(Path directory, String... more) throws IOException {
-    List<Integer> ports = freePorts(2);
+  public static Fixture start(Path directory, String... more) {
+    List<Integer> ports = Ports.reserve(2);
     List<String> options = new ArrayList<>(options(directory, ports));
     options.addAll(List.of(more));
-    return new Fixture(directory, ports, MemberRun.start(arguments(options)));
+    return new Fixture(directory, ports, InProcessMember.start(options));
   }
 
   /** What the command line makes of options. */
@@ -49,21 +47,6 @@ public final class Fixture implements AutoCloseable {
         directory.toString());
   }
 
-  /** Free ports; all are held at once, so that they differ. */
-  public static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      return sockets.stream().map(ServerSocket::getLocalPort).toList();
-    } finally {
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
-    }
-  }
-
   String endpoint() {
     return "127.0.0.1:" + ports.get(1);
   }
@@ -72,7 +55,7 @@ public final class Fixture implements AutoCloseable {
   public Run run(String command, String... rest) {
     List<String> line = new ArrayList<>(List.of(command, "--endpoints", endpoint()));
     line.addAll(List.of(rest));
-    return Run.of(line.toArray(String[]::new));
+    return Run.client(line.toArray(String[]::new));
   }
 
   @Override

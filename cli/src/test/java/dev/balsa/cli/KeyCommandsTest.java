@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.client.KeyValueFormat;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reading and writing over the client port of a real member. */
+@SystemTest
 class KeyCommandsTest {
   @TempDir static Path folder;
   private static Fixture fixture;
@@ -93,9 +96,9 @@ class KeyCommandsTest {
 
   @Test
   void statusShowsEveryNodeAndWhoDoesNotAnswer() throws IOException {
-    String silent = "127.0.0.1:" + Fixture.freePorts(1).getFirst();
+    String silent = "127.0.0.1:" + Ports.reserve();
     fixture.run("set", "s", "v");
-    Run run = Run.of("status", "--endpoints", fixture.endpoint() + "," + silent);
+    Run run = Run.client("status", "--endpoints", fixture.endpoint() + "," + silent);
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out().lines())
         .satisfiesExactly(
@@ -104,8 +107,8 @@ class KeyCommandsTest {
                 assertThat(leader).matches(fixture.endpoint() + "  1 +leader +1 +1 .* 0 ms ago"),
             other -> assertThat(other).matches(silent + "  - +Connection refused"));
     String url = "http://" + fixture.endpoint() + "/";
-    assertThat(Run.of("status", "--endpoints", url).out()).contains(fixture.endpoint());
-    Run json = Run.of("status", "--json", "--endpoints", fixture.endpoint() + "," + silent);
+    assertThat(Run.client("status", "--endpoints", url).out()).contains(fixture.endpoint());
+    Run json = Run.client("status", "--json", "--endpoints", fixture.endpoint() + "," + silent);
     assertThat(json.out().lines())
         .satisfiesExactly(
             one ->
@@ -116,7 +119,7 @@ class KeyCommandsTest {
 
   @Test
   void nobodyThereEndsWith7() throws IOException {
-    String silent = "127.0.0.1:" + Fixture.freePorts(1).getFirst();
+    String silent = "127.0.0.1:" + Ports.reserve();
     for (String[] line :
         new String[][] {
           {"get", "--endpoints", silent, "x"},
@@ -146,7 +149,8 @@ class KeyCommandsTest {
                   throw new UncheckedIOException(gone);
                 }
               });
-      Run run = Run.of("set", "--endpoints", "127.0.0.1:" + server.getLocalPort(), "key", "value");
+      Run run =
+          Run.client("set", "--endpoints", "127.0.0.1:" + server.getLocalPort(), "key", "value");
       cutter.join();
       assertThat(run.code()).isEqualTo(8);
       assertThat(run.err())

@@ -18,6 +18,7 @@ import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,6 +155,7 @@ class LogCommandsTest {
   }
 
   @Test
+  @SystemTest
   void theLogOfARunningMemberCanBeRead() throws IOException {
     try (Fixture fixture = Fixture.start(folder.resolve("live"))) {
       for (int i = 0; i < 5; i++) {

@@ -3,6 +3,7 @@ package dev.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.testing.SystemTest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Balsa's own commands against a member with authentication. */
+@SystemTest
 final class LoginTest {
   @Test
   void commandsLogInWithUser(@TempDir Path directory) throws Exception {

@@ -2,17 +2,17 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +34,7 @@ class MainTest {
   @Test
   void aLogLineHasItsDate() {
     ZonedDateTime time = ZonedDateTime.of(2026, 3, 9, 7, 5, 2, 3_000_000, ZoneOffset.UTC);
-    assertThat(String.format(Main.LOG_FORMAT, time, "", "", "WARNING", "text"))
+    assertThat(String.format(Locale.ROOT, Main.LOG_FORMAT, time, "", "", "WARNING", "text"))
         .isEqualTo("2026-03-09 07:05:02.003 WARNING text%n".formatted());
   }
 
@@ -149,7 +149,7 @@ class MainTest {
 
   @Test
   void debugShowsWhereAnErrorComesFrom() throws Exception {
-    String endpoint = "127.0.0.1:" + closedPort();
+    String endpoint = "127.0.0.1:" + Ports.reserve();
     assertThat(Run.of("get", "--endpoints", endpoint, "x").err()).doesNotContain("\tat ");
     Run run = Run.of("get", "--debug", "--endpoints", endpoint, "x");
     assertThat(run.code()).isEqualTo(7);
@@ -165,6 +165,7 @@ class MainTest {
   }
 
   @Test
+  @SystemTest
   void clientCommandsLoadNeitherNettyNorProtobufNorTheLab() throws Exception {
     Path log = folder.resolve("classes");
     Process process =
@@ -178,12 +179,12 @@ class MainTest {
                     Main.class.getName(),
                     "get",
                     "--endpoints",
-                    "127.0.0.1:" + closedPort(),
+                    "127.0.0.1:" + Ports.reserve(),
                     "x"))
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("out").toFile())
             .start();
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    Await.result(process.onExit());
     assertThat(Files.readString(folder.resolve("out"))).contains("balsa faq nobody-answers");
     assertThat(process.exitValue()).isEqualTo(7);
     String classes = Files.readString(log);
@@ -197,12 +198,6 @@ class MainTest {
             "dev.balsa.simulator.",
             "tools.jackson.")) {
       assertThat(classes).doesNotContain(" " + packageName);
-    }
-  }
-
-  private static int closedPort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

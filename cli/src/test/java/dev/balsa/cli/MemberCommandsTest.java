@@ -3,11 +3,16 @@ package dev.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.cli.member.MemberRun;
+import dev.balsa.core.HardState;
+import dev.balsa.node.RaftNode;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberProcess;
-import java.io.IOException;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,12 +20,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members come, move up, lead and leave by the command line. */
+@SystemTest
 class MemberCommandsTest {
   private static final int SIZE = 4;
 
@@ -28,11 +33,11 @@ class MemberCommandsTest {
 
   /** Members with their client ports, in this process. */
   private final class Group implements AutoCloseable {
-    private final List<Integer> ports = Fixture.freePorts(2 * SIZE);
+    private final List<Integer> ports = Ports.reserve(2 * SIZE);
     private final Map<Long, MemberProcess> running = new TreeMap<>();
 
     /** With options for the last one. */
-    Group(String... ofTheLast) throws IOException {
+    Group(String... ofTheLast) {
       for (long id = 1; id < SIZE; id++) {
         start(id, SIZE - 1, id == SIZE - 1 ? ofTheLast : new String[0]);
       }
@@ -55,7 +60,7 @@ class MemberCommandsTest {
                   "--data-dir",
                   folder.resolve("member" + id).toString()));
       options.addAll(List.of(more));
-      MemberProcess process = MemberRun.start(Fixture.arguments(options));
+      MemberProcess process = InProcessMember.start(options);
       running.put(id, process);
       return process;
     }
@@ -74,7 +79,7 @@ class MemberCommandsTest {
       line.add("--endpoints");
       line.add(running.keySet().stream().map(this::client).collect(Collectors.joining(",")));
       line.addAll(List.of(more));
-      return Run.of(line.toArray(String[]::new));
+      return Run.client(line.toArray(String[]::new));
     }
 
     @Override
@@ -94,7 +99,7 @@ class MemberCommandsTest {
       JsonValue members = JsonValue.parse(group.run("members", "--json").out());
       assertThat(members.get("members").elements()).hasSize(4);
       assertThat(members.get("changing").isTrue()).isFalse();
-      assertThat(Run.of("get", "k", "--endpoints", group.client(4)).out()).isEqualTo("v\n");
+      assertThat(Run.client("get", "k", "--endpoints", group.client(4)).out()).isEqualTo("v\n");
 
       assertThat(group.run("snapshot").out()).contains("is being written");
 
@@ -135,7 +140,7 @@ class MemberCommandsTest {
       group.start(3, SIZE - 1, "--rejoin");
       Run added = group.run("member add 3 " + group.peer(3));
       assertThat(added.code()).as(added.err()).isZero();
-      assertThat(Run.of("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
+      assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
     }
   }
 
@@ -145,7 +150,7 @@ class MemberCommandsTest {
       assertThat(group.run("set", "k", "v").code()).isZero();
       assertThat(group.run("status").out())
           .containsPattern(group.client(3) + " +3 +[a-z-]+ \\(witness\\)( +\\S+){5} +- ");
-      Run asked = Run.of("get", "k", "--endpoints", group.client(3));
+      Run asked = Run.client("get", "k", "--endpoints", group.client(3));
       assertThat(asked.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
       assertThat(asked.err()).contains("member 3 is a witness");
       assertThat(group.run("explain").out()).contains("This member is a witness");
@@ -156,7 +161,7 @@ class MemberCommandsTest {
   void whoHasLostItsDataComesBackByItself() throws Exception {
     try (Group group = new Group()) {
       assertThat(group.run("set", "k", "v").code()).isZero();
-      assertThat(Run.of("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
+      assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
       group.running.remove(3L).close();
       for (String slot : List.of("identity.a", "identity.b")) {
         Files.delete(folder.resolve("member3").resolve(slot));
@@ -164,17 +169,17 @@ class MemberCommandsTest {
       Throwable refused = catchThrowable(() -> group.start(3, SIZE - 1));
       assertThat(Failure.of(refused).code()).isEqualTo(ExitCode.DAMAGED);
 
-      group.start(3, SIZE - 1, "--rejoin");
+      RaftNode third = group.start(3, SIZE - 1, "--rejoin").member().raftNode();
       assertThat(group.run("explain").out()).contains("rejoins as 3~");
+      // This wait is long, and polling the node is much cheaper than running a command.
+      Await.until("member 3 is admitted", () -> third.status().leader() != HardState.NONE);
+      Await.until(
+          "member 3 votes again",
+          () -> group.run("members").out().matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+\n"));
       Run back = group.run("members");
-      long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-      while (!back.out().matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+\n")
-          && System.nanoTime() < deadlineNanos) {
-        back = group.run("members");
-      }
       assertThat(back.out()).containsPattern("3~[0-9a-f]{8} +voter +" + group.peer(3));
       assertThat(back.out().lines()).hasSize(4);
-      assertThat(Run.of("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
+      assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
       group.run("transfer", "1"); // refused if it leads already
       Run removed = group.run("member remove 3");
       assertThat(removed.code()).as(removed.err()).isZero();
@@ -191,14 +196,14 @@ class MemberCommandsTest {
       assertThat(status.code()).as(status.err()).isZero();
       // Whether it can be done is not for a follower to say.
       String[] twice = {"member", "add", "2", group.peer(2), "--endpoints"};
-      Run follower = Run.of(with(twice, group.client(1)));
+      Run follower = Run.client(with(twice, group.client(1)));
       assertThat(follower.code()).isEqualTo(7);
       assertThat(follower.err())
           .contains(group.client(1) + ": balsa: member 1 does not lead; ask member 2, which does");
-      Run followed = Run.of(with(twice, group.client(1) + "," + group.client(2)));
+      Run followed = Run.client(with(twice, group.client(1) + "," + group.client(2)));
       assertThat(followed.code()).isEqualTo(1);
       assertThat(followed.err()).contains("member 2 is a voter already");
-      Run transferred = Run.of("transfer", "3", "--endpoints", group.client(1));
+      Run transferred = Run.client("transfer", "3", "--endpoints", group.client(1));
       assertThat(transferred.code()).isEqualTo(7);
       assertThat(transferred.err()).contains("ask member 2, which does");
     }
@@ -214,7 +219,7 @@ class MemberCommandsTest {
   void aCommandThatEndsBeforeItsChangeSaysThatTheChangeGoesOn() throws Exception {
     try (Group group = new Group()) {
       assertThat(group.run("set", "k", "v").code()).isZero();
-      Run late = group.run("member add 4 " + group.peer(4), "--timeout", "1");
+      Run late = group.run("member add 4 " + group.peer(4), "--timeout", "5");
       assertThat(late.code()).isEqualTo(8);
       assertThat(late.err()).contains("it goes on: 'balsa members' shows it");
       assertThat(group.run("explain").out()).contains("Member 4 has not answered this leader");
@@ -222,6 +227,7 @@ class MemberCommandsTest {
       List<String> line = new ArrayList<>(SpawnedMember.java(folder));
       line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));
       line.add(group.client(1) + "," + group.client(2) + "," + group.client(3));
+      line.add("--timeout=" + Await.TIMEOUT.toSeconds());
       Path output = folder.resolve("interrupted");
       Process process =
           new ProcessBuilder(line)
@@ -229,9 +235,11 @@ class MemberCommandsTest {
               .redirectOutput(output.toFile())
               .start();
       try {
-        while (process.isAlive() && !group.run("members").out().contains("5 ")) {}
+        Await.until(
+            "the change has begun",
+            () -> !process.isAlive() || group.run("members").out().contains("5 "));
         process.destroy();
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        Await.result(process.onExit());
         assertThat(output).content().contains("it goes on: 'balsa members' shows it");
       } finally {
         process.destroyForcibly();

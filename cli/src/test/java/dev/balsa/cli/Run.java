@@ -1,7 +1,10 @@
 package dev.balsa.cli;
 
+import dev.balsa.testing.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -12,6 +15,15 @@ import picocli.CommandLine.Help.Ansi;
  * @param err what went to stderr
  */
 public record Run(int code, String out, String err) {
+  /** Runs a client command with a long timeout, unless the arguments specify one. */
+  public static Run client(String... args) {
+    List<String> line = new ArrayList<>(List.of(args));
+    if (line.stream().noneMatch(word -> word.startsWith("--timeout"))) {
+      line.add("--timeout=" + Await.TIMEOUT.toSeconds());
+    }
+    return of(line.toArray(String[]::new));
+  }
+
   public static Run of(String... args) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();

@@ -12,6 +12,9 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.GatewayException;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member with a heap of 64 MiB, as a process of its own. */
+@SystemTest
 class SmallHeapTest {
   private static final int VALUE_BYTES = 200_000;
 
@@ -33,8 +37,8 @@ class SmallHeapTest {
   private final int peerPort;
   private final int clientPort;
 
-  SmallHeapTest() throws IOException {
-    List<Integer> ports = Fixture.freePorts(2);
+  SmallHeapTest() {
+    List<Integer> ports = Ports.reserve(2);
     peerPort = ports.getFirst();
     clientPort = ports.getLast();
   }
@@ -116,9 +120,10 @@ class SmallHeapTest {
   }
 
   private GatewayClient client() {
+    int timeoutMillis = (int) Await.TIMEOUT.toMillis();
     return new GatewayClient(
         List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort)),
-        ClientSettings.STANDARD);
+        new ClientSettings(timeoutMillis, timeoutMillis, 256 << 20, true));
   }
 
   /** Starts the member and waits until it says that it runs. */
@@ -127,6 +132,7 @@ class SmallHeapTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",
+                "-XX:ActiveProcessorCount=2",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",

@@ -1,5 +1,7 @@
 package dev.balsa.cli;
 
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,7 +40,7 @@ final class SpawnedMember implements AutoCloseable {
   static List<SpawnedMember> cluster(
       int size, String surroundings, Path folder, Console console, String... options)
       throws IOException {
-    List<Integer> ports = Fixture.freePorts(2 * size);
+    List<Integer> ports = Ports.reserve(2 * size);
     String members =
         IntStream.range(0, size)
             .mapToObj(i -> (i + 1) + "=127.0.0.1:" + ports.get(i))
@@ -77,6 +79,7 @@ final class SpawnedMember implements AutoCloseable {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-Xmx128m",
+        "-XX:ActiveProcessorCount=2",
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
         "-cp",
@@ -128,14 +131,11 @@ final class SpawnedMember implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Sends SIGTERM; answers whether the process has ended within so many seconds. */
-  boolean endsWithin(int seconds) throws InterruptedException {
-    process.destroy();
-    return process.waitFor(seconds, TimeUnit.SECONDS);
-  }
-
-  int exitCode() {
-    return process.exitValue();
+  /** Sends SIGTERM, waits for the process to exit and returns its exit code. */
+  int terminate() throws ExecutionException {
+    // Process.destroy() would also close the pipes, which would unblock a write to a full one.
+    process.toHandle().destroy();
+    return Await.result(process.onExit()).exitValue();
   }
 
   @Override

@@ -2,9 +2,11 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.cli.member.MemberRun;
+import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberProcess;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,13 +48,14 @@ class TlsCommandsTest {
   }
 
   @Test
+  @SystemTest
   void aKeyIsWrittenAndReadOverTls() throws IOException {
     Run made = cert();
     assertThat(made.code()).as(made.err()).isZero();
     assertThat(made.out()).contains("balsa://tls%20test/member/1");
-    List<Integer> ports = Fixture.freePorts(2);
+    List<Integer> ports = Ports.reserve(2);
     String endpoint = "127.0.0.1:" + ports.get(1);
-    try (MemberProcess process = MemberRun.start(Fixture.arguments(secured(ports)))) {
+    try (MemberProcess process = InProcessMember.start(secured(ports))) {
       assertThat(process).isNotNull();
       String[] tls = {
         "--endpoints",
@@ -64,17 +67,17 @@ class TlsCommandsTest {
         "--key",
         path("client.key")
       };
-      Run set = Run.of(line("set", tls, "greeting", "hello"));
+      Run set = Run.client(line("set", tls, "greeting", "hello"));
       assertThat(set.code()).as(set.err()).isZero();
-      Run get = Run.of(line("get", tls, "greeting"));
+      Run get = Run.client(line("get", tls, "greeting"));
       assertThat(get.out()).contains("hello");
 
-      Run nameless = Run.of("get", "--endpoints", endpoint, "--cacert", path("ca.crt"), "a");
+      Run nameless = Run.client("get", "--endpoints", endpoint, "--cacert", path("ca.crt"), "a");
       assertThat(nameless.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
-      Run plain = Run.of("get", "--endpoints", endpoint, "greeting");
+      Run plain = Run.client("get", "--endpoints", endpoint, "greeting");
       assertThat(plain.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
       Run untrusting =
-          Run.of(
+          Run.client(
               "get", "--endpoints", "localhost:" + ports.get(1), "--cert", path("client.crt"), "a");
       assertThat(untrusting.code()).isEqualTo(ExitCode.USAGE.number());
       assertThat(untrusting.err()).contains("--cert and --key need --cacert");
@@ -109,7 +112,7 @@ class TlsCommandsTest {
 
   @Test
   void portsThatOthersCanReachEndWith9() throws IOException {
-    List<String> options = Fixture.options(folder.resolve("data"), Fixture.freePorts(2));
+    List<String> options = Fixture.options(folder.resolve("data"), Ports.reserve(2));
     Run peers = node(options, "--listen", "0.0.0.0:0");
     assertThat(peers.code()).as(peers.err()).isEqualTo(9);
     assertThat(peers.err())
@@ -126,7 +129,7 @@ class TlsCommandsTest {
 
   @Test
   void optionsOfTlsGoTogether() throws IOException {
-    List<String> options = Fixture.options(folder.resolve("data"), Fixture.freePorts(2));
+    List<String> options = Fixture.options(folder.resolve("data"), Ports.reserve(2));
     assertThat(node(options, "--peer-cert-file", "a").err())
         .contains("--peer-cert-file, --peer-key-file and --peer-trusted-ca-file go together");
     assertThat(node(options, "--cert-file", "a").err())

@@ -2,7 +2,8 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.script.Poll;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -14,12 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with standard output and error on full pipes that are never read. */
+@SystemTest
 class UnreadConsoleTest {
   /** As much as a pipe of Linux holds, into both. */
   private static final String FULL_PIPES = "head -c 65536 /dev/zero; head -c 65536 /dev/zero >&2";
-
-  private static final int PATIENCE_MILLIS = 120_000;
-  private static final int END_SECONDS = 8;
 
   @TempDir Path folder;
   private List<SpawnedMember> members = List.of();
@@ -30,21 +29,19 @@ class UnreadConsoleTest {
   }
 
   @Test
-  void threeMembersElectALeaderWriteAndEndInTime() throws Exception {
+  void threeMembersElectALeaderWriteAndTerminate() throws Exception {
     members = SpawnedMember.cluster(3, FULL_PIPES, folder, SpawnedMember.Console.UNREAD);
     for (SpawnedMember member : members) {
       // Each of them has something to say of this.
-      Poll.millisUntil("a refused stranger", PATIENCE_MILLIS, () -> isRefused(member.peerPort()));
+      Await.until("a refused stranger", () -> isRefused(member.peerPort()));
     }
     for (SpawnedMember member : members) {
-      Poll.millisUntil(
+      Await.until(
           "a write at " + member.endpoint(),
-          PATIENCE_MILLIS,
-          () -> Run.of("set", "--endpoints", member.endpoint(), "key", "value").code() == 0);
+          () -> Run.client("set", "--endpoints", member.endpoint(), "key", "value").code() == 0);
     }
     for (SpawnedMember member : members) {
-      assertThat(member.endsWithin(END_SECONDS)).as("ends after SIGTERM").isTrue();
-      assertThat(member.exitCode()).isEqualTo(128 + 15);
+      assertThat(member.terminate()).isEqualTo(128 + 15);
     }
   }
 

@@ -8,9 +8,12 @@ import dev.balsa.Machine;
 import dev.balsa.backup.Backups;
 import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
+import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,11 +62,16 @@ class BackupCommandsTest {
   }
 
   @Test
+  @SystemTest
   void aRunningProgramWithItsOwnStateMachineIsRestoredAsALargerCluster() throws Exception {
-    List<String> at = Fixture.freePorts(3).stream().map(port -> "127.0.0.1:" + port).toList();
+    List<String> at = Ports.reserve(3).stream().map(port -> "127.0.0.1:" + port).toList();
     long revision;
     try (Balsa former =
-        Balsa.cluster(at.get(0)).machine(Sum::new).directory(folder.resolve("data")).start(1)) {
+        Balsa.cluster(at.get(0))
+            .settings(InProcessMember.SETTINGS)
+            .machine(Sum::new)
+            .directory(folder.resolve("data"))
+            .start(1)) {
       former.machine(Sum.class).apply(1L);
       former.raftNode().takeSnapshot().get();
       former.machine(Sum.class).apply(10L);
@@ -72,7 +80,8 @@ class BackupCommandsTest {
       done("backup", path("backup"), "--data-dir", path("data"));
       former.machine(Sum.class).apply(100L);
     }
-    Cluster cluster = Balsa.cluster(at.get(1), at.get(2)).machine(Sum::new);
+    Cluster cluster =
+        Balsa.cluster(at.get(1), at.get(2)).settings(InProcessMember.SETTINGS).machine(Sum::new);
     done(
         "restore",
         path("backup"),
@@ -93,6 +102,7 @@ class BackupCommandsTest {
   }
 
   @Test
+  @SystemTest
   void aMistakeIsUndoneAndAnImportKeepsIt() throws IOException {
     long last;
     try (Fixture member = Fixture.start(folder.resolve("data"))) {
@@ -142,7 +152,7 @@ class BackupCommandsTest {
         "does not answer",
         "import",
         "--from",
-        "127.0.0.1:" + Fixture.freePorts(1).getFirst(),
+        "127.0.0.1:" + Ports.reserve(),
         target);
     assertThat(folder.resolve("new")).doesNotExist();
   }

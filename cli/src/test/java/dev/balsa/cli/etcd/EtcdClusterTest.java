@@ -20,17 +20,16 @@ import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import java.io.IOException;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(180)
+@SystemTest
 class EtcdClusterTest {
   private static final String EXISTING = "--initial-cluster-state=existing";
 
@@ -40,7 +39,7 @@ class EtcdClusterTest {
   private EtcdFixture c;
 
   @BeforeEach
-  void choosePorts() throws IOException {
+  void choosePorts() {
     List<EtcdFixture> all = EtcdFixture.of(folder, 3);
     a = all.get(0);
     b = all.get(1);
@@ -171,17 +170,16 @@ class EtcdClusterTest {
     a.add(b.peerUrl(), false);
     b.start(EXISTING, initialCluster(a, b)).ready();
     a.put("k", "in the snapshot");
-    assertThat(Run.of("snapshot", endpoint, "--timeout=60").code()).isZero();
+    assertThat(Run.client("snapshot", endpoint).code()).isZero();
     a.put("k", "in the log");
     b.close();
     a.close();
 
     a.start();
-    assertThat(Run.of("get", "--serializable", endpoint, "--timeout=3", "k").out()).isEmpty();
+    assertThat(Run.client("get", "--serializable", endpoint, "--timeout=3", "k").out()).isEmpty();
 
     b.start().ready();
-    assertThat(Run.of("get", "--serializable", endpoint, "--timeout=60", "k").out())
-        .contains("in the log");
+    assertThat(Run.client("get", "--serializable", endpoint, "k").out()).contains("in the log");
   }
 
   @Test

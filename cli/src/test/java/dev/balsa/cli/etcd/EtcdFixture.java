@@ -2,8 +2,8 @@ package dev.balsa.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
+import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.etcd.rpc.Member;
 import dev.balsa.etcd.rpc.MemberAddRequest;
 import dev.balsa.etcd.rpc.MemberAddResponse;
@@ -13,6 +13,8 @@ import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.process.MemberProcess;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A member in this process that is started with etcd's flags, and a client of it. */
 final class EtcdFixture implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Await.TIMEOUT;
 
   final String name;
   final int clientPort;
@@ -49,8 +51,8 @@ final class EtcdFixture implements AutoCloseable {
   }
 
   /** Members m0, m1 and so on, which do not run yet. */
-  static List<EtcdFixture> of(Path folder, int count) throws IOException {
-    List<Integer> ports = Fixture.freePorts(2 * count);
+  static List<EtcdFixture> of(Path folder, int count) {
+    List<Integer> ports = Ports.reserve(2 * count);
     return IntStream.range(0, count)
         .mapToObj(i -> new EtcdFixture("m" + i, folder, ports.subList(2 * i, 2 * i + 2)))
         .toList();
@@ -74,6 +76,7 @@ final class EtcdFixture implements AutoCloseable {
     return Stream.concat(
             Stream.of(
                 "--name=" + name,
+                "--election-timeout=" + InProcessMember.ELECTION_MILLIS,
                 "--data-dir=" + directory,
                 "--listen-client-urls=" + clientUrl(),
                 "--listen-peer-urls=" + peerUrl(),
@@ -148,10 +151,8 @@ final class EtcdFixture implements AutoCloseable {
 
   private String run(String... command) {
     Run run =
-        Run.of(
-            Stream.concat(
-                    Stream.of(command),
-                    Stream.of("--endpoints=127.0.0.1:" + clientPort, "--timeout=60"))
+        Run.client(
+            Stream.concat(Stream.of(command), Stream.of("--endpoints=127.0.0.1:" + clientPort))
                 .toArray(String[]::new));
     assertThat(run.code()).as(run.err()).isZero();
     return run.out();

@@ -15,18 +15,17 @@ import dev.balsa.etcd.rpc.DowngradeRequest;
 import dev.balsa.etcd.rpc.DowngradeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.PutResponse;
-import java.io.IOException;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
+@SystemTest
 class MonitoringTest {
   /**
    * The series that the alerts and the dashboard of etcd's contrib/mixin read, as of August 2026.
@@ -61,7 +60,7 @@ class MonitoringTest {
   private EtcdFixture b;
 
   @BeforeEach
-  void choosePorts() throws IOException {
+  void choosePorts() {
     List<EtcdFixture> all = EtcdFixture.of(folder, 2);
     a = all.get(0);
     b = all.get(1);
@@ -128,9 +127,7 @@ class MonitoringTest {
     a.start().ready();
     a.put("k", "v");
     alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.CORRUPT);
-    assertThat(
-            Run.of("set", "k", "refused", "--endpoints=127.0.0.1:" + a.clientPort, "--timeout=60")
-                .err())
+    assertThat(Run.client("set", "k", "refused", "--endpoints=127.0.0.1:" + a.clientPort).err())
         .contains("corrupt cluster");
     assertThat(a.get("k")).isEqualTo("v");
     alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.CORRUPT);

@@ -10,6 +10,8 @@ import dev.balsa.net.tls.TlsRules;
 import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.server.cluster.ClusterDescription;
 import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +25,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(120)
+@SystemTest
 class TlsFlagsTest {
   private final Instant now = Instant.now();
   private final TrialAuthority authority = authority();
@@ -38,7 +39,7 @@ class TlsFlagsTest {
   private EtcdFixture b;
 
   @BeforeEach
-  void choosePorts() throws IOException {
+  void choosePorts() {
     List<EtcdFixture> all = EtcdFixture.of(folder, 2);
     a = all.get(0);
     b = all.get(1);
@@ -97,7 +98,9 @@ class TlsFlagsTest {
             rules);
     try {
       return ClusterDescription.ask(
-              new MemberUrl(true, host, a.peerPort), new Security.Tls(files), 30_000)
+              new MemberUrl(true, host, a.peerPort),
+              new Security.Tls(files),
+              (int) Await.TIMEOUT.toMillis())
           .members()
           .isMember(1);
     } catch (IOException refused) {
@@ -127,7 +130,9 @@ class TlsFlagsTest {
         .isFalse();
     assertThatThrownBy(() ->
             ClusterDescription.ask(
-                MemberUrl.parse(a.peerUrl()), new Security.UnsafePlaintext(), 30_000))
+                MemberUrl.parse(a.peerUrl()),
+                new Security.UnsafePlaintext(),
+                (int) Await.TIMEOUT.toMillis()))
         .isInstanceOf(IOException.class);
   }
 

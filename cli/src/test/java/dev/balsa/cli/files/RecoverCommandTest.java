@@ -2,12 +2,13 @@ package dev.balsa.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
-import dev.balsa.cli.member.MemberRun;
+import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberProcess;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,12 +49,13 @@ class RecoverCommandTest {
                 "--data-dir",
                 data.toString()));
     options.addAll(Arrays.asList(more));
-    return MemberRun.start(Fixture.arguments(options));
+    return InProcessMember.start(options);
   }
 
   @Test
+  @SystemTest
   void aSurvivorBeginsAnotherClusterWithAllItHolds() throws Exception {
-    List<Integer> ports = Fixture.freePorts(8);
+    List<Integer> ports = Ports.reserve(8);
     List<String> members = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       members.add(id + "=127.0.0.1:" + ports.get(id - 1));
@@ -64,7 +66,7 @@ class RecoverCommandTest {
     String client = "127.0.0.1:" + ports.get(5);
     try (MemberProcess _ = start(1, all, ports, folder.resolve("1"));
         MemberProcess _ = start(2, all, ports, data)) {
-      assertThat(Run.of("set", "k", "kept", "--endpoints", client).code()).isZero();
+      assertThat(Run.client("set", "k", "kept", "--endpoints", client).code()).isZero();
       assertThat(recover(data, address).code()).isEqualTo(ExitCode.SECOND_COPY.number());
     }
 
@@ -83,7 +85,7 @@ class RecoverCommandTest {
     assertThat(recover(data, address).code()).isEqualTo(ExitCode.WRONG_IDENTITY.number());
     String alone = "2=" + address;
     try (MemberProcess _ = start(2, alone, ports, data, "--cluster", "balsa-2")) {
-      assertThat(Run.of("get", "k", "--endpoints", client).out()).isEqualTo("kept\n");
+      assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("kept\n");
       String newcomer = "127.0.0.1:" + ports.get(3);
       try (MemberProcess _ =
           start(
@@ -94,9 +96,9 @@ class RecoverCommandTest {
               "--cluster",
               "balsa-2",
               "--join")) {
-        Run added = Run.of("member", "add", "4", newcomer, "--endpoints", client);
+        Run added = Run.client("member", "add", "4", newcomer, "--endpoints", client);
         assertThat(added.code()).as(added.err()).isZero();
-        assertThat(Run.of("get", "k", "--endpoints", "127.0.0.1:" + ports.get(7)).out())
+        assertThat(Run.client("get", "k", "--endpoints", "127.0.0.1:" + ports.get(7)).out())
             .isEqualTo("kept\n");
       }
     }
@@ -104,8 +106,9 @@ class RecoverCommandTest {
 
   /** The steps that docs/production.md gives for a backup and for restoring it. */
   @Test
+  @SystemTest
   void aCopyOfAStoppedMemberHoldsAllThatItHadConfirmed() throws Exception {
-    List<Integer> ports = Fixture.freePorts(8);
+    List<Integer> ports = Ports.reserve(8);
     String all =
         IntStream.rangeClosed(1, 3)
             .mapToObj(id -> id + "=127.0.0.1:" + ports.get(id - 1))
@@ -117,17 +120,17 @@ class RecoverCommandTest {
     try (MemberProcess _ = start(1, all, ports, folder.resolve("1"));
         MemberProcess _ = start(3, all, ports, folder.resolve("3"))) {
       try (MemberProcess _ = start(2, all, ports, data)) {
-        assertThat(Run.of("set", "k", "before", "--endpoints", first).code()).isZero();
-        assertThat(Run.of("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
+        assertThat(Run.client("set", "k", "before", "--endpoints", first).code()).isZero();
+        assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
       }
       try (Stream<Path> files = Files.list(data)) {
         for (Path file : files.toList()) {
           Files.copy(file, copy.resolve(file.getFileName()));
         }
       }
-      assertThat(Run.of("set", "k", "after", "--endpoints", first).code()).isZero();
+      assertThat(Run.client("set", "k", "after", "--endpoints", first).code()).isZero();
       try (MemberProcess _ = start(2, all, ports, data)) {
-        assertThat(Run.of("get", "k", "--endpoints", client).out()).isEqualTo("after\n");
+        assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("after\n");
       }
     }
 
@@ -135,7 +138,7 @@ class RecoverCommandTest {
     assertThat(done.code()).as(done.err()).isZero();
     String alone = "2=127.0.0.1:" + ports.get(1);
     try (MemberProcess _ = start(2, alone, ports, copy, "--cluster", "balsa-2")) {
-      assertThat(Run.of("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
+      assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
     }
   }
 
@@ -156,8 +159,9 @@ class RecoverCommandTest {
    * so.
    */
   @Test
+  @SystemTest
   void twoSurvivorsBecomeTwoClustersAndClientsAreTold() throws Exception {
-    List<Integer> ports = Fixture.freePorts(8);
+    List<Integer> ports = Ports.reserve(8);
     String all =
         IntStream.rangeClosed(1, 3)
             .mapToObj(id -> id + "=127.0.0.1:" + ports.get(id - 1))
@@ -167,8 +171,8 @@ class RecoverCommandTest {
     String clients = "127.0.0.1:" + ports.get(5) + ",127.0.0.1:" + ports.get(6);
     try (MemberProcess _ = start(2, all, ports, second);
         MemberProcess _ = start(3, all, ports, third)) {
-      assertThat(Run.of("set", "k", "kept", "--endpoints", clients).code()).isZero();
-      assertThat(Run.of("status", "--endpoints", clients).code()).isZero();
+      assertThat(Run.client("set", "k", "kept", "--endpoints", clients).code()).isZero();
+      assertThat(Run.client("status", "--endpoints", clients).code()).isZero();
     }
     try (MemberProcess _ = start(3, all, ports, third)) {
       Run alive = recover(second, null, "--as", "two-2", "--yes");
@@ -187,10 +191,10 @@ class RecoverCommandTest {
         MemberProcess _ =
             start(3, "3=127.0.0.1:" + ports.get(2), ports, third, "--cluster", "two-2")) {
       for (String client : List.of("127.0.0.1:" + ports.get(5), "127.0.0.1:" + ports.get(6))) {
-        assertThat(Run.of("set", "k", "again", "--endpoints", client).code()).isZero();
+        assertThat(Run.client("set", "k", "again", "--endpoints", client).code()).isZero();
       }
       for (String command : List.of("status", "explain")) {
-        Run told = Run.of(command, "--endpoints", clients);
+        Run told = Run.client(command, "--endpoints", clients);
         assertThat(told.code()).as(told.out()).isEqualTo(1);
         assertThat(told.err()).contains("These endpoints belong to different clusters");
       }

@@ -2,7 +2,7 @@ package dev.balsa.cli.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.script.Poll;
+import dev.balsa.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -12,7 +12,6 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class AsyncOutputStreamTest {
-  private static final long PATIENCE_MILLIS = 60_000;
 
   @Test
   void aConsoleThatHangsHoldsUpNobodyAndWholeLinesAreDroppedAndCounted() throws Exception {
@@ -46,10 +45,7 @@ class AsyncOutputStreamTest {
       out.print("the end");
       moves.countDown();
     }
-    Poll.millisUntil(
-        "the end",
-        PATIENCE_MILLIS,
-        () -> shown.toString(StandardCharsets.UTF_8).endsWith("the end"));
+    Await.until("the end", () -> shown.toString(StandardCharsets.UTF_8).endsWith("the end"));
     List<String> lines = shown.toString(StandardCharsets.UTF_8).lines().toList();
     assertThat(lines).hasSize(fit + 2);
     assertThat(lines.subList(0, fit)).containsOnly(text);

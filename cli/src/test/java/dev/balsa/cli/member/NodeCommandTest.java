@@ -12,6 +12,8 @@ import dev.balsa.cli.Run;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.server.http.RateLimits;
 import dev.balsa.server.process.MemberProcess;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -52,6 +54,7 @@ class NodeCommandTest {
   }
 
   @Test
+  @SystemTest
   void lc08ASecondCopyEndsWith3AndNamesTheProcess() throws IOException {
     try (Fixture fixture = Fixture.start(folder.resolve("data"))) {
       Run run = node(Fixture.options(fixture.directory, fixture.ports));
@@ -65,8 +68,9 @@ class NodeCommandTest {
   }
 
   @Test
+  @SystemTest
   void aBusyAddressEndsWith4() throws IOException {
-    List<Integer> free = Fixture.freePorts(1);
+    List<Integer> free = Ports.reserve(1);
     try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       for (List<Integer> ports :
           List.of(
@@ -90,9 +94,7 @@ class NodeCommandTest {
         .isEqualTo(RateLimits.STANDARD.withRequests(10_000, 7).withBytes(1 << 20, 2 << 20));
     Run run =
         node(
-            Fixture.options(folder.resolve("data"), Fixture.freePorts(2)),
-            "--client-rate",
-            "10000001");
+            Fixture.options(folder.resolve("data"), Ports.reserve(2)), "--client-rate", "10000001");
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("equestsPerSecond is 10000001; it must be from 0 to 10000000");
     assertThat(folder.resolve("data")).doesNotExist();
@@ -121,16 +123,18 @@ class NodeCommandTest {
 
   private MemberArguments arguments(String... more) throws IOException {
     List<String> options =
-        new ArrayList<>(Fixture.options(folder.resolve("data"), Fixture.freePorts(2)));
+        new ArrayList<>(Fixture.options(folder.resolve("data"), Ports.reserve(2)));
     options.addAll(List.of(more));
     return Fixture.arguments(options);
   }
 
   @Test
+  @SystemTest
   void aClientThatAsksTooMuchIsToldWhenToComeAgain() throws IOException {
     try (Fixture fixture = Fixture.start(folder.resolve("data"), "--client-bytes", "64KiB")) {
-      assertThat(fixture.run("set", "k", "x".repeat(1_000_000)).code()).isZero();
-      Run refused = fixture.run("set", "k", "v");
+      assertThat(fixture.run("set", "k", "x".repeat(1_500_000)).code()).isZero();
+      // The client would have to wait about 28 seconds, which is longer than its timeout.
+      Run refused = fixture.run("set", "--timeout=10", "k", "v");
       assertThat(refused.code()).as(refused.out()).isEqualTo(7);
       assertThat(refused.err())
           .contains("client 127.0.0.1 is over its limit of 65536 bytes per second", "Try again");
@@ -139,23 +143,25 @@ class NodeCommandTest {
   }
 
   @Test
+  @SystemTest
   void anotherNodesDataEndWith6() throws IOException {
     Path data = folder.resolve("data");
     try (Fixture fixture = Fixture.start(data)) {
       assertThat(fixture.directory).exists();
     }
-    Run run = node(Fixture.options(data, Fixture.freePorts(2)), "--cluster", "another");
+    Run run = node(Fixture.options(data, Ports.reserve(2)), "--cluster", "another");
     assertThat(run.code()).as(run.err()).isEqualTo(6);
     assertThat(run.err()).contains("balsa faq a-data-directory-belongs-to-another-node");
   }
 
   @Test
+  @SystemTest
   void anotherListOfMembersEndsWith14() throws IOException {
     Path data = folder.resolve("data");
     try (Fixture fixture = Fixture.start(data)) {
       assertThat(fixture.run("set", "k", "v").code()).isZero();
     }
-    List<Integer> ports = Fixture.freePorts(3);
+    List<Integer> ports = Ports.reserve(3);
     List<String> options = new ArrayList<>(Fixture.options(data, ports));
     int list = options.indexOf("--members") + 1;
     options.set(list, options.get(list) + ",2=127.0.0.1:" + ports.get(2));
@@ -168,9 +174,10 @@ class NodeCommandTest {
   }
 
   @Test
+  @SystemTest
   void aDirectoryThatIsMovedAwayEndsTheNodeWith15() throws Exception {
     Path data = folder.resolve("data");
-    MemberArguments arguments = Fixture.arguments(Fixture.options(data, Fixture.freePorts(2)));
+    MemberArguments arguments = Fixture.arguments(Fixture.options(data, Ports.reserve(2)));
     try (MemberProcess process = MemberRun.start(arguments)) {
       Files.move(data, folder.resolve("elsewhere"));
       Failure failure = Failure.of(catchThrowable(() -> MemberRun.await(process)));
@@ -182,7 +189,7 @@ class NodeCommandTest {
   @Test
   void anAddressOfAnotherMachineEndsWith2() throws IOException {
     List<String> options =
-        new ArrayList<>(Fixture.options(folder.resolve("data"), Fixture.freePorts(2)));
+        new ArrayList<>(Fixture.options(folder.resolve("data"), Ports.reserve(2)));
     options.add("--listen");
     options.add("192.0.2.1:7000");
     options.add("--unsafe-without-tls");
