@@ -204,7 +204,14 @@ public final class ClusterEvents implements AutoCloseable {
     }
   }
 
-  private synchronized void release(long nowNanos) {
+  /** Does nothing after {@link #close}, when the periodic thread may still make one last call. */
+  synchronized void release(long nowNanos) {
+    if (!closing.get()) {
+      publish(nowNanos);
+    }
+  }
+
+  private synchronized void publish(long nowNanos) {
     List<String> fresh = merger.release(nowNanos);
     releasedNanos = nowNanos - EventMerger.HOLD_NANOS;
     lines.addAll(fresh);
@@ -268,7 +275,7 @@ public final class ClusterEvents implements AutoCloseable {
       return;
     }
     threads.forEach(Thread::interrupt);
-    release(System.nanoTime() + EventMerger.HOLD_NANOS);
+    publish(System.nanoTime() + EventMerger.HOLD_NANOS);
     try {
       if (file != null) {
         file.close();

@@ -3,6 +3,7 @@ package dev.balsa.lab.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,6 +35,20 @@ class RecordingTest {
     assertThat(Recording.read(file))
         .startsWith("{\"kind\":\"recording\",\"schema\":1,")
         .hasLineCount(2);
+  }
+
+  @Test
+  void aReleaseAfterCloseDoesNotMarkTheRecordingAsIncomplete() throws Exception {
+    Path file = folder.resolve("run.ndjson");
+    ClusterEvents events =
+        ClusterEvents.follow(HEAD, List.of(), file, _ -> fail("there are no members to contact"));
+    events.stopped(1, "killed");
+    events.close();
+
+    events.release(System.nanoTime());
+
+    assertThat(events.trouble()).isNull();
+    assertThat(Recording.read(file)).hasLineCount(2).contains("killed");
   }
 
   @Test
