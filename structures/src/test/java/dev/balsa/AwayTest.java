@@ -3,11 +3,12 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,10 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
  * A member comes back that does not know the present leader, because the members were changed while
  * it was away; see docs/repair.md.
  */
+@SystemTest
 class AwayTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   @TempDir Path folder;
+
+  private final StableLeader stableLeader = new StableLeader();
 
   private Balsa start(Cluster cluster, long member) {
     return cluster.directory(folder.resolve("m" + member)).start(member);
@@ -26,9 +29,10 @@ class AwayTest {
 
   private static void change(UnaryOperator<MembershipTarget> change, Balsa... members)
       throws Exception {
+    Await.until("a member leads", () -> Stream.of(members).anyMatch(Balsa::isLeader));
     for (Balsa each : members) {
       if (each.isLeader()) {
-        each.changeMembers(change).get(60, TimeUnit.SECONDS);
+        Await.result(each.changeMembers(change));
         return;
       }
     }
@@ -37,21 +41,21 @@ class AwayTest {
 
   @Test
   void whileAnotherWasAddedThatLeadsNow() throws Exception {
-    List<String> addresses = ThreeMembers.freeAddresses(4);
-    Cluster began = Balsa.cluster(addresses.subList(0, 3).toArray(String[]::new));
-    Cluster grown = Balsa.cluster(addresses.toArray(String[]::new)).joining();
+    List<String> addresses = Clusters.addresses(4);
+    Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
+    Cluster grown = Clusters.at(addresses).observing(stableLeader).joining();
     try (Balsa one = start(began, 1);
         Balsa two = start(began, 2)) {
       try (Balsa three = start(began, 3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
       try (Balsa four = start(grown, 4)) {
-        assertThat(one.waitUntilReady(LONG)).isTrue();
+        assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         change(now -> now.withVoter(4, addresses.get(3)), one, two);
         ThreeMembers.handOver(four, one, two);
         four.map("m", String.class).put("a", "1");
         try (Balsa three = start(began, 3)) {
-          assertThat(three.waitUntilReady(LONG)).isTrue();
+          assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
           assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
           assertThat(four.isLeader()).isTrue();
         }
@@ -61,26 +65,26 @@ class AwayTest {
 
   @Test
   void whileAllOthersWereReplaced() throws Exception {
-    List<String> addresses = ThreeMembers.freeAddresses(5);
-    Cluster began = Balsa.cluster(addresses.subList(0, 3).toArray(String[]::new));
-    Cluster later = Balsa.cluster(addresses.toArray(String[]::new)).joining();
+    List<String> addresses = Clusters.addresses(5);
+    Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
+    Cluster later = Clusters.at(addresses).observing(stableLeader).joining();
     try (Balsa four = start(later, 4);
         Balsa five = start(later, 5)) {
       try (Balsa one = start(began, 1);
           Balsa two = start(began, 2)) {
         try (Balsa three = start(began, 3)) {
-          assertThat(three.waitUntilReady(LONG)).isTrue();
+          assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         }
-        assertThat(one.waitUntilReady(LONG)).isTrue();
+        assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         change(
             now -> now.replacing(1, 4, addresses.get(3)).replacing(2, 5, addresses.get(4)),
             one,
             two);
       }
-      assertThat(four.waitUntilReady(LONG)).isTrue();
+      assertThat(four.waitUntilReady(Await.TIMEOUT)).isTrue();
       five.map("m", String.class).put("a", "1");
       try (Balsa three = start(began, 3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
       }
     }

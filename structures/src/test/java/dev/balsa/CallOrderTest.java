@@ -2,11 +2,12 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Writes that one thread begins without waiting take effect in the order in which it began them.
  */
+@SystemTest
 class CallOrderTest {
   private static final int CALLS = 20;
 
@@ -35,7 +37,7 @@ class CallOrderTest {
         among.happen();
       }
     }
-    CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
+    Await.result(CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)));
     assertThat(list.all()).isEqualTo(IntStream.range(0, CALLS).boxed().toList());
     assertThat(value.get()).isEqualTo(CALLS - 1);
   }

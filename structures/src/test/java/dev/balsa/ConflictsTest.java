@@ -3,6 +3,7 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,14 +14,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Others come between the read and the write of one call. The codec forces that: it is asked what
  * the read has found before anything is written.
  */
+@SystemTest
 class ConflictsTest {
   @TempDir Path root;
   private Balsa balsa;
 
   @BeforeEach
   void start() throws Exception {
-    String address = ThreeMembers.freeAddresses(1).getFirst();
-    balsa = Balsa.cluster(address).directory(root.resolve("data")).start(1);
+
+    balsa = Clusters.of(1).directory(root.resolve("data")).start(1);
   }
 
   @AfterEach

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The files of a running member are taken away. */
+@SystemTest
 class DirectoryGoneTest {
   @TempDir Path folder;
 
@@ -78,11 +80,11 @@ class DirectoryGoneTest {
   @EnumSource
   void theMemberStops(Loss loss) throws Exception {
     Path directory = folder.resolve("a").resolve("data");
-    Cluster cluster = Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(directory);
+    Cluster cluster = Clusters.of(1).directory(directory);
     try (Balsa member = cluster.start(1)) {
       member.value("x", Integer.class).set(1);
       loss.of(directory);
-      assertThatThrownBy(() -> member.terminated().get(60, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> Await.result(member.terminated()))
           .cause()
           .isInstanceOfSatisfying(
               BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_GONE))
@@ -94,7 +96,7 @@ class DirectoryGoneTest {
   void aDirectoryBehindALinkMayBeReachedByAnotherOne() throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), data);
-    Cluster cluster = Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(link);
+    Cluster cluster = Clusters.of(1).directory(link);
     try (Balsa member = cluster.start(1)) {
       Files.delete(link);
       for (int i : List.of(1, 2, 3)) {

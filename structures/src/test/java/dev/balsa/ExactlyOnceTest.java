@@ -3,16 +3,18 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes to structures are applied once, whatever becomes of leaders and sessions. */
+@SystemTest
 class ExactlyOnceTest {
   @TempDir Path root;
 
@@ -30,7 +32,7 @@ class ExactlyOnceTest {
           appended++;
         }
         members.stop(leader);
-        CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+        Await.result(CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)));
         members.start(leader);
       }
       assertThat(members.get(1).list("appended", Integer.class).all())
@@ -40,8 +42,8 @@ class ExactlyOnceTest {
 
   @Test
   void aMemberWhoseSessionHadToMakeRoomGoesOnInAnotherOne() throws Exception {
-    SessionLimits one = new SessionLimits(1, 4096, 4 << 20, 256 << 20, 60_000);
-    MemberSettings narrow = MemberSettings.STANDARD.with(one);
+    SessionLimits one = new SessionLimits(1, 4096, 4 << 20, 256 << 20, 600_000);
+    MemberSettings narrow = Clusters.SETTINGS.with(one);
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(narrow))) {
       for (int round = 0; round < 3; round++) {
         for (Balsa balsa : members.all()) {

@@ -2,6 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Sources;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.URL;
@@ -19,15 +20,7 @@ import javax.tools.ToolProvider;
  * @param name of its class
  */
 record ExampleProgram(String name, String source) {
-  private static final Path ROOT = repository();
-
-  private static Path repository() {
-    Path path = Path.of("").toAbsolutePath();
-    while (!Files.exists(path.resolve("mvnw"))) {
-      path = path.getParent();
-    }
-    return path;
-  }
+  private static final Path ROOT = Sources.root();
 
   static ExampleProgram of(String name) throws Exception {
     Path file = ROOT.resolve("structures/src/test/examples/" + name + ".java");
@@ -40,7 +33,7 @@ record ExampleProgram(String name, String source) {
   }
 
   /**
-   * Compiles it and runs it, with free addresses and with its data in a folder.
+   * Compiles it and runs it, with free addresses, long timeouts and its data in a folder.
    *
    * @return what it prints
    */
@@ -66,8 +59,13 @@ record ExampleProgram(String name, String source) {
   }
 
   private String fitted(Path folder) throws Exception {
-    String fitted = source;
-    List<String> free = ThreeMembers.freeAddresses(3);
+    String settings = Clusters.class.getName() + ".SETTINGS";
+    String fitted =
+        source
+            .replaceAll("Balsa\\.cluster\\(.*\\)", "$0.settings(" + settings + ")")
+            .replaceAll("NodeSettings\\.of\\(.*\\)", "$0.withLimits(" + settings + ".node())");
+    assertThat(fitted).contains(settings);
+    List<String> free = Clusters.addresses(3);
     for (int i = 0; i < 3; i++) {
       assertThat(fitted).contains("127.0.0.1:800" + i);
       fitted = fitted.replace("127.0.0.1:800" + i, free.get(i));

@@ -5,19 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaStartException.Kind;
 import dev.balsa.node.RequestException;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens when members stop, come back or may not start. */
+@SystemTest
 class FailureTest {
   @TempDir Path root;
 
@@ -28,7 +31,7 @@ class FailureTest {
         CompletableFuture<?> one = members.get(1).value("one", Integer.class).setAsync(round);
         CompletableFuture<?> two = members.get(2).value("two", Integer.class).setAsync(round);
         CompletableFuture<?> same = members.get(2).value("one", Integer.class).setAsync(round);
-        CompletableFuture.allOf(one, two, same).get(20, TimeUnit.SECONDS);
+        Await.result(CompletableFuture.allOf(one, two, same));
         assertThat(members.get(3).value("one", Integer.class).get()).isEqualTo(round);
         assertThat(members.get(3).value("two", Integer.class).get()).isEqualTo(round);
       }
@@ -54,8 +57,7 @@ class FailureTest {
 
   @Test
   void r13WritesEndWhenNobodyLeads() throws Exception {
-    MemberSettings quick =
-        MemberSettings.STANDARD.with(dev.balsa.node.NodeLimits.STANDARD.withTimeouts(500, 5000));
+    MemberSettings quick = Clusters.withRequestTimeout(500);
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(quick))) {
       int last = members.follower();
       for (int member = 1; member <= 3; member++) {
@@ -68,6 +70,8 @@ class FailureTest {
           .isInstanceOf(RequestException.class);
       assertThatThrownBy(() -> alone.value("x", Integer.class).get())
           .isInstanceOf(RequestException.NotDone.class);
+      // The previous leader may have transferred leadership to this member.
+      Await.until("the last member steps down", () -> !alone.isLeader());
       assertThat(alone.waitUntilLeader(Duration.ofMillis(50))).isEmpty();
       assertThat(alone.waitUntilReady(Duration.ofMillis(50))).isFalse();
       assertThat(alone.value("x", Integer.class).local().value()).isNull();
@@ -104,11 +108,16 @@ class FailureTest {
       assertThat(here.all().stream().filter(Balsa::isLeader)).hasSize(1);
       for (Balsa balsa : here.all()) {
         assertThat(balsa.value("x", String.class).get()).isEqualTo("here");
-        assertThat(balsa.leader()).contains(here.cluster.member(leader));
+        awaitLeader(balsa, here.cluster.member(leader));
       }
       here.stop(leader);
-      assertThat(there.get(1).leader()).contains(there.cluster.member(there.leader()));
+      awaitLeader(there.get(1), there.cluster.member(there.leader()));
     }
+  }
+
+  /** After a pause, a follower knows no leader until the next heartbeat. */
+  private static void awaitLeader(Balsa member, Member leader) {
+    Await.until("the leader is " + leader, () -> member.leader().equals(Optional.of(leader)));
   }
 
   @Test
@@ -129,32 +138,29 @@ class FailureTest {
 
   @Test
   void aDirectoryIsOpenedOnce() throws Exception {
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(root.resolve("d"));
+    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     try (Balsa first = cluster.start(1)) {
-      assertThat(first.waitUntilReady(ThreeMembers.PATIENCE)).isTrue();
+      assertThat(first.waitUntilReady(Await.TIMEOUT)).isTrue();
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOfSatisfying(
               BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_LOCKED))
           .hasMessageContaining(String.valueOf(ProcessHandle.current().pid()));
     }
     try (Balsa again = cluster.start(1)) {
-      assertThat(again.waitUntilReady(ThreeMembers.PATIENCE)).isTrue();
+      assertThat(again.waitUntilReady(Await.TIMEOUT)).isTrue();
     }
   }
 
   @Test
   void aDirectoryOfAnotherClusterOrMemberIsRefused() throws Exception {
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(3).toArray(String[]::new))
-            .directory(root.resolve("d"));
+    Cluster cluster = Clusters.of(3).directory(root.resolve("d"));
     cluster.start(1).close();
     for (CompletableFuture<Balsa> wrong :
         java.util.List.of(
             CompletableFuture.supplyAsync(() -> cluster.name("another").start(1)),
             CompletableFuture.supplyAsync(() -> cluster.start(2)))) {
       assertThat(wrong)
-          .failsWithin(ThreeMembers.PATIENCE)
+          .failsWithin(Await.TIMEOUT)
           .withThrowableThat()
           .havingCause()
           .isInstanceOfSatisfying(
@@ -188,8 +194,7 @@ class FailureTest {
 
   @Test
   void aStartThatIsInterruptedSaysSo() throws Exception {
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(root.resolve("d"));
+    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     for (int start = 0; start < 2; start++) {
       Thread.currentThread().interrupt();
       assertThatThrownBy(() -> cluster.start(1))
@@ -204,8 +209,7 @@ class FailureTest {
   @Test
   void theLongestTimeIsATimeToWait() throws Exception {
     Duration longest = ChronoUnit.FOREVER.getDuration();
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(root.resolve("d"));
+    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     try (Balsa balsa = cluster.start(1)) {
       assertThat(balsa.waitUntilReady(longest)).isTrue();
       assertThat(balsa.waitUntilLeader(longest)).isPresent();
@@ -214,23 +218,22 @@ class FailureTest {
 
   @Test
   void aWriteAfterTheEndLeavesNothingBehind() throws Exception {
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(root.resolve("d"));
+    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     Balsa balsa = cluster.start(1);
-    assertThat(balsa.waitUntilReady(ThreeMembers.PATIENCE)).isTrue();
+    assertThat(balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
     balsa.close();
     assertThatThrownBy(() -> balsa.value("x", Integer.class).set(1))
         .isInstanceOf(RequestException.NotDone.class);
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().startsWith("balsa-1-")) {
-        assertThat(thread.join(ThreeMembers.PATIENCE)).as(thread.getName()).isTrue();
+        assertThat(thread.join(Await.TIMEOUT)).as(thread.getName()).isTrue();
       }
     }
   }
 
   @Test
   void withoutADirectoryNothingStartsAndNothingIsKeptElsewhere() throws Exception {
-    Cluster cluster = Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst());
+    Cluster cluster = Clusters.of(1);
     assertThatThrownBy(() -> cluster.start(1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("no directory for the data of member 1; name one with directory(path)");
@@ -238,7 +241,7 @@ class FailureTest {
 
   @Test
   void damageAndUnusableDirectoriesAreTold() throws Exception {
-    Cluster cluster = Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst());
+    Cluster cluster = Clusters.of(1);
     Path file = Files.writeString(root.resolve("file"), "x");
     assertThatThrownBy(() -> cluster.directory(file.resolve("d")).start(1))
         .isInstanceOfSatisfying(
@@ -288,21 +291,19 @@ class FailureTest {
 
   @Test
   void requestsOfAClosedMemberEnd() throws Exception {
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(3).toArray(String[]::new))
-            .directory(root.resolve("d"));
+    Cluster cluster = Clusters.of(3).directory(root.resolve("d"));
     Balsa alone = cluster.start(1);
     CompletableFuture<?> waiting = alone.value("x", Integer.class).setAsync(1);
     alone.close();
     alone.close();
     assertThat(waiting)
-        .failsWithin(ThreeMembers.PATIENCE)
+        .failsWithin(Await.TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(RequestException.class);
     assertThatThrownBy(() -> alone.value("x", Integer.class).get())
         .isInstanceOf(RequestException.NotDone.class);
-    assertThat(alone.waitUntilReady(ThreeMembers.PATIENCE)).isFalse();
-    assertThat(alone.waitUntilLeader(ThreeMembers.PATIENCE)).isEmpty();
+    assertThat(alone.waitUntilReady(Await.TIMEOUT)).isFalse();
+    assertThat(alone.waitUntilLeader(Await.TIMEOUT)).isEmpty();
   }
 
   @Test

@@ -3,9 +3,10 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.log.LogSettings;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members on small file systems that are filled up: a state that passes, not an end. */
 @EnabledOnOs(OS.LINUX)
+@SystemTest
 class FullDiskTest {
   private static final int MIB = 1 << 20;
   private static final int DISK_MEBIBYTES = 24;
@@ -27,7 +29,7 @@ class FullDiskTest {
   private final List<String> acknowledged = new ArrayList<>();
 
   private static MemberSettings memberSettings() {
-    return MemberSettings.STANDARD.with(LogSettings.STANDARD.withSizes(4 * MIB, 2 * MIB));
+    return Clusters.SETTINGS.with(Clusters.SETTINGS.log().withSizes(4 * MIB, 2 * MIB));
   }
 
   private void write(Balsa balsa) {
@@ -55,17 +57,16 @@ class FullDiskTest {
 
   /** Writes as soon as that works. */
   private void writeWhenThereIsSpace(Balsa balsa) {
-    long deadline = System.nanoTime() + ThreeMembers.PATIENCE.toNanos();
-    while (true) {
-      try {
-        write(balsa);
-        return;
-      } catch (RequestException notYet) {
-        if (System.nanoTime() - deadline > 0) {
-          throw notYet;
-        }
-      }
-    }
+    Await.until(
+        "a write succeeds",
+        () -> {
+          try {
+            write(balsa);
+            return true;
+          } catch (RequestException notYet) {
+            return false;
+          }
+        });
   }
 
   private void assertAllThere(Balsa balsa) {
@@ -77,13 +78,10 @@ class FullDiskTest {
   @Test
   void aMemberAloneRefusesWritesServesReadsAndHeals() throws Exception {
     Path data = root.resolve("data");
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst())
-            .directory(data)
-            .settings(memberSettings());
+    Cluster cluster = Clusters.of(1).directory(data).settings(memberSettings());
     try (SmallDisk disk = SmallDisk.at(data, DISK_MEBIBYTES)) {
       try (Balsa balsa = cluster.start(1)) {
-        assertThat(balsa.waitUntilReady(ThreeMembers.PATIENCE)).isTrue();
+        assertThat(balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
         write(balsa);
         disk.fill();
         writeUntilFull(balsa);
@@ -96,7 +94,7 @@ class FullDiskTest {
         disk.fill();
       }
       try (Balsa again = cluster.start(1)) {
-        assertThat(again.waitUntilReady(ThreeMembers.PATIENCE)).isTrue();
+        assertThat(again.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertAllThere(again);
         disk.free();
         writeWhenThereIsSpace(again);

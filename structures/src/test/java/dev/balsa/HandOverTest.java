@@ -3,19 +3,39 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.RoleName;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that is stopped on purpose leaves a cluster behind that has a leader. */
+@SystemTest
 class HandOverTest {
   @TempDir Path root;
 
   @Test
   void aLeaderThatIsClosedHandsOverFirst() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
+      // A transfer must finish within one election timeout. A long timeout also means that the
+      // next leader cannot be the result of an ordinary election.
+      MemberSettings slow =
+          Clusters.SETTINGS.with(Clusters.SETTINGS.consensus().withTimes(60_000, 80));
+      int first = members.leader();
+      int second = first % 3 + 1;
+      restart(members, second, slow);
+      restart(members, second % 3 + 1, slow);
+      ThreeMembers.handOver(members.get(second), members.get(first));
+      restart(members, first, slow);
+
       members.stop(members.leader());
       assertThat(members.all()).anyMatch(member -> member.status().role() == RoleName.LEADER);
     }
+  }
+
+  private static void restart(ThreeMembers members, int member, MemberSettings settings)
+      throws InterruptedException {
+    members.stop(member);
+    assertThat(members.start(member, settings).waitUntilReady(Await.TIMEOUT)).isTrue();
   }
 }

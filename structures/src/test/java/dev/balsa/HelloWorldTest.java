@@ -2,6 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ class HelloWorldTest {
   }
 
   @Test
+  @SystemTest
   void itRuns() throws Exception {
     assertThat(ExampleProgram.of("HelloWorld").run(folder))
         .isEqualTo("world" + System.lineSeparator());

@@ -11,6 +11,8 @@ import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
 import dev.balsa.member.RealThreads;
 import dev.balsa.node.NodeEvent;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -33,7 +35,7 @@ class LeadershipTest {
 
   @AfterEach
   void close() {
-    leadership.callbacks().close(1000);
+    leadership.callbacks().close(Await.TIMEOUT.toMillis());
   }
 
   private void listen() {
@@ -56,7 +58,7 @@ class LeadershipTest {
   }
 
   private String next() throws InterruptedException {
-    return String.valueOf(calls.poll(20, TimeUnit.SECONDS));
+    return String.valueOf(calls.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
   }
 
   @Test
@@ -113,7 +115,7 @@ class LeadershipTest {
     release.countDown();
     assertThat(next()).isEqualTo("follower 1");
     assertThat(next()).isEqualTo("leader 5");
-    leadership.callbacks().close(1000);
+    leadership.callbacks().close(Await.TIMEOUT.toMillis());
     assertThat(next()).isEqualTo("follower 5");
     assertThat(calls).isEmpty();
   }
@@ -151,10 +153,10 @@ class LeadershipTest {
     leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
-    assertThat(leadership.callbacks().await(Duration.ofSeconds(20))).hasValue(1);
+    assertThat(leadership.callbacks().await(Await.TIMEOUT)).hasValue(1);
     listen();
     assertThat(next()).isEqualTo("leader 1");
-    leadership.callbacks().close(1000);
+    leadership.callbacks().close(Await.TIMEOUT.toMillis());
     assertThat(next()).isEqualTo("follower 1");
     assertThat(calls).isEmpty();
   }
@@ -194,10 +196,11 @@ class LeadershipTest {
     applies(1);
     await(entered);
     leadership.callbacks().close(10);
-    assertThat(interrupted.await(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(interrupted.await(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
+  @SystemTest
   void termsRiseFromLeaderToLeaderAndNoneSeesLessThanTheOneBefore() throws Exception {
     Map<Long, Integer> seenByTerm = new ConcurrentHashMap<>();
     BlockingQueue<Long> terms = new LinkedBlockingQueue<>();
@@ -227,14 +230,14 @@ class LeadershipTest {
   }
 
   private static long take(BlockingQueue<Long> terms) throws InterruptedException {
-    Long term = terms.poll(20, TimeUnit.SECONDS);
+    Long term = terms.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     assertThat(term).isNotNull();
     return term;
   }
 
   private static void await(CountDownLatch latch) {
     try {
-      assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(latch.await(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

@@ -9,6 +9,8 @@ import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,16 +23,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** State machines of a program beside the store, on real members. */
+@SystemTest
 class MachineTest {
   private static final SnapshotLimits OFTEN = SnapshotLimits.STANDARD.withLog(2048, 0);
 
   /** A leader that is closed does not first let another one take over. */
-  private static final NodeLimits SUDDEN = NodeLimits.STANDARD.withHandOver(0);
+  private static final NodeLimits SUDDEN = Clusters.SETTINGS.node().withHandOver(0);
 
   @TempDir Path folder;
 
@@ -111,7 +113,7 @@ class MachineTest {
             cluster
                 .machine(Words::new)
                 .machine(Last::new)
-                .settings(MemberSettings.STANDARD.with(OFTEN).with(SUDDEN)));
+                .settings(Clusters.SETTINGS.with(OFTEN).with(SUDDEN)));
   }
 
   @Test
@@ -146,7 +148,7 @@ class MachineTest {
         members.stop(leader);
         Set<Long> counts = ConcurrentHashMap.newKeySet();
         for (Future<Long> answer : answers) {
-          counts.add(answer.get(30, TimeUnit.SECONDS));
+          counts.add(Await.result(answer));
         }
         assertThat(counts).hasSize(100);
         assertThat(count(client, "once")).isEqualTo(100L * round);
@@ -189,12 +191,8 @@ class MachineTest {
 
   /** Takes a snapshot, and waits until it is durable. */
   private static void takeSnapshot(Balsa balsa) throws Exception {
-    long index = balsa.raftNode().takeSnapshot().get(20, TimeUnit.SECONDS);
-    long deadlineNanos = System.nanoTime() + ThreeMembers.PATIENCE.toNanos();
-    while (balsa.status().snapshotIndex() < index) {
-      assertThat(System.nanoTime() - deadlineNanos).isNegative();
-      Thread.onSpinWait();
-    }
+    long index = Await.result(balsa.raftNode().takeSnapshot());
+    Await.until("the snapshot is durable", () -> balsa.status().snapshotIndex() >= index);
   }
 
   private static void noteRestored(NodeEvent event, Queue<Long> restored) {
@@ -206,10 +204,7 @@ class MachineTest {
   @Test
   void aMemberThatStartsLaterGetsTheStateInASnapshot() throws Exception {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
-    Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(3).toArray(String[]::new))
-            .machine(Words::new)
-            .settings(MemberSettings.STANDARD.with(OFTEN));
+    Cluster cluster = Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
     try (Balsa one = cluster.directory(folder.resolve("1")).start(1);
         Balsa two = cluster.directory(folder.resolve("2")).start(2)) {
       // A member that has never started holds nothing back.
@@ -238,7 +233,7 @@ class MachineTest {
       add(balsa, "a");
       assertThatThrownBy(() -> balsa.machine(Words.class).apply(new Words.Fail("no such thing")))
           .isInstanceOf(RequestException.Unknown.class);
-      assertThatThrownBy(() -> balsa.terminated().get(20, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> Await.result(balsa.terminated()))
           .hasMessageContaining("the state machine cannot apply entry ")
           .hasMessageContaining(
               "Words cannot apply Fail[why=no such thing]:"
@@ -248,13 +243,12 @@ class MachineTest {
   }
 
   private Cluster alone() throws Exception {
-    return Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst())
-        .directory(folder.resolve("alone"));
+    return Clusters.of(1).directory(folder.resolve("alone"));
   }
 
   private static void terminated(Cluster cluster) throws Exception {
     try (Balsa balsa = cluster.start(1)) {
-      balsa.terminated().get(20, TimeUnit.SECONDS);
+      Await.result(balsa.terminated());
     }
   }
 
@@ -302,7 +296,7 @@ class MachineTest {
   void aStateThatCannotBeSavedStopsNobody() throws Exception {
     try (Balsa balsa = alone().machine(Broken::new).start(1)) {
       balsa.machine(Broken.class).apply(0);
-      assertThatThrownBy(() -> balsa.raftNode().takeSnapshot().get(20, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> Await.result(balsa.raftNode().takeSnapshot()))
           .hasCauseInstanceOf(RequestException.NotDone.class);
       assertThat(balsa.machine(Broken.class).apply(1)).isZero();
     }
@@ -326,7 +320,7 @@ class MachineTest {
 
   @Test
   void aMemberWhoseAnswersDifferFromThoseOfAMajorityStops() throws Exception {
-    Cluster cluster = Balsa.cluster(ThreeMembers.freeAddresses(3).toArray(String[]::new));
+    Cluster cluster = Clusters.of(3);
     Cluster others = cluster.machine(() -> new Local(1));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         Balsa one = others.directory(folder.resolve("1")).start(1);
@@ -342,10 +336,10 @@ class MachineTest {
               }
             }));
       }
-      assertThatThrownBy(() -> odd.terminated().get(60, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> Await.result(odd.terminated()))
           .hasCauseInstanceOf(DivergedException.class);
       for (Future<?> client : clients) {
-        client.get(20, TimeUnit.SECONDS);
+        Await.result(client);
       }
       assertThat(two.machine(Local.class).apply(0)).isEqualTo(1);
     }

@@ -3,18 +3,21 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** New commands wait until the programs of all members know them. */
+@SystemTest
 class MachineUpgradeTest {
   @TempDir Path folder;
   private final Map<Integer, Balsa> running = new TreeMap<>();
@@ -63,9 +66,7 @@ class MachineUpgradeTest {
 
   @BeforeEach
   void makeCluster() throws Exception {
-    cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(3).toArray(String[]::new))
-            .settings(MemberSettings.STANDARD.with(NodeLimits.STANDARD.withTimeouts(2000, 5000)));
+    cluster = Clusters.of(3).observing(new StableLeader());
   }
 
   /** Starts a member with a program, instead of the one it ran before. */
@@ -76,7 +77,7 @@ class MachineUpgradeTest {
     }
     Balsa balsa = program.directory(folder.resolve("member-" + member)).start(member);
     running.put(member, balsa);
-    assertThat(running.size() == 1 || balsa.waitUntilReady(ThreeMembers.PATIENCE)).isTrue();
+    assertThat(running.size() == 1 || balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
     return balsa;
   }
 
@@ -99,15 +100,19 @@ class MachineUpgradeTest {
 
   /** Applies a command as soon as the last member has said that it knows it. */
   private static long applied(Balsa balsa, New command) {
-    long deadlineNanos = System.nanoTime() + ThreeMembers.PATIENCE.toNanos();
-    while (true) {
-      try {
-        return balsa.machine(NewTally.class).apply(command);
-      } catch (NotDone notYet) {
-        assertThat(notYet.reason()).isEqualTo(NotDone.Reason.OLDER_MEMBER);
-        assertThat(System.nanoTime() - deadlineNanos).isNegative();
-      }
-    }
+    AtomicLong result = new AtomicLong();
+    Await.until(
+        "all members know " + command,
+        () -> {
+          try {
+            result.set(balsa.machine(NewTally.class).apply(command));
+            return true;
+          } catch (NotDone notYet) {
+            assertThat(notYet.reason()).isEqualTo(NotDone.Reason.OLDER_MEMBER);
+            return false;
+          }
+        });
+    return result.get();
   }
 
   @Test
@@ -135,7 +140,8 @@ class MachineUpgradeTest {
     for (int member = 1; member <= 3; member++) {
       start(member, cluster);
     }
-    Balsa three = start(3, newer);
+    // A member that has not announced its commands is awaited for one request timeout.
+    Balsa three = start(3, newer.settings(Clusters.withRequestTimeout(15_000)));
     assertHeldBack(three, New.INCREMENT, "does not say that it knows");
     for (int member = 1; member <= 2; member++) {
       Balsa older = running.get(member);

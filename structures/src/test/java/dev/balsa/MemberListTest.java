@@ -4,26 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that are told of other members than before, on real files and sockets. */
+@SystemTest
 class MemberListTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   @TempDir Path folder;
   private List<String> addresses = List.of();
 
   @BeforeEach
   void chooseAddresses() throws Exception {
-    addresses = ThreeMembers.freeAddresses(5);
+    addresses = Clusters.addresses(5);
   }
 
   private Cluster told(long... members) {
@@ -31,7 +32,7 @@ class MemberListTest {
     for (long member : members) {
       all.add(Member.of(member, addresses.get((int) member - 1)));
     }
-    return Cluster.of(all);
+    return Cluster.of(all).settings(Clusters.SETTINGS);
   }
 
   private Balsa start(Cluster cluster, long member) {
@@ -60,7 +61,7 @@ class MemberListTest {
     }
     try (Balsa two = start(told(1, 2, 3), 2);
         Balsa three = start(told(1, 2, 3), 3)) {
-      assertThat(two.waitUntilReady(LONG)).isTrue();
+      assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(three, "b");
       assertRefused(told(1, 2, 3), 1)
           .withMessageContaining("its cluster has the members [1]")
@@ -76,7 +77,7 @@ class MemberListTest {
   void oneOfThreeIsNotMadeALoneMemberByAList() throws Exception {
     try (Balsa one = start(told(1, 2, 3), 1);
         Balsa two = start(told(1, 2, 3), 2)) {
-      assertThat(one.waitUntilReady(LONG)).isTrue();
+      assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(two, "a");
     }
     assertRefused(told(1), 1).withMessageContaining("'balsa member remove 2'");
@@ -92,7 +93,7 @@ class MemberListTest {
     Cluster three = told(1, 2, 3);
     try (Balsa one = start(three, 1);
         Balsa two = start(three, 2)) {
-      assertThat(one.waitUntilReady(LONG)).isTrue();
+      assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(two, "a");
     }
     for (long member = 1; member <= 2; member++) {
@@ -116,7 +117,7 @@ class MemberListTest {
       put(one, "a");
       try (Balsa two = start(told(1, 2, 3), 2);
           Balsa three = start(told(1, 2, 3), 3)) {
-        assertThat(two.waitUntilReady(LONG)).isTrue();
+        assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
         put(three, "b");
         put(one, "c");
         assertThat(get(one, "a")).isEqualTo("1");
@@ -131,7 +132,7 @@ class MemberListTest {
     try (Balsa one = start(told(1), 1)) {
       put(one, "a");
       try (Balsa two = start(told(1, 2).joining(), 2)) {
-        one.changeMembers(now -> now.withVoter(2, addresses.get(1))).get(60, TimeUnit.SECONDS);
+        Await.result(one.changeMembers(now -> now.withVoter(2, addresses.get(1))));
         assertThat(get(two, "a")).isEqualTo("1");
       }
     }

@@ -3,6 +3,7 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Members run on the Netty that the program brings, 4.1 or 4.2. The build runs these tests on both.
  */
+@SystemTest
 class NettyTest {
   @TempDir Path root;
 
@@ -100,7 +102,7 @@ class NettyTest {
         .asString()
         .contains("BalsaStartException: Member 1 cannot start: Netty is missing or does not fit")
         .contains("Put netty-handler and netty-transport-classes-epoll on the class path");
-    String address = ThreeMembers.freeAddresses(1).getFirst();
-    Balsa.cluster(address).directory(root.resolve("data")).start(1).close(); // nothing is held
+
+    Clusters.of(1).directory(root.resolve("data")).start(1).close(); // nothing is held
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ class OwnStateMachineTest {
 
   @ParameterizedTest
   @CsvSource({"Bank, true 500, true 1000", "Sum, 42, 84"})
+  @SystemTest
   void itGoesOnWhereItEnded(String name, String first, String second) throws Exception {
     ExampleProgram program = ExampleProgram.of(name);
     assertThat(program.run(folder)).endsWith(first + System.lineSeparator());

@@ -2,13 +2,14 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.NodeLimits;
+import dev.balsa.node.RequestException;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reflection and called, so a new one cannot be forgotten.
  */
 class ProgramThreadsTest {
-  private static final MemberSettings QUICK =
-      MemberSettings.STANDARD.with(NodeLimits.STANDARD.withTimeouts(500, 5_000));
+  private static final MemberSettings QUICK = Clusters.withRequestTimeout(500);
 
   @TempDir Path root;
 
@@ -85,12 +84,26 @@ class ProgramThreadsTest {
     for (Map.Entry<String, CompletableFuture<?>> answer : answers.entrySet()) {
       if (!answer.getKey().startsWith("Balsa.terminated")) {
         try {
-          answer.getValue().get(60, TimeUnit.SECONDS);
+          Await.result(answer.getValue());
         } catch (ExecutionException failure) {
           assertThat(failure).isNotNull();
         }
       }
     }
+  }
+
+  /** With {@link #QUICK}, a request can time out even though a majority is running. */
+  private static void setDespiteTimeouts(Replicated<Integer> value) {
+    Await.until(
+        "a write succeeds",
+        () -> {
+          try {
+            value.set(1);
+            return true;
+          } catch (RequestException timedOut) {
+            return false;
+          }
+        });
   }
 
   private void assertOwnThreads() {
@@ -124,6 +137,7 @@ class ProgramThreadsTest {
   }
 
   @Test
+  @SystemTest
   void answersAndFunctions() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       awaitAll(callEverything(members.get(members.leader())));
@@ -133,10 +147,11 @@ class ProgramThreadsTest {
   }
 
   @Test
+  @SystemTest
   void timeoutsAndTheEnd() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(QUICK))) {
       Balsa alone = members.get(1);
-      alone.value("value", Integer.class).set(1); // so that its session is open
+      setDespiteTimeouts(alone.value("value", Integer.class)); // so that its session is open
       members.stop(2);
       members.stop(3);
       awaitAll(callEverything(alone));
@@ -145,25 +160,26 @@ class ProgramThreadsTest {
       Map<String, CompletableFuture<?>> pending = callEverything(alone);
       alone.close();
       awaitAll(pending);
-      pending.get("Balsa.terminated0").get(60, TimeUnit.SECONDS);
+      Await.result(pending.get("Balsa.terminated0"));
       assertOwnThreads();
     }
   }
 
   /** The case that was found: each callback asks the member again, and waits. */
   @Test
+  @SystemTest
   void callbacksThatWaitHoldUpNeitherTheMemberNorItsEnd() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(QUICK))) {
       Replicated<Integer> value = members.get(1).value("value", Integer.class);
-      value.set(1);
+      setDespiteTimeouts(value);
       members.stop(2);
       members.stop(3);
       CompletableFuture<Integer> asksAgain = value.getAsync().exceptionally(failure -> value.get());
       CompletableFuture<Void> never = new CompletableFuture<>();
       CompletableFuture<Object> blocks = value.getAsync().handle((read, failure) -> never.join());
-      assertThat(asksAgain.handle((read, failure) -> true).get(60, TimeUnit.SECONDS)).isTrue();
+      Await.until("the callback returns", asksAgain::isDone);
       members.start(2);
-      assertThat(members.get(1).waitUntilReady(Duration.ofSeconds(60))).isTrue();
+      assertThat(members.get(1).waitUntilReady(Await.TIMEOUT)).isTrue();
       members.stop(1);
       members.start(1);
       assertThat(blocks).isNotDone();

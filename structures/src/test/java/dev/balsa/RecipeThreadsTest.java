@@ -2,7 +2,6 @@ package dev.balsa;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,24 +10,23 @@ import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.Election;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recipes on threads that really run at the same time, which those of the test kit never do. */
-@Timeout(300)
+@SystemTest
 class RecipeThreadsTest {
-  private static final Duration LONG = ofSeconds(60);
   private static final int THREADS = 9;
-  private static final int ROUNDS = Integer.getInteger("balsa.rounds", 10);
+  private static final int ROUNDS = Effort.choose(10, 10, 200);
 
   @TempDir Path folder;
   private final AtomicInteger inside = new AtomicInteger();
@@ -42,7 +40,7 @@ class RecipeThreadsTest {
         inside.decrementAndGet();
       }
       try (Hold permit = member.semaphore("s", 2).acquire(1);
-          Delivery<Long> job = queue.receive(LONG)) {
+          Delivery<Long> job = queue.receive(Await.TIMEOUT)) {
         member.transaction(tx -> {
           tx.require(permit);
           tx.done(job);
@@ -50,9 +48,9 @@ class RecipeThreadsTest {
         });
       }
       try (Election election = member.election("e")) {
-        assertThat(election.waitUntilLeader(LONG)).isPresent();
+        assertThat(election.waitUntilLeader(Await.TIMEOUT)).isPresent();
       }
-      assertThat(member.barrier("b", THREADS).await(LONG)).isEqualTo(round);
+      assertThat(member.barrier("b", THREADS).await(Await.TIMEOUT)).isEqualTo(round);
     }
     return true;
   }
@@ -69,7 +67,7 @@ class RecipeThreadsTest {
               .mapToObj(i -> first.async(() -> work(members.get(1 + i % 3))))
               .toList();
       all.forEach(CompletableFuture::join);
-      assertThat(members.get(2).latch("heard", 1).await(LONG)).isTrue();
+      assertThat(members.get(2).latch("heard", 1).await(Await.TIMEOUT)).isTrue();
       assertThat(first.map("m", Long.class).size()).isEqualTo(THREADS * (long) ROUNDS);
     }
   }
@@ -78,8 +76,7 @@ class RecipeThreadsTest {
   void closingAMemberEndsEveryWait() throws Exception {
     List<CompletableFuture<?>> waits = new ArrayList<>();
     CompletableFuture<Boolean> lost = new CompletableFuture<>();
-    try (Balsa member =
-        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst()).directory(folder).start(1)) {
+    try (Balsa member = Clusters.of(1).directory(folder).start(1)) {
       member.lock("l").acquire().onLost(() -> lost.complete(true));
       waits.add(member.async(member.queue("q", Long.class)::take));
       waits.add(member.async(member.queue("q", Long.class)::take));
@@ -88,25 +85,23 @@ class RecipeThreadsTest {
       waits.add(member.async(() -> member.barrier("b", 2).await(ofMinutes(9))));
       assertThat(member.lock("l").tryAcquire(ofMillis(300))).isNull();
     }
-    assertThat(lost).succeedsWithin(LONG);
+    assertThat(lost).succeedsWithin(Await.TIMEOUT);
     for (CompletableFuture<?> wait : waits) {
-      assertThatThrownBy(() -> wait.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(NotDone.class);
+      assertThatThrownBy(() -> Await.result(wait)).hasCauseInstanceOf(NotDone.class);
     }
   }
 
   @Test
   void aStartFromRealFilesRevokesTheOldLease() throws Exception {
     Cluster cluster =
-        Balsa.cluster(ThreeMembers.freeAddresses(1).getFirst())
-            .directory(folder)
-            .settings(MemberSettings.STANDARD.withLeaseSeconds(600));
+        Clusters.of(1).directory(folder).settings(Clusters.SETTINGS.withLeaseSeconds(600));
     try (Balsa member = cluster.start(1)) {
       member.lock("l").acquire();
       // Without its node the member cannot revoke the lease when it closes.
       member.raftNode().close();
     }
     try (Balsa member = cluster.start(1)) {
-      assertThat(member.lock("l").tryAcquire(LONG)).isNotNull();
+      assertThat(member.lock("l").tryAcquire(Await.TIMEOUT)).isNotNull();
     }
   }
 }

@@ -5,36 +5,36 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaStartException.Kind;
-import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetEvent;
+import dev.balsa.node.MembershipView;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that have lost their data rejoin on real files and sockets; see docs/repair.md. */
+@SystemTest
 class RejoiningTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   @TempDir Path folder;
+  private final StableLeader stableLeader = new StableLeader();
   private Cluster cluster;
 
   @BeforeEach
-  void makeCluster() throws IOException {
-    cluster = Balsa.cluster(ThreeMembers.freeAddresses(3).toArray(String[]::new)).rejoining();
+  void makeCluster() {
+    cluster = Clusters.of(3).observing(stableLeader).rejoining();
   }
 
   private Path data(long member) {
@@ -73,28 +73,25 @@ class RejoiningTest {
 
   /** Waits until a member votes with another directory than before, and answers with its id. */
   private static long awaitSuccessor(Balsa other, long number, long former) {
-    long deadlineNanos = System.nanoTime() + LONG.toNanos();
-    while (System.nanoTime() < deadlineNanos) {
-      Configuration now = other.status().members().configuration();
-      long voter =
-          now.voters().stream()
+    AtomicLong voter = new AtomicLong(former);
+    Await.until(
+        "a successor replaces " + MemberId.text(former),
+        () -> {
+          MembershipView members = other.status().members();
+          members.configuration().voters().stream()
               .filter(each -> MemberId.number(each) == number)
               .findFirst()
-              .orElse(former);
-      if (!other.status().members().isChanging() && voter != former) {
-        return voter;
-      }
-      Thread.onSpinWait();
-    }
-    throw new AssertionError(
-        "no member has taken the place of " + MemberId.text(former) + ": " + other.status());
+              .ifPresent(voter::set);
+          return !members.isChanging() && voter.get() != former;
+        });
+    return voter.get();
   }
 
   /** Empties a member's directory and starts it until its replacement asks to join. */
   private Balsa comeBack(long member) throws Exception {
     delete(data(member));
     try (Balsa blank = start(member)) {
-      assertThatThrownBy(() -> blank.terminated().get(60, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> Await.result(blank.terminated()))
           .hasCauseInstanceOf(BalsaStartException.class)
           .hasMessageContaining("another data directory had this member id before");
     }
@@ -112,7 +109,7 @@ class RejoiningTest {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         one.map("m", String.class).put("a", "1");
       }
       Path segment = data(3).resolve("0000000001.segment");
@@ -129,17 +126,24 @@ class RejoiningTest {
         assertThat(two.terminated().isDone()).isFalse();
       }
       try (Balsa again = start(3)) {
-        assertThat(again.waitUntilReady(LONG)).isTrue();
+        assertThat(again.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(again.self().id()).isEqualTo(3);
         for (Balsa each : List.of(one, two, again)) {
           assertThat(each.members()).isEqualTo(cluster.members()).contains(each.self());
         }
-        ThreeMembers.handOver(one, two, again);
-        assertThat(one.transferLeadership(3).get(60, TimeUnit.SECONDS)).isEqualTo(3);
+        Await.until(
+            "a transfer to member 3 finishes within the election timeout",
+            () -> {
+              ThreeMembers.handOver(one, two, again);
+              return Await.result(
+                      one.transferLeadership(3).exceptionally(ThreeMembers::ignoreTimeout))
+                  == 3;
+            });
+        Await.until("member 3 leads", again::isLeader);
         assertThat(again.leader()).contains(again.self());
         assertThat(again.map("m", String.class).get("a")).isEqualTo("1");
         ThreeMembers.handOver(one, two, again);
-        one.changeMembers(now -> now.without(3)).get(60, TimeUnit.SECONDS);
+        Await.result(one.changeMembers(now -> now.without(3)));
         assertThat(one.members()).containsExactly(one.self(), two.self());
       }
     }
@@ -150,7 +154,7 @@ class RejoiningTest {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
       try (Balsa three = comeBack(3)) {
@@ -165,7 +169,7 @@ class RejoiningTest {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
       long second;
@@ -187,16 +191,16 @@ class RejoiningTest {
    */
   @Test
   void whoIsEmptiedAfterTheMembersWereChangedComesBack() throws Exception {
-    List<String> addresses = ThreeMembers.freeAddresses(4);
-    Cluster began = Balsa.cluster(addresses.subList(0, 3).toArray(String[]::new)).rejoining();
-    cluster = Balsa.cluster(addresses.toArray(String[]::new)).rejoining();
+    List<String> addresses = Clusters.addresses(4);
+    Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader).rejoining();
+    cluster = Clusters.at(addresses).observing(stableLeader).rejoining();
     try (Balsa one = began.directory(data(1)).start(1);
         Balsa two = began.directory(data(2)).start(2);
         Balsa four = cluster.joining().directory(data(4)).start(4)) {
       try (Balsa three = began.directory(data(3)).start(3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         ThreeMembers.handOver(one, two, three);
-        one.changeMembers(now -> now.withVoter(4, addresses.get(3))).get(60, TimeUnit.SECONDS);
+        Await.result(one.changeMembers(now -> now.withVoter(4, addresses.get(3))));
         two.map("m", String.class).put("a", "1");
       }
       try (Balsa three = comeBack(3)) {
@@ -216,7 +220,7 @@ class RejoiningTest {
     try (Balsa two = start(2);
         Balsa three = start(3)) {
       try (Balsa one = start(1)) {
-        assertThat(one.waitUntilReady(LONG)).isTrue();
+        assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
       try (Balsa one = comeBack(1)) {
@@ -245,22 +249,22 @@ class RejoiningTest {
    */
   @Test
   void whoWasAwayWhileTheLeaderCameBackIsReachedByIt() throws Exception {
-    cluster = Balsa.cluster(ThreeMembers.freeAddresses(5).toArray(String[]::new)).rejoining();
+    cluster = Clusters.of(5).observing(stableLeader).rejoining();
     try (Balsa one = start(1);
         Balsa three = start(3);
         Balsa four = start(4)) {
       try (Balsa two = start(2);
           Balsa five = start(5)) {
-        assertThat(two.waitUntilReady(LONG)).isTrue();
-        assertThat(five.waitUntilReady(LONG)).isTrue();
+        assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
+        assertThat(five.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
       try (Balsa two = comeBack(2)) {
         awaitSuccessor(one, 2, 2);
-        assertThat(two.waitUntilReady(LONG)).isTrue();
+        assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
         three.map("m", String.class).put("a", "1");
         ThreeMembers.handOver(two, one, three, four);
         try (Balsa five = start(5)) {
-          assertThat(five.waitUntilReady(LONG)).isTrue();
+          assertThat(five.waitUntilReady(Await.TIMEOUT)).isTrue();
           assertThat(five.map("m", String.class).get("a")).isEqualTo("1");
         }
       }
@@ -272,17 +276,17 @@ class RejoiningTest {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
       copy(data(3), folder.resolve("copy"));
       try (Balsa three = start(3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
       delete(data(3));
       copy(folder.resolve("copy"), data(3));
       try (Balsa old = start(3)) {
-        assertThatThrownBy(() -> old.terminated().get(60, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class);
       }
       try (Balsa three = start(3)) {
@@ -297,35 +301,27 @@ class RejoiningTest {
     try (Balsa one = start(1);
         Balsa two = start(2);
         Balsa three = start(3)) {
-      assertThat(three.waitUntilReady(LONG)).isTrue();
-      String elsewhere;
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        elsewhere = "127.0.0.1:" + socket.getLocalPort();
-      }
+      assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
+      String elsewhere = Clusters.addresses(1).getFirst();
       Path other = folder.resolve("mistake");
       try (Balsa blank = cluster.directory(other).listen(elsewhere).start(3)) {
-        assertThatThrownBy(() -> blank.terminated().get(60, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> Await.result(blank.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class);
       }
-      List<Long> knocks = new ArrayList<>();
+      List<Long> knocks = new CopyOnWriteArrayList<>();
       try (Balsa knocking =
           cluster
               .directory(other)
               .listen(elsewhere)
               .netListener(event -> {
                 if (event instanceof NetEvent.Refused refused) {
-                  synchronized (knocks) {
-                    knocks.add(refused.member());
-                    knocks.notifyAll();
-                  }
+                  knocks.add(refused.member());
                 }
               })
               .start(3)) {
-        synchronized (knocks) {
-          while (!(knocks.contains(1L) && knocks.contains(2L) && knocks.size() >= 8)) {
-            knocks.wait(TimeUnit.SECONDS.toMillis(60));
-          }
-        }
+        Await.until(
+            "both members have rejected it repeatedly",
+            () -> knocks.containsAll(List.of(1L, 2L)) && knocks.size() >= 8);
         assertThat(MemberId.isSuccessor(knocking.identity().memberId())).isTrue();
       }
       for (Balsa each : List.of(one, two, three)) {
@@ -338,9 +334,9 @@ class RejoiningTest {
   @Test
   void theOnlyMemberStaysStopped() throws Exception {
     Cluster alone =
-        Balsa.cluster("127.0.0.1:1").rejoining().directory(data(1)).listen("127.0.0.1:0");
+        Clusters.at(List.of("127.0.0.1:1")).rejoining().directory(data(1)).listen("127.0.0.1:0");
     try (Balsa one = alone.start(1)) {
-      assertThat(one.waitUntilReady(LONG)).isTrue();
+      assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
     }
     Files.delete(data(1).resolve("identity.a"));
     Files.delete(data(1).resolve("identity.b"));

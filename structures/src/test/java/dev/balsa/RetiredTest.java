@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An old copy of a member's directory is put back on real files. */
+@SystemTest
 class RetiredTest {
   @TempDir Path folder;
 
@@ -34,25 +34,9 @@ class RetiredTest {
     }
   }
 
-  private static String[] addresses(int members) throws IOException {
-    String[] addresses = new String[members];
-    List<ServerSocket> taken = new ArrayList<>();
-    try {
-      for (int i = 0; i < members; i++) {
-        taken.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        addresses[i] = "127.0.0.1:" + taken.get(i).getLocalPort();
-      }
-    } finally {
-      for (ServerSocket each : taken) {
-        each.close();
-      }
-    }
-    return addresses;
-  }
-
   @Test
   void itStopsForGoodHoweverOftenItIsStarted() throws Exception {
-    Cluster cluster = Balsa.cluster(addresses(2));
+    Cluster cluster = Clusters.of(2);
     Path data = folder.resolve("2");
     Path copy = folder.resolve("copy");
     try (Balsa one = cluster.directory(folder.resolve("1")).start(1)) {
@@ -64,7 +48,7 @@ class RetiredTest {
         two.map("m", String.class).put("a", "2");
       }
       try (Balsa old = cluster.directory(copy).start(2)) {
-        assertThatThrownBy(() -> old.terminated().get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class)
             .hasMessageContaining("was refused for good by member 1");
       }
@@ -89,7 +73,7 @@ class RetiredTest {
    */
   @Test
   void aCopyOfTheNewestStartStopsForGoodToo() throws Exception {
-    Cluster cluster = Balsa.cluster(addresses(3));
+    Cluster cluster = Clusters.of(3).observing(new StableLeader());
     Path copy = folder.resolve("copy");
     List<Balsa> members = new ArrayList<>();
     try {
@@ -97,21 +81,27 @@ class RetiredTest {
         members.add(cluster.directory(folder.resolve("" + member)).start(member));
       }
       members.get(0).map("m", String.class).put("a", "1");
-      long leader = members.get(0).raftNode().status().leader();
-      int follower = leader == 2 ? 3 : 2;
+      Await.until("a member leads", () -> members.stream().anyMatch(Balsa::isLeader));
+      Balsa leader = members.stream().filter(Balsa::isLeader).findAny().orElseThrow();
+      int follower = leader.self().id() == 2 ? 3 : 2;
       members.get(follower - 1).map("m", String.class).get("a");
       copy(folder.resolve("" + follower), copy);
       members.get(follower - 1).map("m", String.class).put("a", "2");
+      long written = leader.status().commitIndex();
+      Await.until(
+          "the follower has acknowledged the write",
+          () ->
+              leader.status().followers().stream().allMatch(each -> each.matchIndex() >= written));
       members.get(follower - 1).close();
       try (Balsa old = cluster.directory(copy).start(follower)) {
-        assertThatThrownBy(() -> old.terminated().get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class)
             .hasMessageContaining("it lacks entries that the member had acknowledged");
       }
       assertThatExceptionOfType(BalsaStartException.class)
           .isThrownBy(() -> cluster.directory(copy).start(follower))
           .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED));
-      assertThat(members.get((int) leader - 1).map("m", String.class).get("a")).isEqualTo("2");
+      assertThat(leader.map("m", String.class).get("a")).isEqualTo("2");
     } finally {
       members.forEach(Balsa::close);
     }

@@ -7,6 +7,8 @@ import dev.balsa.log.SegmentedLog;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that change the same value all the time. */
+@SystemTest
 class ShareTest {
   private static final int DELAY_MILLIS = 5;
   private static final int CLIENTS = 3;
@@ -59,7 +62,7 @@ class ShareTest {
           clients.add(repeated(counted, done));
         }
       }
-      CompletableFuture.allOf(clients.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
+      Await.result(CompletableFuture.allOf(clients.toArray(CompletableFuture[]::new)));
       for (int member = 0; member < 3; member++) {
         assertThat(done.get(member))
             .as("member %d of %s", member + 1, done)

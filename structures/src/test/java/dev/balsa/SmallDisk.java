@@ -1,13 +1,13 @@
 package dev.balsa;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import dev.balsa.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A small file system of its own, in memory, that a test can fill up. */
@@ -22,13 +22,22 @@ final class SmallDisk implements AutoCloseable {
     this.ballast = directory.resolve("ballast");
   }
 
-  /** Mounts one, or skips the test where that is not allowed. */
+  /** Mounts one, which requires root or {@code sudo} without a password. */
   static SmallDisk at(Path directory, int sizeMebibytes) throws IOException {
     Files.createDirectories(directory);
-    String options = "size=" + sizeMebibytes + "m,mode=0700";
+    String options = "size=" + sizeMebibytes + "m,mode=0700,uid=" + owner(directory);
     boolean mounted =
-        run("mount", "-t", "tmpfs", "-o", options, "balsa-test", directory.toString()) == 0;
-    assumeTrue(mounted, "mounting a small file system is not permitted here");
+        runAsRoot(
+                directory,
+                "mount",
+                "-t",
+                "tmpfs",
+                "-o",
+                options,
+                "balsa-test",
+                directory.toString())
+            == 0;
+    Prerequisites.require(mounted, "cannot mount a tmpfs; run as root or allow sudo -n");
     return new SmallDisk(directory);
   }
 
@@ -54,14 +63,22 @@ final class SmallDisk implements AutoCloseable {
   @Override
   public void close() throws IOException {
     // Lazily, because a thread of a member that failed to stop may still hold a file.
-    run("umount", "-l", directory.toString());
+    runAsRoot(directory, "umount", "-l", directory.toString());
   }
 
-  private static int run(String... command) throws IOException {
-    try {
-      return new ProcessBuilder(List.of(command)).inheritIO().start().waitFor();
-    } catch (InterruptedException e) {
-      throw new IOException(e);
+  /** The test created the directory, so its owner is the user who runs the test. */
+  private static int owner(Path directory) throws IOException {
+    return (Integer) Files.getAttribute(directory, "unix:uid");
+  }
+
+  private static int runAsRoot(Path directory, String... command) throws IOException {
+    List<String> words = new ArrayList<>();
+    if (owner(directory) != 0) {
+      words.addAll(List.of(Prerequisites.program("sudo").toString(), "-n"));
     }
+    words.addAll(List.of(command));
+    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    process.getInputStream().transferTo(System.out);
+    return process.onExit().join().exitValue();
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the structures do, from every member of one cluster. */
+@SystemTest
 class StructuresTest {
   record Point(int x, int y) {}
 
@@ -256,7 +259,7 @@ class StructuresTest {
     String text = "x".repeat(2_000_000);
     assertThatThrownBy(() -> large.set(text)).isInstanceOf(KvException.class);
     assertThat(large.setAsync(text))
-        .failsWithin(ThreeMembers.PATIENCE)
+        .failsWithin(Await.TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(KvException.class);
     assertThat(large.get()).isNull();
@@ -273,12 +276,15 @@ class StructuresTest {
   void aLocalReadSaysHowOldItIs() throws Exception {
     Balsa follower = members.get(members.follower());
     Replicated<Integer> value = follower.value("local", Integer.class);
+    long startNanos = System.nanoTime();
     value.set(1);
     LocalRead<Integer> read = value.local();
     assertThat(read.value()).isEqualTo(1);
     assertThat(read.appliedIndex()).isPositive();
     assertThat(read.behindEntries()).isNotNegative();
-    assertThat(read.ageMillis()).isBetween(0L, 5_000L);
+    // The follower has heard from the leader since the write began.
+    long elapsedMillis = Math.ceilDiv(System.nanoTime() - startNanos, 1_000_000);
+    assertThat(read.ageMillis()).isBetween(0L, elapsedMillis);
     Balsa leader = members.get(members.leader());
     assertThat(leader.map("nothing", Integer.class).local().value()).isEmpty();
     assertThat(leader.list("nothing", Integer.class).local().value()).isEmpty();

@@ -2,20 +2,18 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.balsa.node.RequestException;
+import dev.balsa.testing.Await;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Three members in this process, with real connections and real disks. */
 final class ThreeMembers implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(20);
 
   final Cluster cluster;
   private final Path root;
@@ -29,12 +27,11 @@ final class ThreeMembers implements AutoCloseable {
   /** Starts three, each with the same changes to what it is started with. */
   static ThreeMembers start(Path root, UnaryOperator<Cluster> changes) throws Exception {
     ThreeMembers members =
-        new ThreeMembers(
-            root, changes.apply(Balsa.cluster(freeAddresses(3).toArray(String[]::new))));
+        new ThreeMembers(root, changes.apply(Clusters.of(3).observing(new StableLeader())));
     for (int member = 1; member <= 3; member++) {
       members.start(member);
     }
-    assertThat(members.get(1).waitUntilReady(PATIENCE)).isTrue();
+    assertThat(members.get(1).waitUntilReady(Await.TIMEOUT)).isTrue();
     return members;
   }
 
@@ -43,35 +40,33 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   /** Makes a member the leader, although some of the others may lead before. */
-  static void handOver(Balsa to, Balsa... others) throws Exception {
-    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-    while (!to.isLeader()) {
-      assertThat(System.nanoTime()).isLessThan(deadlineNanos);
-      for (Balsa other : others) {
-        if (other.isLeader()) {
-          other.raftNode().transferLeadership(to.identity().memberId()).get(60, TimeUnit.SECONDS);
-        }
-      }
-      Thread.onSpinWait();
-    }
+  static void handOver(Balsa to, Balsa... others) {
+    Await.until(
+        "member " + to.self().id() + " leads",
+        () -> {
+          for (Balsa other : others) {
+            if (other.isLeader()) {
+              Await.result(
+                  other
+                      .raftNode()
+                      .transferLeadership(to.identity().memberId())
+                      .exceptionally(ThreeMembers::ignoreTimeout));
+            }
+          }
+          return to.isLeader();
+        });
   }
 
-  /** Addresses without a listener; all are held at once, so that they differ. */
-  static List<String> freeAddresses(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      List<String> addresses = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        sockets.add(socket);
-        addresses.add("127.0.0.1:" + socket.getLocalPort());
-      }
-      return addresses;
-    } finally {
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
+  /**
+   * Returns 0 if a leadership transfer failed because it took longer than one election timeout,
+   * which a pause can cause, and rethrows any other failure.
+   */
+  static long ignoreTimeout(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof RequestException.Unknown) {
+      return 0;
     }
+    throw new CompletionException(cause);
   }
 
   Path directory(int member) {
@@ -79,7 +74,11 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   Balsa start(int member) {
-    Balsa balsa = cluster.directory(directory(member)).start(member);
+    return start(member, cluster.memberSettings());
+  }
+
+  Balsa start(int member, MemberSettings settings) {
+    Balsa balsa = cluster.settings(settings).directory(directory(member)).start(member);
     running[member - 1] = balsa;
     return balsa;
   }
@@ -108,19 +107,20 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   /** The number of the leader, once there is one that has applied all earlier entries. */
-  int leader() throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (System.nanoTime() < deadline) {
-      for (Balsa balsa : all()) {
-        if (balsa.waitUntilLeader(Duration.ofMillis(10)).isPresent()) {
-          return (int) balsa.self().id();
-        }
-      }
-    }
-    throw new AssertionError("no member leads");
+  int leader() {
+    AtomicInteger leader = new AtomicInteger();
+    Await.until(
+        "a member leads",
+        () -> {
+          all().stream()
+              .filter(Balsa::isLeader)
+              .forEach(each -> leader.set((int) each.self().id()));
+          return leader.get() != 0;
+        });
+    return leader.get();
   }
 
-  int follower() throws InterruptedException {
+  int follower() {
     int leader = leader();
     return all().stream()
         .mapToInt(b -> (int) b.self().id())

@@ -7,32 +7,18 @@ import dev.balsa.BalsaStartException.Kind;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of members that know each other by certificates, and one that would be open to all. */
+@SystemTest
 class TlsClusterTest {
   @TempDir Path folder;
-
-  private static String[] addresses(int count) throws IOException {
-    List<ServerSocket> held = new ArrayList<>();
-    String[] addresses = new String[count];
-    for (int i = 0; i < count; i++) {
-      held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      addresses[i] = "127.0.0.1:" + held.get(i).getLocalPort();
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
-    return addresses;
-  }
 
   private TlsFiles files(TrialAuthority authority, long member) throws IOException {
     String name = "member-" + member;
@@ -47,7 +33,7 @@ class TlsClusterTest {
     TrialAuthority authority =
         TrialAuthority.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
     authority.write(folder.resolve("ca.crt"));
-    Cluster cluster = Balsa.cluster(addresses(3)).name("safe");
+    Cluster cluster = Clusters.of(3).name("safe");
     try (Balsa one = cluster.directory(folder.resolve("1")).tls(files(authority, 1)).start(1);
         Balsa two = cluster.directory(folder.resolve("2")).tls(files(authority, 2)).start(2)) {
       one.map("m", String.class).put("a", "b");
@@ -62,10 +48,7 @@ class TlsClusterTest {
         TrialAuthority.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
     authority.write(folder.resolve("ca.crt"));
     Cluster cluster =
-        Balsa.cluster(addresses(1))
-            .name("another")
-            .directory(folder.resolve("1"))
-            .tls(files(authority, 1));
+        Clusters.of(1).name("another").directory(folder.resolve("1")).tls(files(authority, 1));
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> cluster.start(1))
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.CERTIFICATES_UNUSABLE))
@@ -74,7 +57,7 @@ class TlsClusterTest {
 
   @Test
   void aMemberThatOthersCanReachNeedsCertificatesOrTheWordUnsafe() throws Exception {
-    Cluster open = Balsa.cluster(addresses(1)).directory(folder.resolve("1")).listen("0.0.0.0:0");
+    Cluster open = Clusters.of(1).directory(folder.resolve("1")).listen("0.0.0.0:0");
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> open.start(1))
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.INSECURE))

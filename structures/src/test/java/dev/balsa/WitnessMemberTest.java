@@ -4,24 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.RequestException;
-import java.io.IOException;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members and a witness on real files and sockets; see docs/decisions/0015. */
+@SystemTest
 class WitnessMemberTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   @TempDir Path folder;
   private Cluster cluster;
 
   @BeforeEach
-  void makeCluster() throws IOException {
-    cluster = Balsa.cluster(ThreeMembers.freeAddresses(3).toArray(String[]::new));
+  void makeCluster() {
+    cluster = Clusters.of(3);
   }
 
   private Balsa start(long member) {
@@ -33,8 +32,8 @@ class WitnessMemberTest {
   void aMemberAndAWitnessGoOn() throws Exception {
     try (Balsa one = start(1);
         Balsa witness = start(3)) {
-      assertThat(one.waitUntilReady(LONG)).isTrue();
-      assertThat(witness.waitUntilReady(LONG)).isTrue();
+      assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
+      assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
       one.map("m", String.class).put("a", "1");
       assertThat(one.map("m", String.class).get("a")).contains("1");
       assertThat(witness.status().witness()).isTrue();
@@ -46,11 +45,11 @@ class WitnessMemberTest {
   void whatTheWitnessHasTheOtherMemberGets() throws Exception {
     try (Balsa witness = start(3)) {
       try (Balsa one = start(1)) {
-        assertThat(one.waitUntilReady(LONG)).isTrue();
+        assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         one.map("m", String.class).put("a", "1");
       }
       try (Balsa two = start(2)) {
-        assertThat(two.waitUntilReady(LONG)).isTrue();
+        assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(two.map("m", String.class).get("a")).contains("1");
         two.map("m", String.class).put("a", "2");
       }
@@ -62,7 +61,7 @@ class WitnessMemberTest {
   void aWitnessCannotBeAsked() throws Exception {
     try (Balsa one = start(1);
         Balsa witness = start(3)) {
-      assertThat(one.waitUntilReady(LONG)).isTrue();
+      assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       assertThatThrownBy(() -> witness.map("m", String.class).get("a"))
           .isInstanceOf(RequestException.NotDone.class)
           .hasMessageContaining("member 3 is a witness");
@@ -79,19 +78,18 @@ class WitnessMemberTest {
   void aWitnessGetsAStateWhenItIsStartedWithoutThat() throws Exception {
     try (Balsa one = start(1)) {
       try (Balsa witness = start(3)) {
-        assertThat(one.waitUntilReady(LONG)).isTrue();
+        assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         one.map("m", String.class).put("a", "1");
-        assertThat(witness.waitUntilReady(LONG)).isTrue();
+        assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
       try (Balsa three = cluster.directory(folder.resolve("m3")).start(3)) {
-        assertThat(three.waitUntilReady(LONG)).isTrue();
+        assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(three.map("m", String.class).get("a")).contains("1");
       }
     }
   }
 
   @Test
-  @Timeout(60)
   void aWitnessRefusesRecipesInsteadOfWaiting() throws Exception {
     try (Balsa witness = start(3)) {
       assertThatThrownBy(witness.lock("l")::acquire).hasMessageContaining("witness");

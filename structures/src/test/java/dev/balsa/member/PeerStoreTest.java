@@ -9,8 +9,8 @@ import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Refused;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.Await;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ class PeerStoreTest {
       keeper.on(refusal(reason, false));
       assertThat(keeper.retired().isDone()).isFalse();
       keeper.on(refusal(reason, true));
-      assertThatThrownBy(() -> keeper.retired().get(20, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> Await.result(keeper.retired()))
           .hasCauseInstanceOf(BalsaStartException.class)
           .hasMessageContaining("another data directory had this member id before");
     }

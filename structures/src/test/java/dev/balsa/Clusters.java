@@ -1,0 +1,56 @@
+package dev.balsa;
+
+import dev.balsa.net.NetLimits;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.testing.Ports;
+import java.util.List;
+
+/**
+ * Clusters on loopback whose requests, connections and leases do not time out on a slow machine.
+ * Public because the example programs are compiled against {@link #SETTINGS}.
+ */
+public final class Clusters {
+  /** Independent of the heap size. Only the election timeout is still short. */
+  public static final MemberSettings SETTINGS = settings();
+
+  private Clusters() {}
+
+  private static MemberSettings settings() {
+    MemberSettings base = MemberSettings.forHeap(256 << 20);
+    NodeLimits node = base.node();
+    NetLimits net = base.net();
+    NodeLimits.Timeouts timeouts =
+        new NodeLimits.Timeouts(120_000, 120_000, node.timeouts().retryMillis(), 120_000, 60_000);
+    NetLimits.Times times =
+        new NetLimits.Times(
+            net.times().overtakeMillis(),
+            60_000,
+            60_000,
+            net.times().pingMillis(),
+            120_000,
+            60_000);
+    return base.with(new NodeLimits(node.queues(), node.applyBytesMax(), timeouts))
+        .with(new NetLimits(net.sizes(), times, net.retries(), net.handshakes()))
+        .withLeaseSeconds(600);
+  }
+
+  /** Returns {@link #SETTINGS} with a request timeout that the test expects to elapse. */
+  static MemberSettings withRequestTimeout(int millis) {
+    NodeLimits node = SETTINGS.node();
+    return SETTINGS.with(node.withTimeouts(millis, node.timeouts().closeTimeoutMillis()));
+  }
+
+  /** Returns a cluster on reserved ports. */
+  static Cluster of(int members) {
+    return at(addresses(members));
+  }
+
+  static Cluster at(List<String> addresses) {
+    return Cluster.at(addresses).settings(SETTINGS);
+  }
+
+  /** Reserves loopback addresses. */
+  static List<String> addresses(int count) {
+    return Ports.reserve(count).stream().map(port -> "127.0.0.1:" + port).toList();
+  }
+}
