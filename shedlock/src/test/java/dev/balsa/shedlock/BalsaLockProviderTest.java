@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,10 +16,23 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest(members = 3)
 class BalsaLockProviderTest {
+  /** ShedLock measures the minimum hold time with this clock, which the test kit does not drive. */
+  @BeforeAll
+  static void stopTheClock() {
+    ClockProvider.setClock(Clock.fixed(Instant.parse("2026-01-01T00:00:00Z"), ZoneOffset.UTC));
+  }
+
+  @AfterAll
+  static void restoreTheClock() {
+    ClockProvider.setClock(Clock.systemUTC());
+  }
+
   @Test
   void aTaskIsSkippedWhileAnotherMemberRunsIt(TestCluster cluster) {
     List<String> ran = new ArrayList<>();

@@ -1,5 +1,8 @@
 package dev.balsa.testkit;
 
+import dev.balsa.testing.FaultsTest;
+
+@FaultsTest
 class BankTest {
   @SeedTest(seeds = 100)
   void moneyIsNeitherMadeNorLost(SeedRun run) {

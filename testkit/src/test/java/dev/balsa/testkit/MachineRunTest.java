@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.Machine;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.testing.SystemTest;
 import java.text.NumberFormat;
 import java.time.Instant;
 import java.time.Month;
@@ -41,6 +42,7 @@ class MachineRunTest {
   }
 
   @Test
+  @SystemTest
   void aBrokenPropertyIsNamedWithItsSeedAndPlace() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(
@@ -75,6 +77,7 @@ class MachineRunTest {
   }
 
   @Test
+  @SystemTest
   void aForgottenFieldMakesMembersDifferAfterASnapshot() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> run(Forgetful::new).run())
@@ -115,6 +118,7 @@ class MachineRunTest {
   }
 
   @Test
+  @SystemTest
   void theOrderOfAHashMapInAnAnswerIsFoundInASecondJvm() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> SEEDS.machine(Unordered::new).first(15L).run())
@@ -143,6 +147,7 @@ class MachineRunTest {
   }
 
   @Test
+  @SystemTest
   void anAnswerThatDependsOnTheLocaleIsFoundInASecondJvm() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> SEEDS.machine(Local::new).first(15L).run())

@@ -12,6 +12,7 @@ import dev.balsa.node.RaftNode;
 import dev.balsa.node.RequestException;
 import dev.balsa.recipes.LockLostException;
 import dev.balsa.simulator.CalmPlan;
+import dev.balsa.testing.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,10 +103,13 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   static LongStream seeds() {
+    return seedsUpTo(Effort.choose(1, 3, 200));
+  }
+
+  /** Returns the seeds from 1 to {@code last}, or only the one that {@code balsa.seed} selects. */
+  static LongStream seedsUpTo(long last) {
     Long one = Long.getLong("balsa.seed");
-    return one != null
-        ? LongStream.of(one)
-        : LongStream.rangeClosed(1, Long.getLong("balsa.seeds", 3));
+    return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, last);
   }
 
   /** Checks something ten times in each simulated second. */

@@ -8,6 +8,9 @@ import dev.balsa.ReplicatedCounter;
 import dev.balsa.ReplicatedMap;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,11 +20,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.junit.jupiter.api.Test;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs on all members use one structure while members are killed, paused and cut off. */
+@FaultsTest
+@QuickTest
 class StructuresUnderFaultsTest {
-  private static final int SEEDS = Integer.getInteger("balsa.seeds", 10);
+
   private static final int MEMBERS = 3;
 
   /** What the programs were told, on all members together. */
@@ -30,6 +37,10 @@ class StructuresUnderFaultsTest {
     long unknown;
     final Set<Long> ids = new HashSet<>();
     final List<Throwable> failures = new ArrayList<>();
+  }
+
+  static LongStream seeds() {
+    return RecipeRun.seedsUpTo(Effort.choose(1, 10, 200));
   }
 
   /** Runs a program on each member again and again; returns what they were told. */
@@ -86,73 +97,70 @@ class StructuresUnderFaultsTest {
   /** A killed program was not told of its last call, which may count all the same. */
   private static final int UNTOLD_MAX = 15;
 
-  @Test
-  void everyAnsweredAdditionCountsOnce() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
-        Told told = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
-        ReplicatedCounter hits = cluster.member(1).counter("hits");
-        assertThat(told.done).as("seed %d", seed).isGreaterThan(100);
-        assertThat(hits.get())
-            .as("seed %d", seed)
-            .isBetween(told.done, told.done + told.unknown + UNTOLD_MAX);
-      }
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyAnsweredAdditionCountsOnce(long seed) {
+    try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
+      Told told = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
+      ReplicatedCounter hits = cluster.member(1).counter("hits");
+      assertThat(told.done).as("seed %d", seed).isGreaterThan(100);
+      assertThat(hits.get())
+          .as("seed %d", seed)
+          .isBetween(told.done, told.done + told.unknown + UNTOLD_MAX);
     }
   }
 
-  @Test
-  void noNumberIsGivenTwice() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
-        Map<Balsa, IdGenerator> generators = new HashMap<>();
-        Told told =
-            run(
-                cluster,
-                seed,
-                (balsa, any) -> {
-                  IdGenerator ids = generators.computeIfAbsent(balsa, made -> made.ids("orders"));
-                  long before = 0;
-                  for (int i = 0; i < 300; i++) {
-                    long id = ids.next();
-                    assertThat(id).isGreaterThan(before);
-                    assertThat(any.ids.add(id)).as("%d is new", id).isTrue();
-                    before = id;
-                  }
-                });
-        assertThat(told.ids).as("seed %d", seed).hasSizeGreaterThan(10_000);
-      }
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noNumberIsGivenTwice(long seed) {
+    try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
+      Map<Balsa, IdGenerator> generators = new HashMap<>();
+      Told told =
+          run(
+              cluster,
+              seed,
+              (balsa, any) -> {
+                IdGenerator ids = generators.computeIfAbsent(balsa, made -> made.ids("orders"));
+                long before = 0;
+                for (int i = 0; i < 300; i++) {
+                  long id = ids.next();
+                  assertThat(id).isGreaterThan(before);
+                  assertThat(any.ids.add(id)).as("%d is new", id).isTrue();
+                  before = id;
+                }
+              });
+      assertThat(told.ids).as("seed %d", seed).hasSizeGreaterThan(10_000);
     }
   }
 
-  @Test
-  void transfersNeitherMakeNorLoseMoney() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
-        Random random = new Random(seed);
-        ReplicatedMap<String, Integer> accounts = cluster.member(1).map("a", Integer.class);
-        for (int account = 0; account < 4; account++) {
-          accounts.put("" + account, 100);
-        }
-        Told told =
-            run(
-                cluster,
-                seed,
-                (balsa, any) -> {
-                  String from = "" + random.nextInt(4);
-                  String to = "" + random.nextInt(4);
-                  balsa.transaction(tx -> {
-                    ReplicatedMap<String, Integer> own = balsa.map("a", Integer.class).in(tx);
-                    own.compute(from, cents -> cents - 1);
-                    return own.compute(to, cents -> cents + 1);
-                  });
-                });
-        assertThat(told.done).as("seed %d", seed).isGreaterThan(100);
-        int sum =
-            cluster.member(1).map("a", Integer.class).entries().values().stream()
-                .mapToInt(Integer::intValue)
-                .sum();
-        assertThat(sum).as("seed %d", seed).isEqualTo(400);
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void transfersNeitherMakeNorLoseMoney(long seed) {
+    try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
+      Random random = new Random(seed);
+      ReplicatedMap<String, Integer> accounts = cluster.member(1).map("a", Integer.class);
+      for (int account = 0; account < 4; account++) {
+        accounts.put("" + account, 100);
       }
+      Told told =
+          run(
+              cluster,
+              seed,
+              (balsa, any) -> {
+                String from = "" + random.nextInt(4);
+                String to = "" + random.nextInt(4);
+                balsa.transaction(tx -> {
+                  ReplicatedMap<String, Integer> own = balsa.map("a", Integer.class).in(tx);
+                  own.compute(from, cents -> cents - 1);
+                  return own.compute(to, cents -> cents + 1);
+                });
+              });
+      assertThat(told.done).as("seed %d", seed).isGreaterThan(100);
+      int sum =
+          cluster.member(1).map("a", Integer.class).entries().values().stream()
+              .mapToInt(Integer::intValue)
+              .sum();
+      assertThat(sum).as("seed %d", seed).isEqualTo(400);
     }
   }
 }

@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @BalsaTest
 class TestClusterTest {
@@ -107,7 +106,6 @@ class TestClusterTest {
 
   /** The answer that comes later must not give the turn to a thread that waits no longer. */
   @Test
-  @Timeout(30)
   void anInterruptedCallEndsAndTheNextOnesGoOn(TestCluster cluster) {
     Replicated<Integer> value = cluster.member(1).value("x", Integer.class);
     value.set(1);

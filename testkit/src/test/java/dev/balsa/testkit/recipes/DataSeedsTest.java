@@ -12,6 +12,8 @@ import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import java.time.Duration;
@@ -35,6 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The models of the recipes that need no hold. */
+@FaultsTest
+@QuickTest
 class DataSeedsTest {
   /** Calls that each get the next place in one order: 1, 2, 3. */
   private static final class Places {

@@ -10,6 +10,8 @@ import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.Election;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
 import dev.balsa.testkit.RecipeRun.Program;
 import java.time.Duration;
@@ -26,6 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The invariants of the recipes that stand on the member's lease. */
+@FaultsTest
+@QuickTest
 class HoldSeedsTest {
   /**
    * All holds of one name. A hold never comes back, so a check at each grant finds every overlap.

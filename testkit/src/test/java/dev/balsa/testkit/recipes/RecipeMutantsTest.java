@@ -2,6 +2,9 @@ package dev.balsa.testkit.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.Sources;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -31,7 +34,7 @@ class RecipeMutantsTest {
   /** A search and a replacement in a file, and the test that must fail with these words. */
   record Bug(String what, String file, String search, String replace, String test, String words) {
     String source() throws IOException {
-      String source = Files.readString(Path.of("..", file + ".java"));
+      String source = Files.readString(Sources.root().resolve(file + ".java"));
       assertThat(source).as(what).containsOnlyOnce(search);
       return source.replace(search, replace);
     }
@@ -159,9 +162,11 @@ class RecipeMutantsTest {
 
   @TempDir Path classes;
 
-  /** Each bug loads the whole library again, so a plain build tries only two of them. */
+  /** Each bug loads the whole library again, so only a long run tries more than two. */
   static Stream<Bug> bugs() {
-    String words = System.getProperty("balsa.mutants", "ordered by key");
+    String words =
+        System.getProperty(
+            "balsa.mutants", Effort.choose("ordered by key", "ordered by key", "all"));
     return BUGS.stream().filter(bug -> words.equals("all") || bug.what.contains(words));
   }
 
@@ -174,6 +179,7 @@ class RecipeMutantsTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
+  @FaultsTest
   void aTestCatchesIt(Bug bug) throws Exception {
     try (URLClassLoader loader = libraryWith(bug)) {
       for (long seed = 1; seed <= SEEDS_MAX; seed++) {
