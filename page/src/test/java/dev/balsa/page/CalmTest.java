@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing moves without an action of the user, and nothing flashes. */
+@BrowserTest
 final class CalmTest {
   /**
    * A quarter of the middle of the eye's field, as WCAG 2.3.1 counts it: smaller flashes are

@@ -3,9 +3,10 @@ package dev.balsa.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Prerequisites;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -13,12 +14,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,9 +29,6 @@ import javax.imageio.ImageIO;
 
 /** A headless browser with one page, driven by the DevTools protocol. */
 final class Chromium implements AutoCloseable {
-  private static final List<String> NAMES =
-      List.of("chromium", "chromium-browser", "google-chrome", "chrome");
-  private static final int SECONDS_MAX = 120;
   private static final Pattern PAGE_SOCKET =
       Pattern.compile(
           "\"type\": \"page\".*?\"webSocketDebuggerUrl\": \"([^\"]+)\"", Pattern.DOTALL);
@@ -46,14 +41,9 @@ final class Chromium implements AutoCloseable {
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
   private int asked;
 
-  /** The browser on the path, if there is one. */
-  static Optional<Path> find() {
-    String path = System.getenv().getOrDefault("PATH", "");
-    return Stream.of(path.split(Pattern.quote(File.pathSeparator)))
-        .filter(folder -> !folder.isEmpty())
-        .flatMap(folder -> NAMES.stream().map(name -> Path.of(folder, name)))
-        .filter(Files::isExecutable)
-        .findFirst();
+  /** Returns the browser on the path, or skips or fails the test. */
+  static Path program() {
+    return Prerequisites.program("chromium", "chromium-browser", "google-chrome", "chrome");
   }
 
   /**
@@ -63,37 +53,36 @@ final class Chromium implements AutoCloseable {
    */
   Chromium(Path program, Path folder) throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                program.toString(),
-                "--headless=new",
-                "--disable-gpu",
-                "--no-first-run",
-                "--disable-background-networking",
-                "--remote-debugging-port=0",
-                "--user-data-dir=" + folder));
-    if (System.getProperty("user.name").equals("root")) {
-      // Chromium's sandbox refuses to work for root.
-      command.add("--no-sandbox");
-    }
-    command.add("about:blank");
+        List.of(
+            program.toString(),
+            "--headless=new",
+            "--disable-gpu",
+            // The sandbox works neither for root nor where user namespaces are restricted.
+            "--no-sandbox",
+            "--no-first-run",
+            "--disable-background-networking",
+            "--remote-debugging-port=0",
+            "--user-data-dir=" + folder,
+            "about:blank");
     process = new ProcessBuilder(command).redirectErrorStream(true).start();
     URI address = null;
     try (var said = process.inputReader(UTF_8)) {
-      for (String line = said.readLine(); line != null && address == null; line = said.readLine()) {
+      for (String line = said.readLine(); line != null; line = said.readLine()) {
         if (line.startsWith("DevTools listening on ")) {
           address = URI.create(line.substring("DevTools listening on ".length()).strip());
+          break;
         }
       }
     }
     assertThat(address).as("the address of %s", program).isNotNull();
     http = HttpClient.newHttpClient();
     URI list = URI.create("http://127.0.0.1:" + address.getPort() + "/json/list");
-    String pages =
-        http.send(HttpRequest.newBuilder(list).build(), HttpResponse.BodyHandlers.ofString())
-            .body();
-    Matcher page = PAGE_SOCKET.matcher(pages);
-    assertThat(page.find()).as(pages).isTrue();
+    HttpRequest pages = HttpRequest.newBuilder(list).build();
+    Matcher page = PAGE_SOCKET.matcher("");
+    // The browser listens before it has opened its first page.
+    Await.until(
+        "the browser has a page",
+        () -> page.reset(http.send(pages, HttpResponse.BodyHandlers.ofString()).body()).find());
     socket = http.newWebSocketBuilder().buildAsync(URI.create(page.group(1)), new Answers()).join();
     ask("Page.enable", "");
   }
@@ -125,7 +114,7 @@ final class Chromium implements AutoCloseable {
 
   private String await(String start) throws InterruptedException {
     while (true) {
-      String answer = answers.poll(SECONDS_MAX, TimeUnit.SECONDS);
+      String answer = answers.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(answer).as("an answer that begins with %s", start).isNotNull();
       if (answer.startsWith(start)) {
         return answer;

@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing is said by colour alone. */
+@BrowserTest
 final class ColourTest {
   /** Node 1 leads, 2 follows, 3 wants votes, 4 has stopped; logs and messages are of each kind. */
   private static final String ALL_LOOKS =

@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Text stands out 4.5 : 1 from its ground, and what else carries meaning 3 : 1: in light, in dark,
  * and with the colours that a system forces on all pages, whatever theme was chosen here before.
  */
+@BrowserTest
 final class ContrastTest {
   private static final String TOOLS =
       """

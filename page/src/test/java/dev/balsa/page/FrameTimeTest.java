@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.regex.Matcher;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * How long the page computes. It is counted in time of the processor, which other programs do not
  * prolong much.
  */
+@BrowserTest
 final class FrameTimeTest {
   private static final int FRAMES = 41;
   private static final double FRAME_MILLIS_MAX = 8;

@@ -2,11 +2,13 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a visitor can do and achieve after the story, with keys only. */
+@BrowserTest
 final class FreePlayTest {
   private static Chromium chromium;
 

@@ -2,10 +2,10 @@ package dev.balsa.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -13,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the page shows of lines that come while one looks, and what it asks for. */
+@BrowserTest
 final class LiveTest {
   private static final String KEY = "0123456789abcdefghijklmn";
   private static final String HEAD =
@@ -51,9 +51,7 @@ final class LiveTest {
 
   @BeforeAll
   static void startBrowser() throws IOException, InterruptedException {
-    Optional<Path> program = Chromium.find();
-    assumeTrue(program.isPresent(), "there is no Chromium on the path");
-    chromium = new Chromium(program.get(), folder);
+    chromium = new Chromium(Chromium.program(), folder);
   }
 
   @AfterAll

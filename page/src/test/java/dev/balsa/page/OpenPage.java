@@ -1,13 +1,10 @@
 package dev.balsa.page;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +16,11 @@ final class OpenPage {
 
   /**
    * Opens the page anew, without a network, as a visitor with a usual screen and no wishes finds
-   * it. Without a Chromium on the path the test is skipped.
+   * it.
    */
   static synchronized Chromium anew() throws IOException, InterruptedException {
-    Optional<Path> program = Chromium.find();
-    assumeTrue(program.isPresent(), "there is no Chromium on the path");
     if (chromium == null) {
-      chromium = start(program.get());
+      chromium = start();
     }
     chromium.resize(1280, 800);
     chromium.prefer();
@@ -33,7 +28,8 @@ final class OpenPage {
     return chromium;
   }
 
-  private static Chromium start(Path program) throws IOException, InterruptedException {
+  private static Chromium start() throws IOException, InterruptedException {
+    Path program = Chromium.program();
     Path profile = Files.createTempDirectory("balsa-chromium");
     Chromium started = new Chromium(program, profile);
     Runtime.getRuntime()

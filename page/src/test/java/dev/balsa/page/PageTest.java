@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The finished page, from a file and without a network, in the Chromium on the path; without one
  * these tests are skipped.
  */
+@BrowserTest
 final class PageTest {
   private static final int SEEDS = 100;
   private static final int SEEDS_OF_THE_QUIZ = 20;

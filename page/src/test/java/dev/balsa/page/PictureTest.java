@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.awt.image.BufferedImage;
 import java.awt.image.IndexColorModel;
 import java.io.File;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Takes the pictures of the page that the README shows; copy them to {@code docs} to use them. */
+@BrowserTest
 final class PictureTest {
   private static final int BYTES_MAX = 150_000;
   private static final int COLOURS = 256;

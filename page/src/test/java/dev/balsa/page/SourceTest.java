@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The page cannot be mistaken: a simulation for a cluster, the past for the present, or a guess for
  * a fact.
  */
+@BrowserTest
 final class SourceTest {
   private static final String RUN =
       """

@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.BrowserTest;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What can be pressed can be hit, and one sees where the keyboard is. */
+@BrowserTest
 final class TargetsTest {
   private static final int STOPS_MAX = 80;
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,32 +25,33 @@ final class Translation {
 
   private Translation() {}
 
-  /** Returns a script that runs {@link Digests} in JavaScript. */
-  static Path toJavaScript(Path folder) throws IOException {
+  /** Returns a script file that runs {@link Digests} with a JavaScript array of arguments. */
+  static Path toJavaScript(Path folder, String arguments) throws IOException {
     translate(TeaVMTargetType.JAVASCRIPT, folder, "world.mjs");
     return Files.writeString(
         folder.resolve("javascript.mjs"),
         """
         import { main } from "./world.mjs";
-        main(process.argv.slice(2));
-        """);
+        main(%s);
+        """
+            .formatted(arguments));
   }
 
-  /** Returns a script that runs {@link Digests} in WebAssembly. */
-  static Path toWebAssembly(Path folder) throws IOException {
+  /** Returns the text of a self-contained script that runs {@link Digests} in WebAssembly. */
+  static String toWebAssembly(Path folder, String arguments) throws IOException {
     translate(TeaVMTargetType.WEBASSEMBLY_GC, folder, "world.wasm");
     try (InputStream runtime = Translation.class.getClassLoader().getResourceAsStream(RUNTIME)) {
       assertThat(runtime).as(RUNTIME).isNotNull();
-      Files.copy(runtime, folder.resolve("runtime.mjs"));
+      return """
+      const { load } = await import("data:text/javascript;base64,%s");
+      const world = await load(Uint8Array.from(atob("%s"), c => c.charCodeAt(0)));
+      world.exports.main(%s);
+      """
+          .formatted(
+              Base64.getEncoder().encodeToString(runtime.readAllBytes()),
+              Base64.getEncoder().encodeToString(Files.readAllBytes(folder.resolve("world.wasm"))),
+              arguments);
     }
-    return Files.writeString(
-        folder.resolve("webassembly.mjs"),
-        """
-        import { readFile } from "node:fs/promises";
-        import { load } from "./runtime.mjs";
-        const world = await load(await readFile(new URL("./world.wasm", import.meta.url)));
-        world.exports.main(process.argv.slice(2));
-        """);
   }
 
   private static void translate(TeaVMTargetType target, Path folder, String file) {
