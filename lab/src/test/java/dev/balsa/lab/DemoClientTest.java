@@ -3,14 +3,13 @@ package dev.balsa.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RequestException;
+import dev.balsa.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DemoClientTest {
-  private static final long PATIENCE_NANOS = 20_000_000_000L;
 
   private final Cell cell = new Cell();
   private final List<String> done = new ArrayList<>();
@@ -71,16 +70,6 @@ class DemoClientTest {
     }
   }
 
-  private static void until(BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("it did not happen");
-      }
-      Thread.onSpinWait();
-    }
-  }
-
   private int doneCount() {
     synchronized (done) {
       return done.size();
@@ -92,11 +81,11 @@ class DemoClientTest {
     try (DemoClient one = client(0);
         DemoClient two = client(0)) {
       one.leads(1);
-      until(() -> doneCount() == 1);
+      Await.until("write 1 is reported", () -> doneCount() == 1);
       assertThat(cell.value()).isEqualTo("first");
       one.leads(0);
       two.leads(2);
-      until(() -> doneCount() == 2);
+      Await.until("write 2 is reported", () -> doneCount() == 2);
       assertThat(cell.value()).isEqualTo("second");
     }
     assertThat(done).containsExactly("first", "second");
@@ -107,10 +96,10 @@ class DemoClientTest {
     cell.set("second");
     try (DemoClient client = client(0)) {
       client.leads(3);
-      until(() -> cell.reads() == 1);
+      Await.until("read 1 is made", () -> cell.reads() == 1);
       client.leads(0);
       client.leads(4);
-      until(() -> cell.reads() == 2);
+      Await.until("read 2 is made", () -> cell.reads() == 2);
     }
     assertThat(cell.writes()).isZero();
     assertThat(done).isEmpty();
@@ -129,12 +118,12 @@ class DemoClientTest {
     try (DemoClient one = client(0);
         DemoClient two = client(0)) {
       one.leads(1);
-      until(() -> doneCount() == 1);
+      Await.until("write 1 is reported", () -> doneCount() == 1);
       one.leads(1);
       one.leads(0);
       one.leads(2);
       two.leads(3);
-      until(() -> doneCount() == 2);
+      Await.until("write 2 is reported", () -> doneCount() == 2);
     }
     assertThat(cell.reads()).isEqualTo(2);
     assertThat(done).containsExactly("first", "second");
@@ -158,7 +147,7 @@ class DemoClientTest {
     try (DemoClient client = client(0)) {
       holder[0] = client;
       client.leads(1);
-      until(() -> cell.reads() == 1);
+      Await.until("read 1 is made", () -> cell.reads() == 1);
     }
     assertThat(cell.writes()).isZero();
   }
@@ -168,7 +157,7 @@ class DemoClientTest {
     cell.betweenReadAndWrite = () -> cell.value = "another client's";
     try (DemoClient client = client(0)) {
       client.leads(1);
-      until(() -> cell.writes() == 1);
+      Await.until("write 1 is made", () -> cell.writes() == 1);
     }
     assertThat(cell.value()).isEqualTo("another client's");
     assertThat(done).isEmpty();
@@ -181,13 +170,13 @@ class DemoClientTest {
             RequestException.NotDone.Reason.NO_LEADER, "there is no leader");
     try (DemoClient client = client(0)) {
       client.leads(1);
-      until(() -> cell.reads() == 1);
+      Await.until("read 1 is made", () -> cell.reads() == 1);
       synchronized (cell) {
         cell.trouble = null;
       }
       client.leads(0);
       client.leads(2);
-      until(() -> doneCount() == 1);
+      Await.until("write 1 is reported", () -> doneCount() == 1);
     }
     assertThat(cell.value()).isEqualTo("first");
   }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,14 +53,17 @@ class LabCommandTest {
 
   @Test
   void aFolderRemembersHowManyNodesItWasMadeFor() throws IOException {
-    new FolderSettings(5, 18_000).write(folder);
+    // Nothing listens on the client port of node 5.
+    FolderSettings settings =
+        new FolderSettings(5, Ports.reserve() - Layout.CLIENT_PORT_OFFSET - 4);
+    settings.write(folder);
     String dir = folder.toString();
     assertThat(lab("explain", "--dir", dir, "--node", "6")).isEqualTo(ExitCode.USAGE.number());
     // Node 5 exists, and does not answer.
     assertThat(lab("explain", "--dir", dir, "--node", "5")).isEqualTo(ExitCode.FAILED.number());
     assertThat(lab("explain", "--dir", dir, "--node", "5", "--size", "4"))
         .isEqualTo(ExitCode.USAGE.number());
-    assertThat(FolderSettings.read(folder)).isEqualTo(new FolderSettings(5, 18_000));
+    assertThat(FolderSettings.read(folder)).isEqualTo(settings);
 
     assertThat(lab("reset", "--dir", dir)).isZero();
     assertThat(folder.resolve("node5_CUSTOMLOG.log")).isEmptyFile();
@@ -76,13 +81,12 @@ class LabCommandTest {
 
   @Test
   void aBusyPortIsNamedAndNothingIsTouched() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      String port = Integer.toString(Math.min(socket.getLocalPort(), 64_000));
-      if (port.equals(Integer.toString(socket.getLocalPort()))) {
-        assertThat(lab("--auto", "--dir", dir(), "--base-port", port))
-            .isEqualTo(ExitCode.ADDRESS_BUSY.number());
-        assertThat(folder).isEmptyDirectory();
-      }
+    try (ServerSocket socket =
+        new ServerSocket(Ports.reserve(), 1, InetAddress.getLoopbackAddress())) {
+      String port = Integer.toString(socket.getLocalPort());
+      assertThat(lab("--auto", "--dir", dir(), "--base-port", port))
+          .isEqualTo(ExitCode.ADDRESS_BUSY.number());
+      assertThat(folder).isEmptyDirectory();
     }
   }
 

@@ -8,24 +8,29 @@ import dev.balsa.lab.load.Reply;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.Launch;
 import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.PortOwner;
 import dev.balsa.lab.process.ProcessCluster;
 import dev.balsa.lab.process.ProcessRegistry;
-import dev.balsa.lab.script.Poll;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node in a process of its own, with real signals. */
 class LabNodeTest {
-  private static final long PATIENCE_MILLIS = 60_000;
+  private static final long TIMEOUT_MILLIS = Await.TIMEOUT.toMillis();
+
+  /** The first ports of reserved blocks that no layout uses yet. */
+  private static final Set<Integer> SPARE_BLOCKS = new HashSet<>();
 
   @TempDir private Path folder;
 
@@ -45,16 +50,15 @@ class LabNodeTest {
     return freeLayout(folder, 1);
   }
 
-  /** A cluster of this many nodes on free ports. */
-  static Layout freeLayout(Path folder, int size) {
-    SplittableRandom random = new SplittableRandom();
+  /** Returns a layout whose peer ports and client ports, a fixed distance apart, are reserved. */
+  static synchronized Layout freeLayout(Path folder, int size) {
     while (true) {
-      Layout layout = new Layout(folder, size, 20_000 + random.nextInt(30_000));
-      if (layout.nodes().stream()
-          .allMatch(node ->
-              PortOwner.free(layout.peerPort(node)) && PortOwner.free(layout.clientPort(node)))) {
-        return layout;
+      int block = Ports.reserve(99).getFirst();
+      int basePort = block - Layout.CLIENT_PORT_OFFSET;
+      if (SPARE_BLOCKS.remove(basePort)) {
+        return new Layout(folder, size, basePort);
       }
+      SPARE_BLOCKS.add(block);
     }
   }
 
@@ -62,18 +66,15 @@ class LabNodeTest {
     return Files.readString(layout.hidden("node1." + kind));
   }
 
-  private static void await(String what, Poll.Look<Boolean> condition) throws Exception {
-    Poll.millisUntil(what, PATIENCE_MILLIS, condition);
-  }
-
   @Test
+  @SystemTest
   void oneNodeFromStartToCtrlC() throws Exception {
     Layout layout = layout();
     List<String> options =
         List.of("--pause", "0", "--variable", "V", "--first", "a", "--second", "b");
     try (ProcessCluster cluster = ProcessCluster.prepare(layout, launch(), options)) {
       NodeProcess node = cluster.start(1);
-      await(
+      Await.until(
           "the first value",
           () -> NodeFiles.read(layout, 1).stateFields().equals(Map.of("V", "a")));
       assertThat(printed(layout, "out").lines())
@@ -83,7 +84,7 @@ class LabNodeTest {
       assertThat(new ProcessRegistry(folder).alive())
           .singleElement()
           .matches(r -> r.pid() == node.pid());
-      await(
+      Await.until(
           "the lines of the demo client",
           () -> NodeFiles.read(layout, 1).consoleLines().size() == 3);
       assertThat(NodeFiles.read(layout, 1).consoleLines())
@@ -93,21 +94,21 @@ class LabNodeTest {
               "Check the .log and .state_machine files!");
 
       NodeProcess copy = cluster.spawn(1, List.of());
-      assertThat(copy.exitCode(PATIENCE_MILLIS)).isEqualTo(ExitCode.SECOND_COPY.number());
+      assertThat(copy.exitCode(TIMEOUT_MILLIS)).isEqualTo(ExitCode.SECOND_COPY.number());
       assertThat(printed(layout, "err")).contains("runs already (pid " + node.pid() + ")");
 
       node.kill();
-      node.exitCode(PATIENCE_MILLIS);
+      node.exitCode(TIMEOUT_MILLIS);
       NodeProcess again = cluster.start(1);
-      await(
+      Await.until(
           "the second value",
           () -> NodeFiles.read(layout, 1).stateFields().equals(Map.of("V", "b")));
-      try (NodeClient client = new NodeClient(1, layout.client(1))) {
-        Reply reply = client.range("V", PATIENCE_MILLIS);
+      try (NodeClient client = new NodeClient(1, layout.client(1), TIMEOUT_MILLIS)) {
+        Reply reply = client.range("V", TIMEOUT_MILLIS);
         assertThat(((Reply.Done) reply).value()).isEqualTo("b");
       }
       again.ctrlC();
-      assertThat(again.exitCode(PATIENCE_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
+      assertThat(again.exitCode(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
       assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 stops.");
       assertThat(printed(layout, "err")).doesNotContain("\tat ", "INFO");
       assertThat(new ProcessRegistry(folder).alive()).isEmpty();
@@ -115,6 +116,7 @@ class LabNodeTest {
   }
 
   @Test
+  @SystemTest
   void s11_aNodeEndsWhenWhoeverStartedItIsGone() throws Exception {
     Layout layout = layout();
     Files.createDirectories(layout.hidden("."));
@@ -137,9 +139,9 @@ class LabNodeTest {
             .redirectOutput(layout.hidden("node1.out").toFile())
             .start();
     try {
-      await("the start", () -> printed(layout, "out").contains("runs at"));
+      Await.until("the start", () -> printed(layout, "out").contains("runs at"));
       process.getOutputStream().close();
-      assertThat(process.waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+      assertThat(process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
       assertThat(process.exitValue()).isZero();
     } finally {
       process.destroyForcibly();
@@ -162,6 +164,7 @@ class LabNodeTest {
   }
 
   @Test
+  @SystemTest
   void aFolderThatCannotBeUsedIsWrongUsage() throws Exception {
     Layout layout = layout();
     LabNodeArguments arguments = new LabNodeArguments();

@@ -9,7 +9,8 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.ProcessCluster;
-import dev.balsa.lab.script.Poll;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the page asks for happens to real processes, and the recording tells of it. */
+@SystemTest
 class LabPageTest {
-  private static final long PATIENCE_MILLIS = 60_000;
 
   @TempDir private Path folder;
 
@@ -41,10 +42,9 @@ class LabPageTest {
     }
   }
 
-  private void awaitLine(Path recording, String... parts) throws Exception {
-    Poll.millisUntil(
+  private void awaitLine(Path recording, String... parts) {
+    Await.until(
         String.join(" ", parts),
-        PATIENCE_MILLIS,
         () ->
             Files.readString(recording)
                 .lines()
@@ -57,7 +57,7 @@ class LabPageTest {
     Path recording = folder.resolve(Recording.FILE);
     try (ProcessCluster cluster =
             ProcessCluster.prepare(layout, LabNodeTest.launch(), List.of("--no-demo"));
-        NodeClient first = new NodeClient(1, layout.client(1));
+        NodeClient first = new NodeClient(1, layout.client(1), Await.TIMEOUT.toMillis());
         Observation seen = new Observation(cluster, "V", recording);
         PageServer server =
             new PageServer(

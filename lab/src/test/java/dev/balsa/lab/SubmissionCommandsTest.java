@@ -7,6 +7,8 @@ import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.submission.HandIn;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.BrowserTest;
+import dev.balsa.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +28,9 @@ class SubmissionCommandsTest {
   }
 
   @Test
+  @BrowserTest
   void aFinishedExerciseIsHandedInAndMarked() throws Exception {
+    Prerequisites.require(Browser.find().isPresent(), "no Chromium or Chrome is installed");
     HandIn.folder(folder, HandIn.ASHA, 0);
     Files.writeString(folder.resolve("run.ndjson"), "{\"kind\":\"recording\",\"schema\":1}\n");
     Files.writeString(folder.resolve("notes.txt"), "mine");
@@ -43,10 +47,10 @@ class SubmissionCommandsTest {
               "node1_CUSTOMLOG.log",
               "node3_TRANSCRIPT.ndjson",
               "report.html",
+              "report.pdf",
               "run.ndjson.gz",
               "student.json")
           .doesNotContain("notes.txt", "run.ndjson");
-      assertThat(zip.getEntry("report.pdf") != null).isEqualTo(Browser.find().isPresent());
     }
     assertThat(folder.resolve(FILE + ".html")).isNotEmptyFile();
     assertThat(lab("check", archive.toString())).isZero();

@@ -37,10 +37,13 @@ final class RecipeCluster implements AutoCloseable {
         LibraryCluster.freeAddresses(MEMBERS).stream()
             .map(address -> address.getHostString() + ":" + address.getPort())
             .toArray(String[]::new);
+    start(Balsa.cluster(addresses), folder);
+  }
+
+  /** Starts a cluster of three members with the addresses and settings of {@code base}. */
+  void start(Cluster base, Path folder) throws IOException, InterruptedException {
     Cluster cluster =
-        Balsa.cluster(addresses)
-            .machine(Workload.JsonSum::new)
-            .machine(Workload.TextSum::new, Workload.TextSum.CODEC);
+        base.machine(Workload.JsonSum::new).machine(Workload.TextSum::new, Workload.TextSum.CODEC);
     for (int member = 1; member <= MEMBERS; member++) {
       members.add(cluster.directory(folder.resolve("member-" + member)).start(member));
     }

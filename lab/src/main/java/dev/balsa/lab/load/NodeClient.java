@@ -36,18 +36,29 @@ public final class NodeClient implements AutoCloseable {
 
   private final long node;
   private final InetSocketAddress address;
+  private final int viewMillis;
   private final GatewayClient client;
 
   /** A client of a node at an address; nothing is sent yet. */
   public NodeClient(long node, InetSocketAddress address) {
-    this.node = node;
-    this.address = address;
-    this.client = new GatewayClient(List.of(address), within(VIEW_MILLIS));
+    this(node, address, VIEW_MILLIS);
   }
 
-  private static ClientSettings within(long timeoutMillis) {
+  /**
+   * Creates a client with its own timeout for connecting and for status requests.
+   *
+   * @param viewMillis from 1 to 600,000; the default is 2,000
+   */
+  public NodeClient(long node, InetSocketAddress address, long viewMillis) {
+    this.viewMillis = Math.toIntExact(viewMillis);
+    this.node = node;
+    this.address = address;
+    this.client = new GatewayClient(List.of(address), within(viewMillis));
+  }
+
+  private ClientSettings within(long timeoutMillis) {
     return new ClientSettings(
-        VIEW_MILLIS, (int) timeoutMillis, ClientSettings.STANDARD.replyBytesMax(), false);
+        viewMillis, (int) timeoutMillis, ClientSettings.STANDARD.replyBytesMax(), false);
   }
 
   /** A value from the memory of one node, and its possible age, if the node told it. */
@@ -149,7 +160,7 @@ public final class NodeClient implements AutoCloseable {
    * @throws IOException if it does not answer
    */
   public NodeView view() throws IOException {
-    return view(VIEW_MILLIS);
+    return view(viewMillis);
   }
 
   /** As {@link #view()}, within a time of one's own. */

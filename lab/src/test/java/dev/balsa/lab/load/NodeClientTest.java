@@ -10,6 +10,8 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.client.ServerReply;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class NodeClientTest {
-  private static final long TIMEOUT_MILLIS = 20_000;
+  private static final long TIMEOUT_MILLIS = Await.TIMEOUT.toMillis();
 
   private HttpServer server;
   private NodeClient client;
@@ -29,9 +31,11 @@ class NodeClientTest {
 
   @BeforeEach
   void start() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve()), 0);
     server.start();
-    client = new NodeClient(1, server.getAddress());
+    client = new NodeClient(1, server.getAddress(), TIMEOUT_MILLIS);
   }
 
   @AfterEach

@@ -13,19 +13,19 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.node.NodeEvent;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A node's mirrors without a node: a test persists and applies by hand. */
 final class Lab implements AutoCloseable {
-  private static final long PATIENCE_MILLIS = 20_000;
 
   final Layout layout;
-  final List<String> complaints = new ArrayList<>();
+  final List<String> complaints = new CopyOnWriteArrayList<>();
   private final Store store = new Store();
   private final Mirrors mirrors;
   private long sequence;
@@ -36,28 +36,16 @@ final class Lab implements AutoCloseable {
     Files.createDirectories(layout.hidden("."));
     mirrors =
         Mirrors.start(
-            layout.mirrors(1), settings, hardState, recovered, layout::address, this::complain);
+            layout.mirrors(1), settings, hardState, recovered, layout::address, complaints::add);
   }
 
   static Lab fresh(Path folder) throws IOException {
     return new Lab(folder, MirrorSettings.STANDARD, HardState.INITIAL, List.of());
   }
 
-  private void complain(String text) {
-    synchronized (complaints) {
-      complaints.add(text);
-      complaints.notifyAll();
-    }
-  }
-
-  String awaitComplaint() throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE_MILLIS * 1_000_000;
-    synchronized (complaints) {
-      while (complaints.isEmpty() && System.nanoTime() < end) {
-        complaints.wait(100);
-      }
-      return complaints.getFirst();
-    }
+  String awaitComplaint() {
+    Await.until("the mirrors report a problem", () -> !complaints.isEmpty());
+    return complaints.getFirst();
   }
 
   static Entry put(long index, long term, String key, String value) {
@@ -115,7 +103,7 @@ final class Lab implements AutoCloseable {
   }
 
   Lab flush() throws InterruptedException {
-    if (!mirrors.flush(PATIENCE_MILLIS)) {
+    if (!mirrors.flush(Await.TIMEOUT.toMillis())) {
       throw new AssertionError("the mirrors do not catch up: " + complaints);
     }
     return this;

@@ -9,6 +9,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,6 +147,7 @@ class MirrorsTest {
                   reads.incrementAndGet();
                 }
               });
+      Await.until("the reader has started", () -> reads.get() > 0);
       for (int index = 1; index <= 2_000; index++) {
         lab.vote(index, 1 + index % 3);
         lab.both(Lab.put(index, index, "key" + index % 50, "value " + "x".repeat(index % 200)));

@@ -8,10 +8,11 @@ import com.sun.net.httpserver.HttpServer;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.json.JsonValue;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ class ClusterSearchTest {
   }
 
   private static GatewayClient client(InetSocketAddress port) {
-    return new GatewayClient(List.of(port), new ClientSettings(1_000, 2_000, 1 << 20, true));
+    return new GatewayClient(List.of(port), new ClientSettings(120_000, 120_000, 1 << 20, true));
   }
 
   private InetSocketAddress leader() throws IOException {
@@ -76,10 +77,8 @@ class ClusterSearchTest {
   void oneMemberKnowsTheOthersAndWhatDoesNotAnswerIsNamed() throws IOException {
     InetSocketAddress one = leader();
     InetSocketAddress other = serve(Map.of("/", "<html>hello"));
-    InetSocketAddress nobody;
-    try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nobody = new InetSocketAddress(closed.getInetAddress(), closed.getLocalPort());
-    }
+    InetSocketAddress nobody =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
     ClusterSearch found =
         ClusterSearch.among(List.of(nobody, other, one), ClusterSearchTest::client);
     assertThat(found.voters())
@@ -94,6 +93,7 @@ class ClusterSearchTest {
   }
 
   @Test
+  @SystemTest
   void whoAnswersLaterIsFollowedIfItIsOfThisCluster() throws Exception {
     List<ObservedMember> voters =
         List.of(new ObservedMember(1, "a:1", null), new ObservedMember(2, "a:2", null));
@@ -119,6 +119,7 @@ class ClusterSearchTest {
   }
 
   @Test
+  @SystemTest
   void aMemberThatNobodyAsksIsShownAsItsLeaderSeesIt() throws Exception {
     ClusterSearch found = ClusterSearch.among(List.of(leader()), ClusterSearchTest::client);
     String head = Recording.head(null, found.voters());

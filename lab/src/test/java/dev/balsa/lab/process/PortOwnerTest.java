@@ -2,6 +2,7 @@ package dev.balsa.lab.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -12,9 +13,9 @@ import org.junit.jupiter.api.Test;
 class PortOwnerTest {
   @Test
   void aBusyPortIsNoticedAndOnLinuxItsOwnerNamed() throws IOException {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
+    int port = Ports.reserve();
+    try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+
       assertThat(PortOwner.free(port)).isFalse();
       assertThat(PortOwner.sentence(port)).contains("Port " + port + " is in use");
       if (Files.exists(Path.of("/proc/net/tcp"))) {

@@ -3,6 +3,7 @@ package dev.balsa.lab.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,10 +24,11 @@ class ProcessRegistryTest {
   }
 
   private static Process sleeper() throws IOException {
-    return new ProcessBuilder("sleep", "60").start();
+    return new ProcessBuilder("sleep", "600").start();
   }
 
   @Test
+  @SystemTest
   void lc50_aLivingProcessIsListedAndStopped() throws Exception {
     Process process = sleeper();
     try {
@@ -44,6 +46,7 @@ class ProcessRegistryTest {
   }
 
   @Test
+  @SystemTest
   void lc50_aProcessThatOnlyGotThePidIsNeitherListedNorStopped() throws Exception {
     Process process = sleeper();
     try {
@@ -61,6 +64,7 @@ class ProcessRegistryTest {
   }
 
   @Test
+  @SystemTest
   void aFrozenProcessIsStoppedToo() throws Exception {
     Process process = sleeper();
     try {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -24,9 +25,10 @@ class GradingTest {
   }
 
   private String onlyFault() throws Exception {
-    assertThat(rows()).hasSize(1);
-    assertThat(rows().getFirst().passed()).isFalse();
-    return rows().getFirst().fault();
+    List<Grading.Row> rows = rows();
+    assertThat(rows).hasSize(1);
+    assertThat(rows.getFirst().passed()).isFalse();
+    return rows.getFirst().fault();
   }
 
   private void zip(String... names) throws IOException {
@@ -115,21 +117,23 @@ class GradingTest {
   void aFileThatIsMuchLargerThanItsArchive() throws Exception {
     try (ZipOutputStream zip =
         new ZipOutputStream(Files.newOutputStream(folder.resolve("bomb.zip")))) {
+      zip.setLevel(Deflater.BEST_SPEED);
       zip.putNextEntry(new ZipEntry("student.json"));
       zip.write(HandIn.ASHA.json().getBytes(StandardCharsets.UTF_8));
       zip.putNextEntry(new ZipEntry("127.0.0.1_8000.storage"));
       for (int node = 1; node <= 3; node++) {
         zip.putNextEntry(new ZipEntry("node" + node + "_TRANSCRIPT.ndjson"));
-        zeros(zip, 100 << 20);
+        // More than a whole archive may hold, so only a streaming reader reports the line.
+        zeros(zip, node == 1 ? ArchiveFiles.CONTENT_BYTES_MAX + 1 : 0);
       }
     }
     assertThat(Files.size(folder.resolve("bomb.zip"))).isLessThan(1 << 20);
     assertThat(onlyFault()).contains("node1_TRANSCRIPT.ndjson, line 1: the line is longer than");
   }
 
-  private static void zeros(OutputStream out, int count) throws IOException {
+  private static void zeros(OutputStream out, long count) throws IOException {
     byte[] block = new byte[1 << 20];
-    for (int left = count; left > 0; left -= block.length) {
+    for (long left = count; left > 0; left -= block.length) {
       out.write(block);
     }
   }
