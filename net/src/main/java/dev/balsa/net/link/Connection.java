@@ -247,16 +247,15 @@ final class Connection extends ByteToMessageDecoder {
     return channel().writeAndFlush(out);
   }
 
-  /** Writes frames that are ready; {@link #flush} sends them. A failure ends the connection. */
+  /**
+   * Writes frames that are ready; {@link #flush} sends them. A failure ends the connection.
+   *
+   * @param count the number of frames that start in the buffer; 0 for the rest of a frame
+   */
   void write(ByteBuf frames, int count) {
     counters.out(count, frames.readableBytes());
-    write(frames);
-  }
-
-  /** Writes the rest of a frame; its beginning must have been written. */
-  void write(ByteBuf rest) {
-    writtenBytes += rest.readableBytes();
-    channel().write(rest, channel().voidPromise());
+    writtenBytes += frames.readableBytes();
+    channel().write(frames, channel().voidPromise());
   }
 
   void flush() {

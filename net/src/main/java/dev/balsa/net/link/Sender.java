@@ -154,6 +154,6 @@ final class Sender {
       done.accept(message);
     }
     to.write(header, 1);
-    to.write(part);
+    to.write(part, 0);
   }
 }
