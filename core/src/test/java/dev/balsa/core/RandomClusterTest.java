@@ -3,16 +3,25 @@ package dev.balsa.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.world.World;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Bad worlds by the thousand; each must keep every promise and serve again when it heals. {@code
- * -Dbalsa.seeds=N} runs as many, {@code -Dbalsa.seed=N} runs one.
+ * Random clusters under faults; each must stay safe and recover when the faults end. {@code
+ * -Dbalsa.seed=N} runs a single seed.
  */
+@QuickTest
+@FaultsTest
 class RandomClusterTest {
-  private static final int SEEDS = Integer.getInteger("balsa.seeds", 1000);
+  private static final int SEEDS = Effort.choose(100, 1_000, 5_000);
+
+  /** The number of seeds that together take every rare path. */
+  private static final int SEEDS_FOR_ALL_MARKS = 1_000;
+
   private static final long ONE = Long.getLong("balsa.seed", 0);
 
   /** Paths that no server takes among peers that keep to the protocol; other tests take them. */
@@ -24,17 +33,19 @@ class RandomClusterTest {
   @Test
   void everySeedIsSafeAndRecovers() {
     Set<Mark> marks = EnumSet.noneOf(Mark.class);
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      if (ONE == 0 || ONE == seed) {
-        run(seed, marks);
-      }
+    if (ONE != 0) {
+      run(ONE, marks);
+      return;
     }
-    if (ONE == 0 && SEEDS >= 1000) {
-      Set<Mark> expected = EnumSet.allOf(Mark.class);
-      expected.removeAll(NEVER_MET);
-      expected.removeAll(HARDLY_MET);
-      marks.removeAll(HARDLY_MET);
-      assertThat(marks).as("rare paths that were taken").containsExactlyElementsOf(expected);
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      run(seed, marks);
+      if (seed == SEEDS_FOR_ALL_MARKS) {
+        Set<Mark> expected = EnumSet.allOf(Mark.class);
+        expected.removeAll(NEVER_MET);
+        expected.removeAll(HARDLY_MET);
+        marks.removeAll(HARDLY_MET);
+        assertThat(marks).as("rare paths that were taken").containsExactlyElementsOf(expected);
+      }
     }
   }
 
@@ -43,7 +54,9 @@ class RandomClusterTest {
     try {
       world.run();
     } catch (AssertionError | RuntimeException failure) {
-      throw new AssertionError("seed " + seed + " " + world.chaos(), failure);
+      String replay = "./mvnw -pl core -am test -Dtest=RandomClusterTest -Dbalsa.seed=" + seed;
+      throw new AssertionError(
+          "seed " + seed + " " + world.chaos() + "; replay: " + replay, failure);
     }
   }
 }

@@ -20,6 +20,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.tree.TreeTest;
+import dev.balsa.testing.Effort;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
@@ -32,7 +33,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -245,21 +245,10 @@ class SnapshotTest {
 
   @Test
   void aLargeStoreComesBackAsItWas() throws IOException {
-    int keys = Integer.getInteger("balsa.snapshot.keys", 20_000);
+    int keys = Effort.choose(20_000, 20_000, 200_000);
     Some.Log log = new Some.Log();
     fill(log, keys);
-    LongUnaryOperator millisSince = start -> (System.nanoTime() - start) / 1_000_000;
-    long start = System.nanoTime();
-    byte[] bytes = written(log.store.freeze());
-    long writeMillis = millisSince.applyAsLong(start);
-    start = System.nanoTime();
-    Store restored = restored(bytes);
-    long restoreMillis = millisSince.applyAsLong(start);
-    if (System.getProperty("balsa.snapshot.keys") != null) {
-      System.out.printf(
-          "snapshot of %,d keys: %,d bytes, written to memory in %.2f s, restored in %.2f s%n",
-          keys, bytes.length, writeMillis / 1e3, restoreMillis / 1e3);
-    }
+    Store restored = restored(written(log.store.freeze()));
     assertThat(restored.keyCount()).isEqualTo(keys);
     assertThat(restored.stateHash()).isEqualTo(log.store.stateHash());
     TreeTest.checkShape(restored.view().tree());

@@ -2,6 +2,7 @@ package dev.balsa.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Await;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AsyncLoggerTest {
-  private static final long PATIENCE_MILLIS = 60_000;
+  private static final long PATIENCE_MILLIS = Await.TIMEOUT.toMillis();
 
   /** A logger with a console that hangs until the test releases it. */
   private static final class HangingLogger implements System.Logger {

@@ -9,6 +9,9 @@ import dev.balsa.core.HardState;
 import dev.balsa.log.faults.Fate;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * After a crash at any point of a run, the log opens with all acknowledged records and no invented
  * ones.
  */
+@QuickTest
+@FaultsTest
 class CrashPointsTest {
+  /** The quick tier checks every 11th crash point: a prime, so that every fate gets its turn. */
+  static final int STRIDE = Effort.choose(11, 1, 1);
+
   static final Bytes LARGE = Bytes.wrap(new byte[1700]);
 
   static final List<Fate> FATES =
@@ -30,6 +38,8 @@ class CrashPointsTest {
           Fate.HEAD_LOST,
           Fate.END_LOST,
           Fate.STRIPES);
+
+  private int crashPoints;
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -96,8 +106,11 @@ class CrashPointsTest {
     }
   }
 
-  private static void recovers(Workload workload, MemoryDisk disk, int operation, String when)
+  private void recovers(Workload workload, MemoryDisk disk, int operation, String when)
       throws IOException {
+    if (crashPoints++ % STRIDE != 0) {
+      return;
+    }
     State state;
     try (SegmentedLog log = SegmentedLog.open(disk, Workload.SETTINGS)) {
       state = State.of(log);

@@ -8,6 +8,8 @@ import dev.balsa.core.HardState;
 import dev.balsa.log.faults.Fate;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +17,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** As {@link CrashPointsTest}, of two groups that share a journal. */
+@QuickTest
+@FaultsTest
 class JournalCrashPointsTest {
   private final List<Operation> operations = new ArrayList<>();
   private List<Workload> workloads = List.of();
+  private int crashPoints;
 
   /** Several rounds of the journal, so that it is shortened meanwhile. */
   private void run(long seed, int syncs, boolean snapshots) throws IOException {
@@ -103,6 +108,9 @@ class JournalCrashPointsTest {
   }
 
   private void recovers(MemoryDisk disk, int operation, String when) throws IOException {
+    if (crashPoints++ % CrashPointsTest.STRIDE != 0) {
+      return;
+    }
     List<State> states = new ArrayList<>();
     try (Journaled all = Journaled.open(disk)) {
       for (int group = 0; group < workloads.size(); group++) {

@@ -10,14 +10,15 @@ import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.disk.Sectors;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,11 +130,16 @@ class NextSegmentTest {
       }
       AtomicInteger pieces = new AtomicInteger();
       CountDownLatch begun = new CountDownLatch(1);
+      Thread writer = Thread.currentThread();
+      AtomicBoolean finishing = new AtomicBoolean();
       disk.listen(operation -> {
         if (operation instanceof Operation.Sync) {
-          pieces.incrementAndGet();
-          begun.countDown();
-          LockSupport.parkNanos(20_000_000);
+          if (pieces.incrementAndGet() == 1) {
+            begun.countDown();
+            Await.until(
+                "the writer waits for the monitor",
+                () -> finishing.get() && writer.getState() == Thread.State.BLOCKED);
+          }
         }
       });
       CompletableFuture<Void> making =
@@ -145,6 +151,7 @@ class NextSegmentTest {
             }
           });
       begun.await();
+      finishing.set(true);
       next.finish(2);
       assertThat(pieces).hasValueLessThanOrEqualTo(2);
       making.get();

@@ -11,13 +11,14 @@ import dev.balsa.log.State;
 import dev.balsa.log.Workload;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class DataDirectoryTest {
    * the pid.
    */
   @Test
+  @SystemTest
   void aSecondProcessIsToldWhoHoldsIt() throws Exception {
     try (DataDirectory data = open(temporary)) {
       assertThat(data.identity().bootCounter()).isEqualTo(1);
@@ -211,7 +213,7 @@ class DataDirectoryTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    Await.result(process.onExit());
     return Files.readString(output);
   }
 

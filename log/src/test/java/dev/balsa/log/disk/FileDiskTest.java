@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.NonWritableChannelException;
@@ -59,9 +61,10 @@ class FileDiskTest {
   }
 
   @Test
+  @SystemTest
   void aFullDiskIsNamedAsSuch() {
     Path full = Path.of("/dev/full");
-    org.junit.jupiter.api.Assumptions.assumeTrue(Files.isWritable(full), "no /dev/full here");
+    Prerequisites.require(Files.isWritable(full), "/dev/full is not writable");
     assertThatThrownBy(
             () -> {
               try (Disk.File file = FileDisk.at(Path.of("/dev")).openForWriting("full")) {

@@ -33,34 +33,67 @@ public final class MemoryDisk implements Disk {
 
   private record Renaming(String from, String to, int file) {}
 
+  /** The bytes of a file. Grows geometrically, so that a write does not copy the whole file. */
+  private static final class Content {
+    private byte[] array;
+    private int length;
+
+    private Content(byte[] array) {
+      this.array = array;
+      this.length = array.length;
+    }
+
+    private Content copy() {
+      return new Content(Arrays.copyOf(array, length));
+    }
+
+    private void write(int position, Bytes bytes) {
+      length = Math.max(length, position + bytes.length());
+      if (length > array.length) {
+        array = Arrays.copyOf(array, Math.max(length, 2 * array.length));
+      }
+      System.arraycopy(bytes.sharedArray(), bytes.sharedOffset(), array, position, bytes.length());
+    }
+  }
+
   private static final class Inode {
-    private byte[] cached = new byte[0];
-    private byte[] durable = new byte[0];
+    private Content cached = new Content(new byte[0]);
+    private Content durable = cached;
     private final List<Unsynced> unsynced = new ArrayList<>();
+
+    /** Makes the array both the cached and the durable content. It is never written to. */
+    private void replace(byte[] bytes) {
+      cached = new Content(bytes);
+      durable = cached;
+      unsynced.clear();
+    }
 
     private Inode copy() {
       Inode copy = new Inode();
-      copy.cached = cached.clone();
-      copy.durable = durable.clone();
+      copy.cached = cached.copy();
+      copy.durable = durable.copy();
       copy.unsynced.addAll(unsynced);
       return copy;
     }
 
     private void write(int position, Bytes bytes) {
-      cached = written(cached, position, bytes);
+      if (cached == durable) {
+        cached = cached.copy();
+        durable = durable.copy();
+      }
+      cached.write(position, bytes);
       unsynced.add(new Unsynced(position, bytes));
     }
 
     private void sync() {
       for (Unsynced write : unsynced) {
-        durable = written(durable, write.position(), write.bytes());
+        durable.write(write.position(), write.bytes());
       }
       unsynced.clear();
     }
 
     private Inode cut(Fate fate) {
-      Inode left = new Inode();
-      byte[] bytes = durable;
+      Content content = durable.copy();
       for (int i = 0; i < unsynced.size(); i++) {
         Unsynced write = unsynced.get(i);
         int first = write.position() / SECTOR_BYTES;
@@ -70,23 +103,15 @@ public final class MemoryDisk implements Disk {
             int from = Math.max(write.position(), sector * SECTOR_BYTES);
             int to =
                 Math.min(write.position() + write.bytes().length(), (sector + 1) * SECTOR_BYTES);
-            bytes =
-                written(
-                    bytes,
-                    from,
-                    write.bytes().slice(from - write.position(), to - write.position()));
+            content.write(
+                from, write.bytes().slice(from - write.position(), to - write.position()));
           }
         }
       }
-      left.durable = bytes.clone();
-      left.cached = bytes.clone();
+      Inode left = new Inode();
+      left.cached = content;
+      left.durable = content;
       return left;
-    }
-
-    private static byte[] written(byte[] old, int position, Bytes bytes) {
-      byte[] result = Arrays.copyOf(old, Math.max(old.length, position + bytes.length()));
-      System.arraycopy(bytes.sharedArray(), bytes.sharedOffset(), result, position, bytes.length());
-      return result;
     }
   }
 
@@ -164,24 +189,21 @@ public final class MemoryDisk implements Disk {
   /** The bytes of a file, which may be changed: durably, and behind everybody's back. */
   public byte[] bytes(String name) {
     Inode inode = inode(names.get(name));
-    inode.sync();
-    inode.durable = inode.cached;
-    return inode.cached;
+    if (inode.cached != inode.durable || inode.cached.length != inode.cached.array.length) {
+      inode.replace(inode.cached.copy().array);
+    }
+    return inode.cached.array;
   }
 
   /** Makes a file shorter or longer, durably. */
   public void resize(String name, int bytes) {
-    Inode inode = inode(names.get(name));
-    inode.sync();
-    inode.cached = Arrays.copyOf(inode.cached, bytes);
-    inode.durable = inode.cached;
+    inode(names.get(name)).replace(Arrays.copyOf(bytes(name), bytes));
   }
 
   /** Puts a file of another disk here under a name. */
   public void put(String name, byte[] bytes) {
     Inode inode = new Inode();
-    inode.cached = bytes.clone();
-    inode.durable = inode.cached;
+    inode.replace(bytes.clone());
     inodes.put(nextInode, inode);
     names.put(name, nextInode);
     durableNames.put(name, nextInode);
@@ -303,7 +325,7 @@ public final class MemoryDisk implements Disk {
       listener.before(new Operation.Read(id, position));
       int length = (int) Math.max(0, Math.min(into.remaining(), inode.cached.length - position));
       if (length > 0) {
-        into.put(inode.cached, (int) position, length);
+        into.put(inode.cached.array, (int) position, length);
       }
       return length;
     }

@@ -13,6 +13,7 @@ import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.faults.Fate;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,9 +103,9 @@ class JournalTest {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
-    while (!threads.stream().allMatch(thread -> thread.getState() == Thread.State.WAITING)) {
-      Thread.onSpinWait();
-    }
+    Await.until(
+        "all threads wait",
+        () -> threads.stream().allMatch(thread -> thread.getState() == Thread.State.WAITING));
   }
 
   @Test
