@@ -3,10 +3,12 @@ package dev.balsa.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SystemTest
 class ClusterTest {
   @TempDir Path directory;
 
@@ -21,7 +23,10 @@ class ClusterTest {
 
   @Test
   void everyMemberTakesWritesAndReadsThem() throws Exception {
-    try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
+    try (ThreadCluster cluster =
+        new ThreadCluster(directory, 3, RealTimers.FAILOVER, RealTimers.LIMITS)) {
+      // The first write waits for the first election.
+      cluster.startAll();
       assertThat(cluster.member(1).write("a")).isEqualTo("1");
       assertThat(cluster.member(2).read()).containsExactly("a");
       assertThat(cluster.member(2).write("b")).isEqualTo("2");
@@ -59,7 +64,7 @@ class ClusterTest {
 
   @Test
   void aNewLeaderTakesOverWhatTheOldOneAcknowledged() throws Exception {
-    try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
+    try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       cluster.leader().write("a");
       long first = cluster.leader().id();
       cluster.stop(first);

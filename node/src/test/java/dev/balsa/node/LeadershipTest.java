@@ -3,6 +3,7 @@ package dev.balsa.node;
 import static dev.balsa.node.Requests.assertAnswer;
 import static dev.balsa.node.Requests.assertNotDone;
 import static dev.balsa.node.Requests.assertUnknown;
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,7 @@ import dev.balsa.core.RoleName;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.TurnedCluster.Member;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,6 +101,7 @@ class LeadershipTest {
   }
 
   @Test
+  @SystemTest
   void aLeaderThatIsClosedHandsOverFirst() {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
       ThreadCluster.Member leader = cluster.leader();
@@ -110,10 +113,10 @@ class LeadershipTest {
   }
 
   @Test
+  @SystemTest
   void whetherAClosedLeaderHandsOverIsALimit() {
-    NodeLimits never = NodeLimits.STANDARD.withHandOver(0);
-    try (ThreadCluster cluster = new ThreadCluster(directory, 3, never)) {
-      cluster.startAll();
+    NodeLimits never = RealTimers.LIMITS.withHandOver(0);
+    try (ThreadCluster cluster = ThreadCluster.of(directory, 3, RealTimers.STABLE_LEADER, never)) {
       AtomicInteger words = new AtomicInteger();
       cluster.network.lose(counts(words));
       cluster.stop(cluster.leader().id());
@@ -122,11 +125,12 @@ class LeadershipTest {
   }
 
   @Test
+  @SystemTest
   void theLastOneHasNobodyToWaitFor() {
-    NodeLimits patient = NodeLimits.STANDARD.withHandOver(60_000);
-    try (ThreadCluster cluster = new ThreadCluster(directory, 1, patient)) {
-      cluster.startAll();
-      cluster.leader();
+    try (ThreadCluster cluster = ThreadCluster.of(directory, 1)) {
+      RaftNode only = cluster.leader().node();
+      assertThat(only.handOver()).isCompleted();
+      only.close();
     }
   }
 
@@ -188,7 +192,7 @@ class LeadershipTest {
       cluster.pass(70);
       var late = read(follower, Consistency.LOCAL);
       cluster.settle();
-      assertThat(late.join().staleMillis()).isBetween(70L, 100L);
+      assertThat(resultOf(late).staleMillis()).isBetween(70L, 100L);
     }
   }
 
@@ -202,7 +206,7 @@ class LeadershipTest {
       cluster.pass(50);
       var alone = read(follower, Consistency.bounded(100));
       cluster.settle();
-      assertThat(alone.join().staleMillis()).isBetween(50L, 100L);
+      assertThat(resultOf(alone).staleMillis()).isBetween(50L, 100L);
       cluster.pass(60);
       var late = read(follower, Consistency.bounded(100));
       cluster.until("ended", late::isDone);

@@ -3,6 +3,7 @@ package dev.balsa.node;
 import static dev.balsa.node.Requests.assertAnswer;
 import static dev.balsa.node.Requests.assertNotDone;
 import static dev.balsa.node.Requests.assertUnknown;
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -32,7 +33,7 @@ class MembershipTest {
       TurnedCluster cluster, UnaryOperator<MembershipTarget> change) {
     CompletableFuture<MembershipView> done = leading(cluster).node().changeMembers(change);
     cluster.until("the change is over", done::isDone);
-    return done.join();
+    return resultOf(done);
   }
 
   /** The leader; a new member need not know it. */
@@ -119,7 +120,7 @@ class MembershipTest {
       cluster.until(
           "it has stopped", () -> leader.node().status().phase() == NodeStatus.Phase.REMOVED);
       leader.stop();
-      assertThat(done.join().configuration().voters()).hasSize(2);
+      assertThat(resultOf(done).configuration().voters()).hasSize(2);
       cluster.kill(leader.id());
       CompletableFuture<Bytes> write = cluster.leader().propose("after");
       cluster.until("the others go on", write::isDone);
@@ -222,8 +223,8 @@ class MembershipTest {
       cluster.join(4);
       cluster.join(5);
       cluster.until("both are done", () -> first.isDone() && second.isDone());
-      assertThat(first.join().configuration().voters()).containsExactly(1L, 2L, 3L, 4L, 5L);
-      assertThat(second.join()).isEqualTo(first.join());
+      assertThat(resultOf(first).configuration().voters()).containsExactly(1L, 2L, 3L, 4L, 5L);
+      assertThat(resultOf(second)).isEqualTo(resultOf(first));
     }
   }
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
-import dev.balsa.core.Settings;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,11 +22,10 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members of many groups: threads and files are real, the network is in memory. */
-@Timeout(120)
+@SystemTest
 class RaftHostTest {
   private static final int GROUPS = 20;
   private static final LogSettings LOG =
@@ -38,6 +37,7 @@ class RaftHostTest {
   private final Map<Integer, MemoryNetwork> networks = new HashMap<>();
   private final Map<Integer, Map<Long, RaftNode>> nodes = new HashMap<>();
   private final Map<Integer, Map<Long, ListMachine>> machines = new HashMap<>();
+  private NodeLimits limits = RealTimers.LIMITS;
   private long seed;
 
   @BeforeEach
@@ -49,6 +49,8 @@ class RaftHostTest {
 
   @AfterEach
   void nothingIsLeftOfThem() {
+    // Otherwise a leader might wait for a transfer to a member whose host was just closed.
+    nodes.values().forEach(group -> group.values().forEach(RaftNode::tellToStop));
     hosts.values().forEach(RaftHost::close);
     assertThat(hosts.values()).allSatisfy(host -> assertThat(host.groups()).isZero());
     Await.until("all threads have ended", () -> threads() == 0);
@@ -71,8 +73,7 @@ class RaftHostTest {
 
   private RaftNode start(int group, long member) throws Exception {
     NodeSettings settings =
-        new NodeSettings(
-            member, VOTERS, Settings.STANDARD.withTimes(1000, 100), NodeLimits.STANDARD, seed++);
+        new NodeSettings(member, VOTERS, RealTimers.STABLE_LEADER, limits, seed++);
     MemoryNetwork network = networks.computeIfAbsent(group, none -> new MemoryNetwork());
     ListMachine machine = new ListMachine();
     RaftNode node =
@@ -87,6 +88,8 @@ class RaftHostTest {
       for (long member : VOTERS.voters()) {
         start(group, member);
       }
+      // Member 3 leads group 1, member 1 group 2, member 2 group 3, and so on.
+      RealTimers.elect(node(group, 1 + (group + 1) % 3), nodes.get(group).values());
     }
   }
 
@@ -164,6 +167,7 @@ class RaftHostTest {
       Await.result(write(node(group, 1), "first"));
     }
     host(3).close();
+    assertThat(host(3).groups()).isZero();
     List<CompletableFuture<Bytes>> answers = new ArrayList<>();
     for (int group = 1; group <= GROUPS; group++) {
       answers.add(write(node(group, 1), "second"));
@@ -176,8 +180,8 @@ class RaftHostTest {
   /** Waiting requests end in time although nothing else happens in the group. */
   @Test
   void aWriteThatCannotCommitHasItsAnswerInTime() throws Exception {
+    limits = limits.withTimeouts(500, RealTimers.TIMEOUT_MILLIS);
     startGroups(1);
-    Await.result(write(node(1, 1), "before"));
     long leader = node(1, 1).status().leader();
     Objects.requireNonNull(networks.get(1)).isolate(leader);
     assertThat(Await.failure(write(node(1, leader), "never"))).isInstanceOf(RequestException.class);
@@ -208,7 +212,7 @@ class RaftHostTest {
   void aGroupWhoseStateMachineHangsDoesNotKeepTheHostOpen() throws Exception {
     CountDownLatch hangs = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
-    NodeLimits hasty = NodeLimits.STANDARD.withTimeouts(5_000, 50);
+    NodeLimits hasty = RealTimers.LIMITS.withTimeouts(RealTimers.TIMEOUT_MILLIS, 50);
     NodeSettings alone = NodeSettings.of(1, new Configuration(List.of(1L)), 7).withLimits(hasty);
     RaftNode node =
         host(1)

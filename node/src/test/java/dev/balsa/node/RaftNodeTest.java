@@ -14,6 +14,7 @@ import dev.balsa.log.disk.FileDisk;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.ThreadCluster.Member;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -27,13 +28,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ends of nodes with threads: closing, failing, and what never comes back. */
-@Timeout(120)
+@SystemTest
 class RaftNodeTest {
-  private static final NodeLimits SHORT_CLOSE = NodeLimits.STANDARD.withTimeouts(5000, 300);
+  private static final NodeLimits SHORT_CLOSE =
+      RealTimers.LIMITS.withTimeouts(RealTimers.TIMEOUT_MILLIS, 300);
 
   @TempDir Path directory;
 
@@ -87,7 +88,7 @@ class RaftNodeTest {
 
   @Test
   void closingEndsEveryRequestAndTheThreads() throws Exception {
-    try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
+    try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
       List<CompletableFuture<?>> atLeader = requests(leader, 2000);
@@ -133,7 +134,7 @@ class RaftNodeTest {
 
   @Test
   void b51AnExceptionInApplyStopsEveryMemberThatLearnsOfTheCommitLoudly() throws Exception {
-    try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
+    try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       Member leader = cluster.leader();
       leader.write("good");
       CompletableFuture<Bytes> poison = leader.node().propose(ListMachine.POISON);
@@ -163,7 +164,8 @@ class RaftNodeTest {
 
   @Test
   void aDiskThatFailsStopsTheNodeAndTheOthersGoOn() throws Exception {
-    try (ThreadCluster cluster = new ThreadCluster(directory, 3, NodeLimits.STANDARD)) {
+    try (ThreadCluster cluster =
+        new ThreadCluster(directory, 3, RealTimers.FAILOVER, RealTimers.LIMITS)) {
       Map<Long, FaultyDisk> disks = new ConcurrentHashMap<>();
       for (long id = 1; id <= 3; id++) {
         long member = id;
@@ -172,6 +174,7 @@ class RaftNodeTest {
             new ListMachine(),
             disk -> disks.computeIfAbsent(member, any -> new FaultyDisk(disk)));
       }
+      cluster.elect(1);
       Member leader = cluster.leader();
       leader.write("a");
       Objects.requireNonNull(disks.get(leader.id())).syncError = "Input/output error";
@@ -187,11 +190,13 @@ class RaftNodeTest {
 
   @Test
   void consensusNeverWaitsForTheStateMachine() throws Exception {
-    try (ThreadCluster cluster = new ThreadCluster(directory, 3, NodeLimits.STANDARD)) {
+    try (ThreadCluster cluster =
+        new ThreadCluster(directory, 3, RealTimers.STABLE_LEADER, RealTimers.LIMITS)) {
       WaitingMachine slow = new WaitingMachine();
       cluster.start(1, slow, UnaryOperator.identity());
       cluster.start(2);
       cluster.start(3);
+      cluster.elect(1);
       CompletableFuture<Bytes> waiting = cluster.member(1).node().propose(Bytes.utf8("wait"));
       slow.arrived.await();
       // Member 1 does not apply any more; it still votes, leads and acknowledges.
@@ -214,7 +219,8 @@ class RaftNodeTest {
 
   @Test
   void aStateMachineThatNeverReturnsIsLeftBehind() throws Exception {
-    try (ThreadCluster cluster = new ThreadCluster(directory, 1, SHORT_CLOSE)) {
+    try (ThreadCluster cluster =
+        new ThreadCluster(directory, 1, RealTimers.STABLE_LEADER, SHORT_CLOSE)) {
       WaitingMachine stuck = new WaitingMachine();
       RaftNode node = cluster.start(1, stuck, UnaryOperator.identity()).node();
       CompletableFuture<Bytes> waiting = node.propose(Bytes.utf8("wait"));
@@ -233,7 +239,8 @@ class RaftNodeTest {
 
   @Test
   void aDiskThatNeverReturnsIsLeftBehind() throws Exception {
-    try (ThreadCluster cluster = new ThreadCluster(directory, 1, SHORT_CLOSE)) {
+    try (ThreadCluster cluster =
+        new ThreadCluster(directory, 1, RealTimers.STABLE_LEADER, SHORT_CLOSE)) {
       AtomicReference<FaultyDisk> faulty = new AtomicReference<>();
       RaftNode node =
           cluster
@@ -289,7 +296,7 @@ class RaftNodeTest {
 
   @Test
   void theLeaderIsClosedUnderLoadAndNothingAcknowledgedIsLost() throws Exception {
-    try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
+    try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       List<String> commands = new ArrayList<>();
       List<CompletableFuture<Bytes>> writes = new ArrayList<>();
       for (int round = 0; round < 3; round++) {

@@ -64,6 +64,12 @@ public final class Requests {
     return query(answer, Long.MAX_VALUE);
   }
 
+  /** Returns the result of a request without blocking, which would hang a hand-driven test. */
+  public static <T> T resultOf(CompletableFuture<T> request) {
+    assertThat(request).isDone();
+    return request.join();
+  }
+
   public static void assertNotDone(CompletableFuture<?> request, NotDone.Reason reason) {
     assertThat(request).isDone();
     assertThat(Await.failure(request))

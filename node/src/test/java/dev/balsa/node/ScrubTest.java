@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +29,7 @@ class ScrubTest {
     for (int i = 0; i < count; i++) {
       CompletableFuture<Bytes> write = cluster.leader().propose("c" + i + "x".repeat(1000));
       cluster.until("written", write::isDone);
-      write.join();
+      resultOf(write);
     }
   }
 

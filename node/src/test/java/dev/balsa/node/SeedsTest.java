@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -57,12 +58,12 @@ class SeedsTest {
                   && reads.stream().allMatch(read -> read.future().isDone()));
       CompletableFuture<List<String>> end = cluster.leader().read();
       cluster.until("the last read", end::isDone);
-      check(end.join());
+      check(resultOf(end));
       cluster.until(
           "all applied",
           () ->
               cluster.members.values().stream()
-                  .allMatch(member -> member.machine().applied().equals(end.join())));
+                  .allMatch(member -> member.machine().applied().equals(resultOf(end))));
     }
   }
 
@@ -157,7 +158,7 @@ class SeedsTest {
     for (Read read : reads) {
       Throwable cause = cause(read.future());
       if (cause == null) {
-        List<String> seen = read.future().join();
+        List<String> seen = resultOf(read.future());
         assertThat(seen).containsAll(read.mustSee());
         assertThat(end.subList(0, seen.size())).isEqualTo(seen);
       } else {
@@ -168,7 +169,7 @@ class SeedsTest {
 
   private static Throwable cause(CompletableFuture<?> future) {
     try {
-      future.join();
+      resultOf(future);
       return null;
     } catch (CompletionException e) {
       return e.getCause();

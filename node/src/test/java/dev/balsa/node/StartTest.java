@@ -8,6 +8,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -17,9 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The order in which the parts of a node start, and the state after one of them could not. */
+@SystemTest
 class StartTest {
   private static final NodeSettings SETTINGS =
-      NodeSettings.of(77, new Configuration(List.of(76L, 77L)), 1);
+      NodeSettings.of(77, new Configuration(List.of(76L, 77L)), 1).withLimits(RealTimers.LIMITS);
 
   @TempDir private Path folder;
 
@@ -33,6 +35,7 @@ class StartTest {
       assertThat(threads()).hasSize(5);
       assertThat(node.status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
     }
+    Await.until("the threads end", () -> threads().isEmpty());
   }
 
   @Test

@@ -32,6 +32,7 @@ final class ThreadCluster implements AutoCloseable {
 
   private final Path directory;
   private final Configuration configuration;
+  private final Settings times;
   private final NodeLimits limits;
   private final AtomicLong seed = new AtomicLong(1);
 
@@ -46,21 +47,40 @@ final class ThreadCluster implements AutoCloseable {
     }
   }
 
-  ThreadCluster(Path directory, int size, NodeLimits limits) {
+  ThreadCluster(Path directory, int size, Settings times, NodeLimits limits) {
     this.directory = directory;
     this.configuration = new Configuration(LongStream.rangeClosed(1, size).boxed().toList());
+    this.times = times;
     this.limits = limits;
   }
 
-  /** A running cluster. */
+  /** Starts a cluster whose leader changes only by a transfer. */
   static ThreadCluster of(Path directory, int size) {
-    ThreadCluster cluster = new ThreadCluster(directory, size, NodeLimits.STANDARD);
+    return of(directory, size, RealTimers.STABLE_LEADER, RealTimers.LIMITS);
+  }
+
+  /** Starts a cluster and waits for its first leader. */
+  static ThreadCluster of(Path directory, int size, Settings times, NodeLimits limits) {
+    ThreadCluster cluster = new ThreadCluster(directory, size, times, limits);
     cluster.startAll();
+    if (size > 1) {
+      cluster.elect(size);
+    }
     return cluster;
+  }
+
+  /** Starts a cluster that replaces a failed leader within seconds. */
+  static ThreadCluster withFailover(Path directory, int size) {
+    return of(directory, size, RealTimers.FAILOVER, RealTimers.LIMITS);
   }
 
   void startAll() {
     configuration.voters().forEach(id -> start(id));
+  }
+
+  /** Makes a member the first leader. */
+  void elect(long id) {
+    RealTimers.elect(member(id).node(), members.values().stream().map(Member::node).toList());
   }
 
   Member start(long id) {
@@ -71,7 +91,7 @@ final class ThreadCluster implements AutoCloseable {
     try {
       Path home = Files.createDirectories(directory.resolve("member-" + id));
       SegmentedLog log = SegmentedLog.open(disk.apply(FileDisk.at(home)), LOG);
-      Settings times = Settings.STANDARD.withTimes(1000, 100);
+
       NodeSettings settings =
           new NodeSettings(id, configuration, times, limits, seed.getAndIncrement());
       RaftNode node = RaftNode.start(settings, log, network.transport(id), machine);
@@ -89,8 +109,9 @@ final class ThreadCluster implements AutoCloseable {
 
   /** The member that leads, once there is one that the others agree on. */
   Member leader() {
-    Await.until("everybody knows the leader", () -> agreed() != 0);
-    return member(agreed());
+    AtomicLong leader = new AtomicLong();
+    Await.until("everybody knows the leader", () -> leader.updateAndGet(previous -> agreed()) != 0);
+    return member(leader.get());
   }
 
   /** Some member that follows. */
@@ -122,6 +143,8 @@ final class ThreadCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    // Otherwise a leader might wait for a transfer to a member that was just closed.
+    members.values().forEach(member -> member.node().tellToStop());
     members.keySet().forEach(this::stop);
   }
 }

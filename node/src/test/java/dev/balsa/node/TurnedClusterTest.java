@@ -3,6 +3,7 @@ package dev.balsa.node;
 import static dev.balsa.node.Requests.assertAnswer;
 import static dev.balsa.node.Requests.assertNotDone;
 import static dev.balsa.node.Requests.assertUnknown;
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -281,7 +282,7 @@ class TurnedClusterTest {
       cluster.kill(old.id());
       CompletableFuture<List<String>> read = cluster.follower().read();
       cluster.until("the others answer", read::isDone);
-      assertThat(read.join()).isIn(List.of(), List.of("a"));
+      assertThat(resultOf(read)).isIn(List.of(), List.of("a"));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,7 +86,7 @@ class WitnessTest {
       assertThat(heir.id()).isEqualTo(second);
       CompletableFuture<List<String>> read = heir.read();
       cluster.until("read", read::isDone);
-      assertThat(read.join()).hasSize(10);
+      assertThat(resultOf(read)).hasSize(10);
     }
   }
 
@@ -136,7 +137,7 @@ class WitnessTest {
       Member leader = leader(cluster);
       CompletableFuture<Long> handed = leader.node().transferLeadership(HardState.NONE);
       cluster.until("handed over", handed::isDone);
-      assertThat(handed.join()).isEqualTo(other(leader));
+      assertThat(resultOf(handed)).isEqualTo(other(leader));
       CompletableFuture<MembershipView> change =
           cluster.member(WITNESS).node().changeMembers(now -> now.without(2));
       cluster.until("refused, since it does not lead", change::isDone);

@@ -1,5 +1,6 @@
 package dev.balsa.node.divergence;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -51,7 +52,7 @@ public class DivergenceClusterTest {
   private static void write(TurnedCluster cluster, String what) {
     CompletableFuture<Bytes> answer = cluster.leader().propose(what + " " + "x".repeat(60));
     cluster.until("an answer", answer::isDone);
-    answer.join();
+    resultOf(answer);
   }
 
   private static void writes(TurnedCluster cluster, int count) {

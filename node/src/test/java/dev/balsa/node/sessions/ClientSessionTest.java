@@ -1,5 +1,6 @@
 package dev.balsa.node.sessions;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -122,7 +123,7 @@ class ClientSessionTest {
     answer();
     fail(false, unknown());
     answerAll();
-    assertThat(List.of(a.join(), b.join(), c.join()))
+    assertThat(List.of(resultOf(a), resultOf(b), resultOf(c)))
         .containsExactly(Bytes.utf8("2"), Bytes.utf8("3"), Bytes.utf8("4"));
     assertThat(numbers()).containsExactly(2L, 3L, 4L, 3L, 4L);
   }
@@ -375,12 +376,12 @@ class ClientSessionTest {
     for (int i = 0; i <= LIMITS.resultsMax(); i++) {
       writes.add(propose("w" + i));
     }
-    ClientSession closing = session;
-    CompletableFuture<Void> closed = CompletableFuture.runAsync(closing::close);
-    Await.until("the session is closed", () -> asked.size() == LIMITS.resultsMax() + 1);
+    // The cluster does not respond yet, so this returns after its timeout.
+    session.close();
+    assertThat(asked).hasSize(LIMITS.resultsMax() + 1);
     Requests.assertNotDone(writes.getLast(), Reason.STOPPED);
     answerAll();
-    assertThat(closed).succeedsWithin(java.time.Duration.ofSeconds(60));
+    assertThat(session.end()).isCompleted();
     assertThat(writes.getFirst()).isCompleted();
     assertThat(sessions.openSessions()).isZero();
     Requests.assertNotDone(propose("late"), Reason.STOPPED);

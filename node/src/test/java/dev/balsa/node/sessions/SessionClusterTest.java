@@ -1,5 +1,6 @@
 package dev.balsa.node.sessions;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -81,7 +82,7 @@ public class SessionClusterTest {
       List<String> applied = cluster.leader().machine().applied();
       assertThat(applied).hasSize(writes.size()).doesNotHaveDuplicates();
       for (int i = 0; i < writes.size(); i++) {
-        int place = Integer.parseInt(writes.get(i).join().utf8());
+        int place = Integer.parseInt(resultOf(writes.get(i)).utf8());
         assertThat(applied.get(place - 1)).startsWith("w" + i + " ");
       }
     }

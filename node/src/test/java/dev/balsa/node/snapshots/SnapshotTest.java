@@ -1,5 +1,6 @@
 package dev.balsa.node.snapshots;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -73,7 +74,7 @@ public class SnapshotTest {
       CompletableFuture<Long> taken = member.node().takeSnapshot();
       cluster.until("taken", taken::isDone);
       assertThat(taken).isCompletedWithValue(member.node().status().appliedIndex());
-      cluster.until("durable", () -> member.node().status().snapshotIndex() == taken.join());
+      cluster.until("durable", () -> member.node().status().snapshotIndex() == resultOf(taken));
       ListMachine beside = new ListMachine();
       try (SnapshotReader reader = member.log().snapshots().openNewest()) {
         SnapshotContent.restore(reader.content(), new Sessions(beside));
@@ -92,7 +93,7 @@ public class SnapshotTest {
       assertEqual(cluster);
       CompletableFuture<List<String>> read = cluster.member(away).read();
       cluster.until("the read", read::isDone);
-      assertThat(read.join()).hasSize(400);
+      assertThat(resultOf(read)).hasSize(400);
       assertThat(cluster.member(away).log().snapshots().newest()).isNotNull();
     }
   }

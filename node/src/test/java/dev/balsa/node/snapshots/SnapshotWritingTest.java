@@ -230,7 +230,8 @@ class SnapshotWritingTest {
             meta(2),
             out -> {
               while (true) {
-                out.write(new byte[ThrottledOutputStream.PIECE_BYTES]);
+                // A whole piece would be followed by a pause of 16 seconds before the countdown.
+                out.write(new byte[ThrottledOutputStream.PIECE_BYTES / 2]);
                 writes.countDown();
               }
             },

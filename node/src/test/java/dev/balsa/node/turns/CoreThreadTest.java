@@ -10,14 +10,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The core of a node between many threads. */
-@Timeout(120)
 class CoreThreadTest {
   private static final long FOR_EVER_NANOS = Long.MAX_VALUE / 2;
 
@@ -79,7 +76,7 @@ class CoreThreadTest {
   @AfterEach
   void itsThreadEndsWithTheNode() throws InterruptedException {
     lifecycle.stop();
-    assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+    ended.await();
     assertThat(lifecycle.failure()).isNull();
   }
 
@@ -90,7 +87,7 @@ class CoreThreadTest {
       assertThat(core.isCurrent()).isTrue();
       by.complete(Thread.currentThread());
     });
-    return by.orTimeout(30, TimeUnit.SECONDS).join();
+    return by.join();
   }
 
   @Test
@@ -160,6 +157,6 @@ class CoreThreadTest {
     Await.until("turned again", () -> turns.get() > before + 1);
     deadlineNanos = FOR_EVER_NANOS;
     mailbox.add(reached::countDown);
-    assertThat(reached.await(30, TimeUnit.SECONDS)).isTrue();
+    reached.await();
   }
 }

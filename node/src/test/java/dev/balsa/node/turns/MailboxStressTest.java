@@ -13,13 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Many producers, one consumer that sleeps whenever there is nothing: nothing is lost, doubled or
  * overtaken.
  */
-@Timeout(120)
 class MailboxStressTest {
   private static final int PRODUCERS = 4;
   private static final int PIECES = 50_000;
@@ -44,7 +42,8 @@ class MailboxStressTest {
       if (mailbox.drain(mail) == 0) {
         parker.announce();
         if (mailbox.drain(mail) == 0) {
-          parker.park(TimeUnit.SECONDS.toNanos(100));
+          // Longer than the timeout of the test, so that a lost wake-up fails it.
+          parker.park(TimeUnit.HOURS.toNanos(1));
         }
         parker.revoke();
       }

@@ -8,12 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class OwnThreadTest {
   private static final long FOR_EVER_NANOS = Long.MAX_VALUE / 2;
 
@@ -64,7 +61,7 @@ class OwnThreadTest {
     assertThat(agent.turns).hasValueLessThan(10);
     assertThat(runner.isCurrent()).isFalse();
     lifecycle.stop();
-    assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+    ended.await();
     assertThat(agent.closes).hasValue(1);
   }
 
@@ -89,10 +86,10 @@ class OwnThreadTest {
         Await.until("asleep", runner::isAsleep);
       }
       mailbox.add("piece " + i);
-      assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("piece " + i);
+      assertThat(received.take()).isEqualTo("piece " + i);
     }
     lifecycle.stop();
-    assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+    ended.await();
   }
 
   @Test
@@ -111,9 +108,9 @@ class OwnThreadTest {
             return clock.nanos() + 1_000_000;
           }
         });
-    assertThat(turned.await(30, TimeUnit.SECONDS)).isTrue();
+    turned.await();
     lifecycle.stop();
-    assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+    ended.await();
   }
 
   @Test
@@ -134,7 +131,7 @@ class OwnThreadTest {
     Await.until("asleep", runner::isAsleep);
     assertThat(agent.turns).hasValueLessThan(10);
     lifecycle.stop();
-    assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+    ended.await();
   }
 
   @Test
@@ -148,7 +145,7 @@ class OwnThreadTest {
           }
         };
     start(agent);
-    assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+    ended.await();
     assertThat(lifecycle.failure()).isSameAs(broken);
   }
 }

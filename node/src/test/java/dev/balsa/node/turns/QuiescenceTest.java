@@ -1,5 +1,6 @@
 package dev.balsa.node.turns;
 
+import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -22,10 +23,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class QuiescenceTest {
   private static final int QUIET_MILLIS = 4_000;
   private static final int SLEEP_MILLIS_MAX = 8_000;
@@ -88,7 +87,7 @@ class QuiescenceTest {
         awaitSleep(cluster);
         CompletableFuture<List<String>> read = cluster.member(member).read();
         cluster.until("read", read::isDone);
-        assertThat(read.join()).contains("by " + member);
+        assertThat(resultOf(read)).contains("by " + member);
       }
       awaitSleep(cluster);
       assertThat(cluster.members.values())

@@ -11,9 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class SharedThreadTest {
   private static final long GRID_NANOS = 1_000_000;
   private static final long NEVER = Long.MAX_VALUE;
@@ -52,7 +50,7 @@ class SharedThreadTest {
     void call() throws InterruptedException {
       CountDownLatch turned = new CountDownLatch(1);
       mailbox.add(turned::countDown);
-      assertThat(turned.await(30, TimeUnit.SECONDS)).isTrue();
+      turned.await();
     }
 
     @Override
@@ -73,7 +71,7 @@ class SharedThreadTest {
   void theThreadEndsWithItsLastAgent() {
     all.forEach(each -> each.lifecycle.stop());
     thread.close();
-    assertThat(thread.join(TimeUnit.SECONDS.toNanos(30))).isTrue();
+    assertThat(thread.join(Await.TIMEOUT.toNanos())).isTrue();
     assertThat(thread.agents()).isZero();
     assertThat(all).allSatisfy(each -> assertThat(each.ended.getCount()).isZero());
   }
@@ -118,11 +116,11 @@ class SharedThreadTest {
             return super.doWork();
           }
         };
-    assertThat(reached.await(30, TimeUnit.SECONDS)).isTrue();
+    reached.await();
     // The turn after the call, which finds nothing, may come late.
     assertThat(other.turns.get() - before).isLessThanOrEqualTo(1);
     due.lifecycle.stop();
-    assertThat(due.ended.await(30, TimeUnit.SECONDS)).isTrue();
+    due.ended.await();
   }
 
   @Test
@@ -155,7 +153,7 @@ class SharedThreadTest {
     nearer.call();
     nearer.deadlineNanos = clock.nanos() + 2 * GRID_NANOS;
     nearer.call();
-    assertThat(reached.await(30, TimeUnit.SECONDS)).isTrue();
+    reached.await();
   }
 
   @Test
@@ -186,7 +184,7 @@ class SharedThreadTest {
     bad.mailbox.add(() -> {
       throw broken;
     });
-    assertThat(bad.ended.await(30, TimeUnit.SECONDS)).isTrue();
+    bad.ended.await();
     assertThat(bad.lifecycle.failure()).isSameAs(broken);
     assertThat(bad.turner.isAlive()).isFalse();
     good.call();
@@ -205,7 +203,7 @@ class SharedThreadTest {
         inside.countDown();
       }
     });
-    assertThat(inside.await(30, TimeUnit.SECONDS)).isTrue();
+    inside.await();
   }
 
   @Test
@@ -222,6 +220,6 @@ class SharedThreadTest {
         }
       });
     });
-    assertThat(clean.await(30, TimeUnit.SECONDS)).isTrue();
+    clean.await();
   }
 }
