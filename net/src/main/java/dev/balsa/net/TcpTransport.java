@@ -154,6 +154,11 @@ public final class TcpTransport implements Transport {
     String own =
         CertificateNames.member(
             settings.cluster(), MemberId.number(settings.identity().memberId()));
+    // A longer handshake timeout also gives a slow volume more time, in the default proportion.
+    int readTimeoutMillis =
+        Math.max(
+            Certificates.DEFAULT_READ_TIMEOUT_MILLIS,
+            settings.limits().times().handshakeMillis() * 2 / 5);
     try {
       return Certificates.load(
           tls.files(),
@@ -168,7 +173,8 @@ public final class TcpTransport implements Transport {
             public void kept(String text) {
               listener.on(new NetEvent.CertificatesKept(text));
             }
-          });
+          },
+          readTimeoutMillis);
     } catch (CertificateFilesException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }

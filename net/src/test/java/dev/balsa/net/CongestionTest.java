@@ -7,13 +7,17 @@ import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A peer that reads slowly or not at all: member 2, played by a plain socket. */
+@SystemTest
 class CongestionTest {
   private static final int BULK_BYTES = 100_000;
   private static final long BULK_MAX = 16 << 20;
@@ -25,7 +29,7 @@ class CongestionTest {
     NetLimits limits =
         new NetLimits(
             new NetLimits.Sizes(64 << 10, 8 << 20, BULK_MAX, URGENT_MAX),
-            new NetLimits.Times(overtakeMillis, 1000, 5000, 50, idleMillis, 2000),
+            Members.idleTimeout(overtakeMillis, idleMillis),
             new NetLimits.Retries(10, 100, 100),
             NetLimits.STANDARD.handshakes());
     return members.settings(1).withLimits(limits);
@@ -67,13 +71,15 @@ class CongestionTest {
   @Test
   void aHeartbeatPassesWhatIsStalled() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = new Node(settings(0, 20_000)).start();
+        Node one = new Node(settings(0, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       int taken = fill(one);
+      // Shows that the transport has started to write, however late its thread runs.
+      List<PeerMessage> read = read(two, 1);
       PeerMessage heartbeat = Members.heartbeat(1, 2, 4711);
       one.send(2, heartbeat);
-      List<PeerMessage> read = read(two, taken + 1);
+      read.addAll(read(two, taken));
       int place = read.indexOf(heartbeat);
       // Before it may only be what the two kernels held; the rest of the 16 MiB comes after it.
       assertThat(place).isBetween(1, taken / 2);
@@ -86,7 +92,7 @@ class CongestionTest {
   @Test
   void aHeartbeatPassesBetweenTheFragmentsOfOneLongMessage() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = new Node(settings(0, 20_000)).start();
+        Node one = new Node(settings(0, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       PeerMessage first = Members.bulk(1, 2, 1, 8_000_000);
@@ -104,7 +110,7 @@ class CongestionTest {
   void afterAConnectionBreaksInsideALongMessageTheNextOneBeginsWithAWholeMessage()
       throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = new Node(settings(0, 20_000)).start()) {
+        Node one = new Node(settings(0, 600_000)).start()) {
       try (RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
         one.awaitConnected(2);
         one.send(2, Members.bulk(1, 2, 1, 8_000_000));
@@ -123,7 +129,7 @@ class CongestionTest {
   @Test
   void withPatienceTheOrderIsKept() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = new Node(settings(60_000, 20_000)).start();
+        Node one = new Node(settings(60_000, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       int taken = fill(one);
@@ -136,10 +142,11 @@ class CongestionTest {
   @Test
   void memoryIsBoundedHoweverMuchIsSentToAPeerThatNeverReads() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = new Node(settings(0, 20_000)).start();
+        Node one = new Node(settings(0, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       int taken = fill(one);
+      one.await("the first bytes to be written", node -> node.link(2).bytesOut() > BULK_BYTES / 2);
       for (int i = 0; i < 2000; i++) {
         one.send(2, Members.bulk(1, 2, i, BULK_BYTES));
       }
@@ -160,18 +167,23 @@ class CongestionTest {
   @Test
   void aPeerThatReadsSlowlyIsKeptAndOneThatDoesNotIsDropped() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = new Node(settings(0, 400)).start();
+        Node one = new Node(settings(0, 1_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       fill(one);
       // It never answers a ping, but the network takes bytes all the time.
-      long end = System.nanoTime() + 1_200_000_000L;
-      while (System.nanoTime() < end) {
-        two.read();
-        one.send(2, Members.bulk(1, 2, 1, BULK_BYTES));
-      }
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+      Await.until(
+          "three idle timeouts have passed",
+          () -> {
+            for (int i = 0; i < 8; i++) {
+              two.read();
+              one.send(2, Members.bulk(1, 2, 1, BULK_BYTES));
+            }
+            return System.nanoTime() - end > 0;
+          });
       assertThat(one.count("disconnected 2")).isZero();
-      one.awaitEvent("disconnected 2 OUTBOUND: nothing heard from member 2 for 400 ms");
+      one.awaitEvent("disconnected 2 OUTBOUND: nothing heard from member 2 for 1000 ms");
       one.awaitEvent("receiver lost 2");
       one.await("what waited to be dropped", node -> node.link(2).waitingBytes() == 0);
     }

@@ -2,9 +2,11 @@ package dev.balsa.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.SystemTest;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+@SystemTest
 class CutOffTest {
   private final Members members = new Members(3);
 
@@ -40,9 +42,7 @@ class CutOffTest {
    */
   private Node patient(long member) {
     return new Node(
-            members
-                .settings(member)
-                .withLimits(Members.quick(new NetLimits.Times(60_000, 1000, 5000, 50, 2000, 2000))))
+            members.settings(member).withLimits(Members.quick(Members.times(60_000, 60_000))))
         .start();
   }
 }

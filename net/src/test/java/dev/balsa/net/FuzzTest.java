@@ -68,10 +68,10 @@ class FuzzTest {
 
   @Test
   void handshakes() {
-    Members members = new Members(2);
+
     for (int i = 0; i < ROUNDS; i++) {
       ByteBuf out = Unpooled.buffer();
-      RawPeer.namedHello(members.settings(1).identity(), 2, "a:1").encode(out);
+      RawPeer.namedHello(Members.identity(1, 1), 2, "a:1").encode(out);
       decode(spoil(bytes(out)), HelloFrame::decode);
       ByteBuf refusal = Unpooled.buffer();
       new RefusalFrame(RefusalReason.WRONG_CLUSTER, "expected one, got two").encode(refusal);

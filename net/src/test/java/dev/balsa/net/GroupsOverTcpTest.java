@@ -1,7 +1,6 @@
 package dev.balsa.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
@@ -10,11 +9,12 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.node.HostLimits;
-import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftHost;
 import dev.balsa.node.RaftNode;
 import dev.balsa.node.StateMachine;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,16 +23,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes' worth of many groups: real threads, files and sockets. */
-@Timeout(180)
+@SystemTest
 class GroupsOverTcpTest {
   private static final int GROUPS = 30;
   private static final LogSettings LOG =
@@ -67,7 +63,7 @@ class GroupsOverTcpTest {
     for (long member : List.copyOf(sites.keySet())) {
       close(member);
     }
-    until("no thread is left", () -> threads() == 0);
+    Await.until("no thread is left", () -> threads() == 0);
   }
 
   private static long threads() {
@@ -96,7 +92,7 @@ class GroupsOverTcpTest {
   private static RaftNode node(Site site, long member, int group) throws Exception {
     return site.host()
         .start(
-            NodeSettings.of(member, VOTERS, 1_000 * member + group),
+            Members.nodeSettings(member, 1_000 * member + group),
             site.directory().openLog(group, LOG),
             site.connections().group(group),
             new Words());
@@ -130,21 +126,12 @@ class GroupsOverTcpTest {
       answers.add(node(member, group).propose(Bytes.utf8(word + " in " + group)));
     }
     for (int group = 0; group < GROUPS; group++) {
-      assertThat(answers.get(group).get(60, TimeUnit.SECONDS).utf8())
-          .isEqualTo(word + " in " + group);
-    }
-  }
-
-  private static void until(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - end).as(what).isNegative();
-      LockSupport.parkNanos(1_000_000);
+      assertThat(Await.result(answers.get(group)).utf8()).isEqualTo(word + " in " + group);
     }
   }
 
   private void awaitSleep() {
-    until(
+    Await.until(
         "all groups sleep",
         () -> sites.values().stream().allMatch(site -> site.host().asleep() == GROUPS));
   }
@@ -160,10 +147,14 @@ class GroupsOverTcpTest {
     assertThat(site(1).connections().status().get(2L).framesOut()).isGreaterThan(frames);
     awaitSleep();
     close(3);
+    // A write that is forwarded before the loss is noticed would have an unknown outcome.
+    Await.until(
+        "member 1 follows member 3 in no group",
+        () -> site(1).nodes().stream().noneMatch(node -> node.status().leader() == 3));
     writeToAll(1, "fourth");
     awaitSleep();
     open(3);
-    until(
+    Await.until(
         "the third has caught up",
         () -> {
           for (int group = 0; group < GROUPS; group++) {
@@ -182,10 +173,9 @@ class GroupsOverTcpTest {
     openAll();
     writeToAll(1, "first");
     CompletableFuture<Bytes> poisoned = node(2, 7).propose(POISON);
-    assertThatThrownBy(() -> poisoned.get(60, TimeUnit.SECONDS)).isNotNull();
+    assertThat(Await.failure(poisoned)).isNotNull();
     // Without a majority the last member never learns that the command is committed.
-    assertThatThrownBy(() -> node(2, 7).terminated().get(60, TimeUnit.SECONDS))
-        .hasMessageContaining("cannot apply entry");
+    assertThat(Await.failure(node(2, 7).terminated())).hasMessageContaining("cannot apply entry");
     assertThat(site(2).connections().groups()).isEqualTo(GROUPS - 1);
     for (int group = 0; group < GROUPS; group++) {
       assertThat(node(2, group).status().phase())
@@ -193,7 +183,7 @@ class GroupsOverTcpTest {
     }
     for (int group = 0; group < GROUPS; group++) {
       if (group != 7) {
-        node(3, group).propose(Bytes.utf8("second")).get(60, TimeUnit.SECONDS);
+        Await.result(node(3, group).propose(Bytes.utf8("second")));
       }
     }
   }
@@ -208,7 +198,7 @@ class GroupsOverTcpTest {
     long elsewhere = node(1, 6).status().term();
     // Its process and all connections stay; nothing is handed over because it is not closed.
     site(leader).connections().group(5).close();
-    until(
+    Await.until(
         "another leads",
         () -> {
           long now = node(other, 5).status().leader();

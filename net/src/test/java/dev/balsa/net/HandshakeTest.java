@@ -11,6 +11,7 @@ import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.net.wire.RefusalFrame;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A wrong peer is refused, and both sides report the reason in the same words. */
+@SystemTest
 class HandshakeTest {
   private final Members members = new Members(3);
 
@@ -203,9 +205,7 @@ class HandshakeTest {
   @Test
   void whoNeverSaysWhoItIs() throws IOException {
     NetSettings hasty =
-        members
-            .settings(1)
-            .withLimits(Members.quick(new NetLimits.Times(10, 1000, 100, 50, 2000, 2000)));
+        members.settings(1).withLimits(Members.quick(Members.handshakeTimeout(100)));
     try (Node one = new Node(hasty).start();
         RawPeer silent = RawPeer.dial(members.address(1))) {
       assertThat(silent.refusal().text()).isEqualTo("no handshake within 100 ms");
@@ -216,9 +216,7 @@ class HandshakeTest {
   @Test
   void whoNeverAnswers() throws IOException {
     NetSettings hasty =
-        members
-            .settings(1)
-            .withLimits(Members.quick(new NetLimits.Times(10, 1000, 100, 50, 2000, 2000)));
+        members.settings(1).withLimits(Members.quick(Members.handshakeTimeout(100)));
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(hasty).start();
         RawPeer silent = RawPeer.accept(server)) {

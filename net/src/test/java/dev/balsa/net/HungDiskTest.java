@@ -3,20 +3,19 @@ package dev.balsa.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
-import dev.balsa.core.Settings;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
-import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +24,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A leader whose disk neither fails nor answers must not lead on (B48). Nodes, threads, sockets and
  * files are real; only the sync of one disk waits until the test releases it.
  */
+@SystemTest
 class HungDiskTest {
-  private static final long PATIENCE_SECONDS = 20;
 
   @TempDir Path root;
 
@@ -54,7 +51,7 @@ class HungDiskTest {
       disk = new HangingDisk(FileDisk.at(directory));
       node =
           RaftNode.start(
-              NodeSettings.of(id, new Configuration(List.of(1L, 2L, 3L)), id),
+              Members.nodeSettings(id, id),
               SegmentedLog.open(disk, LogSettings.STANDARD.withSizes(4 << 20, 2 << 20)),
               TcpTransport.of(members.settings(id), NetListener.NONE),
               this::apply,
@@ -82,21 +79,11 @@ class HungDiskTest {
     }
 
     List<String> read() throws Exception {
-      return node.read(() -> List.copyOf(applied)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return Await.result(node.read(() -> List.copyOf(applied)));
     }
 
     void write(String command) throws Exception {
-      node.propose(Bytes.utf8(command)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    }
-  }
-
-  private static void await(String what, BooleanSupplier holds) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (!holds.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("not within " + PATIENCE_SECONDS + " s: " + what);
-      }
-      LockSupport.parkNanos(500_000);
+      Await.result(node.propose(Bytes.utf8(command)));
     }
   }
 
@@ -110,27 +97,26 @@ class HungDiskTest {
       for (long id = 1; id <= 3; id++) {
         all.add(new Member(id, root.resolve("member-" + id), members));
       }
-      await("a leader", () -> all.stream().anyMatch(Member::leads));
+      Await.until("a leader", () -> all.stream().anyMatch(Member::leads));
       Member old = all.stream().filter(Member::leads).findFirst().orElseThrow();
       old.write("before");
 
       old.disk.hang();
       long hungNanos = System.nanoTime();
       CompletableFuture<Bytes> caught = old.node.propose(Bytes.utf8("caught"));
-      await("the leader steps down", () -> !old.leads());
+      Await.until("the leader steps down", () -> !old.leads());
       long steppedDownMillis = millisSince(hungNanos);
       int appendsSent = old.appendsSent.get();
-      await("another leader", () -> all.stream().anyMatch(Member::leads));
+      Await.until("another leader", () -> all.stream().anyMatch(Member::leads));
       Member next = all.stream().filter(Member::leads).findFirst().orElseThrow();
       next.write("meanwhile");
       System.out.printf(
           "A leader whose disk hangs stepped down after %d ms, and the next write was done after"
               + " %d ms (election timeout %d ms)%n",
-          steppedDownMillis, millisSince(hungNanos), Settings.STANDARD.electionTimeoutMillis());
+          steppedDownMillis, millisSince(hungNanos), Members.ELECTION_TIMEOUT_MILLIS);
 
       assertThat(next).isNotSameAs(old);
-      assertThat(steppedDownMillis)
-          .isGreaterThanOrEqualTo(Settings.STANDARD.electionTimeoutMillis());
+      assertThat(steppedDownMillis).isGreaterThanOrEqualTo(Members.ELECTION_TIMEOUT_MILLIS);
       CompletableFuture<List<String>> read = old.node.read(() -> List.copyOf(old.applied));
       assertThat(next.read()).contains("before", "meanwhile");
       assertThat(old.appendsSent).as("heartbeats after it stepped down").hasValue(appendsSent);
@@ -138,8 +124,8 @@ class HungDiskTest {
       assertThat(old.leads()).isFalse();
 
       old.disk.release();
-      assertThat(read.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).contains("before", "meanwhile");
-      await("the caught command ends", caught::isDone);
+      assertThat(Await.result(read)).contains("before", "meanwhile");
+      Await.until("the caught command ends", caught::isDone);
       assertThat(old.node.status().role()).isEqualTo(RoleName.FOLLOWER);
       assertThat(old.node.status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
       old.write("after");

@@ -7,12 +7,14 @@ import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The rows of docs/identity.md. */
+@SystemTest
 class IdentityTest {
   private final Members members = new Members(3);
 
@@ -131,7 +133,9 @@ class IdentityTest {
         NetSettings.of(two(33, 22, 11), members.address(3), Map.of(1L, members.address(1)))
             .withLimits(Members.QUICK)
             .withKnown(knowsOne());
-    try (Node one = members.node(1).start();
+    // The original has two ping intervals to show that it is alive.
+    NetLimits patient = Members.quick(Members.times(10, Members.MINUTE_MILLIS));
+    try (Node one = new Node(members.settings(1).withLimits(patient)).start();
         Node two = node(original, knowsOne()).start()) {
       one.awaitConnected(2);
       two.awaitConnected(1);

@@ -9,6 +9,7 @@ import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.net.wire.RefusalFrame;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.SystemTest;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,8 +21,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What does not belong into the protocol ends its own connection, with a reason, and no other. */
+@SystemTest
 class MalformedFrameTest {
-  private final Members members = new Members(3);
+  private final Members members = new Members(4);
   private Node one;
   private Node three;
 
@@ -195,8 +197,9 @@ class MalformedFrameTest {
         assertThat(refusal.text()).isEqualTo("more than 2 connections wait for their handshake");
       }
       two.awaitEvent("refused", 2);
-      try (RawPeer again = RawPeer.connect(members.address(2), Members.identity(1, 1), 2)) {
-        again.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(1, 2, 8), out));
+      // A running member would reconnect and replace this connection.
+      try (RawPeer four = RawPeer.connect(members.address(2), Members.identity(4, 1), 2)) {
+        four.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(4, 2, 8), out));
         two.awaitMessages(1);
       }
       for (RawPeer stranger : strangers) {

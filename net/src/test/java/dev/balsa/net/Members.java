@@ -1,19 +1,20 @@
 package dev.balsa.net;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.Message.AppendEntries;
+import dev.balsa.core.Settings;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.balsa.testing.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,13 +23,37 @@ import java.util.TreeMap;
 public final class Members {
   static final long CLUSTER = 0xba15aL;
 
-  /** Short times, so that a test of what happens after them is short too. */
+  /** The longest value that {@link NetLimits.Times} accepts for most timeouts. */
+  static final int MINUTE_MILLIS = 60_000;
+
+  static final int ELECTION_TIMEOUT_MILLIS = 5_000;
+
+  private static final int IDLE_MILLIS = 600_000;
+
+  /** Frequent pings and retries, and timeouts that a paused JVM does not reach. */
   static final NetLimits QUICK =
       new NetLimits(
           NetLimits.STANDARD.sizes(),
-          new NetLimits.Times(10, 1000, 5000, 50, 2000, 2000),
+          times(10, 50),
           new NetLimits.Retries(10, 100, 50),
           NetLimits.STANDARD.handshakes());
+
+  /** Returns times in which every timeout has its longest value. */
+  static NetLimits.Times times(int overtakeMillis, int pingMillis) {
+    return new NetLimits.Times(
+        overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, pingMillis, IDLE_MILLIS, MINUTE_MILLIS);
+  }
+
+  /** Returns times with the given idle timeout. */
+  static NetLimits.Times idleTimeout(int overtakeMillis, int idleMillis) {
+    return new NetLimits.Times(
+        overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, 50, idleMillis, MINUTE_MILLIS);
+  }
+
+  /** Returns times with the given handshake timeout. */
+  static NetLimits.Times handshakeTimeout(int millis) {
+    return new NetLimits.Times(10, MINUTE_MILLIS, millis, 50, IDLE_MILLIS, MINUTE_MILLIS);
+  }
 
   /** {@link #QUICK} with other times. */
   static NetLimits quick(NetLimits.Times times) {
@@ -48,18 +73,9 @@ public final class Members {
   private final Map<Long, InetSocketAddress> addresses = new TreeMap<>();
 
   Members(int count) {
-    List<ServerSocket> held = new ArrayList<>();
-    try {
-      for (long member = 1; member <= count; member++) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        held.add(socket);
-        addresses.put(member, (InetSocketAddress) socket.getLocalSocketAddress());
-      }
-      for (ServerSocket socket : held) {
-        socket.close();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    for (long member = 1; member <= count; member++) {
+      addresses.put(
+          member, new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve()));
     }
   }
 
@@ -95,6 +111,13 @@ public final class Members {
         new Security.Tls(files),
         cluster,
         List.of());
+  }
+
+  /** Returns the settings of a node of members 1 to 3 in which a paused JVM causes no election. */
+  static NodeSettings nodeSettings(long member, long seed) {
+    return NodeSettings.of(member, new Configuration(List.of(1L, 2L, 3L)), seed)
+        .withConsensus(Settings.STANDARD.withTimes(ELECTION_TIMEOUT_MILLIS, 100))
+        .withLimits(NodeLimits.STANDARD.withTimeouts(2 * MINUTE_MILLIS, 2 * MINUTE_MILLIS));
   }
 
   Node node(long member) {

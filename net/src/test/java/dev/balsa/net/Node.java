@@ -7,6 +7,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.Await;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.function.Predicate;
 
 /** A transport of a test and all it tells. */
 final class Node implements Transport.Receiver, NetListener, AutoCloseable {
-  private static final long PATIENCE_NANOS = 20_000_000_000L;
 
   record Received(long from, PeerMessage message) {}
 
@@ -58,7 +58,6 @@ final class Node implements Transport.Receiver, NetListener, AutoCloseable {
   @Override
   public synchronized void received(long from, PeerMessage message) {
     received.add(new Received(from, message));
-    notifyAll();
   }
 
   @Override
@@ -100,7 +99,6 @@ final class Node implements Transport.Receiver, NetListener, AutoCloseable {
 
   private synchronized void event(String text) {
     events.add(text);
-    notifyAll();
   }
 
   synchronized List<String> events() {
@@ -112,27 +110,17 @@ final class Node implements Transport.Receiver, NetListener, AutoCloseable {
   }
 
   /** Waits until something holds of what has been told. */
-  synchronized void await(String what, Predicate<Node> holds) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    while (!holds.test(this)) {
-      long millis = (end - System.nanoTime()) / 1_000_000;
-      if (millis <= 0) {
-        throw new AssertionError(
-            "member "
-                + member
-                + " waited in vain for "
-                + what
-                + "; received "
-                + received.size()
-                + " messages; "
-                + events);
-      }
-      try {
-        wait(Math.min(millis, 100));
-      } catch (InterruptedException e) {
-        throw new AssertionError(e);
-      }
+  void await(String what, Predicate<Node> holds) {
+    try {
+      Await.until(what, () -> test(holds));
+    } catch (AssertionError e) {
+      throw new AssertionError(
+          "member " + member + " received " + messages().size() + " messages; " + events(), e);
     }
+  }
+
+  private synchronized boolean test(Predicate<Node> condition) {
+    return condition.test(this);
   }
 
   /** Waits for an event that begins like this, so often. */
@@ -163,14 +151,16 @@ final class Node implements Transport.Receiver, NetListener, AutoCloseable {
   }
 
   /** The first refusal of this kind, waited for. */
-  synchronized NetEvent.Refused awaitRefusal(
+  NetEvent.Refused awaitRefusal(
       NetEvent.Direction direction, boolean byPeer, RefusalReason reason) {
     Predicate<NetEvent.Refused> wanted =
         r -> r.direction() == direction && r.byPeer() == byPeer && r.reason() == reason;
     await(
         direction + " refusal " + reason + " by peer " + byPeer,
         node -> node.refusals.stream().anyMatch(wanted));
-    return refusals.stream().filter(wanted).findFirst().orElseThrow();
+    synchronized (this) {
+      return refusals.stream().filter(wanted).findFirst().orElseThrow();
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The list of members changes while the transport runs, and no other connection suffers. */
+@SystemTest
 class PeersTest {
   private final Members members = new Members(4);
 

@@ -10,6 +10,7 @@ import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.node.admission.Admission;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A replacement reaches members that have not heard of it yet, if its configuration names both, and
  * takes no place from another member; see docs/repair.md.
  */
+@SystemTest
 class ProvisionalPeersTest {
   private static final long FIRST = MemberId.successor(2, () -> 5L << 16);
   private static final long SECOND = MemberId.successor(2, () -> 6L << 16);
@@ -265,11 +267,9 @@ class ProvisionalPeersTest {
   @Test
   void newNumbersAreLetInUpToALimit() throws IOException {
     List<RawPeer> newcomers = new ArrayList<>();
-    // Those that dial here answer nothing, for however long this takes.
-    NetLimits patient = Members.quick(new NetLimits.Times(10, 1000, 5000, 50, 60_000, 2000));
     Map<Long, InetSocketAddress> peers = Map.of(1L, members.address(1), 2L, members.address(2));
     NetSettings settings =
-        NetSettings.of(identity(3), members.address(3), peers).withLimits(patient);
+        NetSettings.of(identity(3), members.address(3), peers).withLimits(Members.QUICK);
     try (Node three = new Node(settings).start()) {
       for (long member = 10; member < 10 + Admission.PROVISIONAL_MAX; member++) {
         RawPeer peer = knock(member, text(4));

@@ -6,6 +6,7 @@ import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.RefusalFrame;
 import dev.balsa.node.admission.Hello;
+import dev.balsa.testing.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.Closeable;
@@ -25,7 +26,7 @@ final class RawPeer implements Closeable {
 
   private RawPeer(Socket socket) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
     socket.setTcpNoDelay(true);
   }
 
@@ -41,7 +42,7 @@ final class RawPeer implements Closeable {
     ServerSocket server = new ServerSocket();
     server.setReuseAddress(true);
     server.setReceiveBufferSize(32 << 10);
-    server.setSoTimeout(20_000);
+    server.setSoTimeout((int) Await.TIMEOUT.toMillis());
     server.bind(address);
     return server;
   }

@@ -9,6 +9,8 @@ import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -18,13 +20,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@SystemTest
 class SharedTransportTest {
   private static final int GROUPS = 50;
 
@@ -44,10 +44,9 @@ class SharedTransportTest {
     }
 
     @Override
-    public synchronized void on(NetEvent event) {
+    public void on(NetEvent event) {
       if (event instanceof NetEvent.Connected) {
         connections.incrementAndGet();
-        notifyAll();
       }
     }
 
@@ -59,10 +58,11 @@ class SharedTransportTest {
     }
 
     /** Waits for a connection to a member, and for so many in all. */
-    synchronized void awaitConnected(long to, int all) throws InterruptedException {
-      while (connections.get() < all || link(to).state() != PeerConnectionStatus.State.CONNECTED) {
-        wait(30_000);
-      }
+    void awaitConnected(long to, int all) {
+      Await.until(
+          "member " + to + " is connected",
+          () ->
+              connections.get() >= all && link(to).state() == PeerConnectionStatus.State.CONNECTED);
     }
 
     PeerConnectionStatus link(long to) {
@@ -95,15 +95,11 @@ class SharedTransportTest {
     }
 
     PeerMessage next() throws InterruptedException {
-      PeerMessage message = received.poll(30, TimeUnit.SECONDS);
-      assertThat(message).as("a message").isNotNull();
-      return message;
+      return received.take();
     }
 
     long nextLost() throws InterruptedException {
-      Long member = lost.poll(30, TimeUnit.SECONDS);
-      assertThat(member).as("a member that was lost").isNotNull();
-      return member;
+      return lost.take();
     }
   }
 
@@ -122,7 +118,7 @@ class SharedTransportTest {
     return machine;
   }
 
-  private List<Machine> connected(int count) throws InterruptedException {
+  private List<Machine> connected(int count) {
     for (long member = 1; member <= count; member++) {
       machine(member);
     }
@@ -247,7 +243,7 @@ class SharedTransportTest {
     NetLimits limits =
         new NetLimits(
             new NetLimits.Sizes(64 << 10, 1 << 20, 16 << 20, 64 << 10),
-            new NetLimits.Times(0, 1000, 5000, 50, 20_000, 2000),
+            Members.times(0, 50),
             NetLimits.STANDARD.retries(),
             NetLimits.STANDARD.handshakes());
     try (ServerSocket server = RawPeer.listen(members.address(2))) {

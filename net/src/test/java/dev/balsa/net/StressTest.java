@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.net.link.GroupSendQuota;
 import dev.balsa.net.link.Outgoing;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
+@SystemTest
 class StressTest {
   private static final int EACH = 100_000;
   private static final int AHEAD = 2_000;
@@ -40,7 +43,7 @@ class StressTest {
   @Test
   void aHundredThousandMessagesEachWayArriveInOrder() throws InterruptedException {
     Members members = new Members(2);
-    NetLimits patient = Members.quick(new NetLimits.Times(60_000, 1000, 5000, 500, 20_000, 2000));
+    NetLimits patient = Members.quick(Members.times(60_000, 500));
     TcpTransport one = TcpTransport.of(members.settings(1).withLimits(patient));
     TcpTransport two = TcpTransport.of(members.settings(2).withLimits(patient));
     End first = new End();
@@ -49,15 +52,13 @@ class StressTest {
         two) {
       one.start((from, message) -> first.received(message, second));
       two.start((from, message) -> second.received(message, first));
-      while (!one.isConnected(2) || !two.isConnected(1)) {
-        Thread.onSpinWait();
-      }
+      Await.until("both are connected", () -> one.isConnected(2) && two.isConnected(1));
       List<Thread> threads =
           List.of(
               Thread.ofPlatform().start(() -> sendAll(one, 1, 2, first)),
               Thread.ofPlatform().start(() -> sendAll(two, 2, 1, second)));
-      assertThat(first.finished.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(second.finished.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+      first.finished.acquire();
+      second.finished.acquire();
       for (Thread thread : threads) {
         thread.join();
       }
@@ -104,7 +105,9 @@ class StressTest {
       long start = System.nanoTime();
       two.close();
       one.close();
-      assertThat(System.nanoTime() - start).isLessThan(10_000_000_000L);
+      assertThat(System.nanoTime() - start)
+          .as("neither close ran into its timeout")
+          .isLessThan(TimeUnit.MILLISECONDS.toNanos(Members.QUICK.times().closeMillis()));
       for (Thread sender : senders) {
         sender.join();
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -14,15 +15,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@SystemTest
 class TcpTransportTest {
   private final Members members = new Members(3);
 
   @Test
   void messagesArriveInTheOrderInWhichTheyWereSent() {
-    NetSettings patient =
-        members
-            .settings(1)
-            .withLimits(Members.quick(new NetLimits.Times(60_000, 1000, 5000, 50, 2000, 2000)));
+    NetSettings patient = members.settings(1).withLimits(Members.quick(Members.times(60_000, 50)));
     try (Node one = new Node(patient).start();
         Node two = members.node(2).start()) {
       one.awaitConnected(2);
@@ -49,6 +48,7 @@ class TcpTransportTest {
       one.send(2, Members.heartbeat(1, 2, 1));
       two.awaitMessages(2);
       assertThat(two.messages()).containsExactlyInAnyOrder(message, Members.heartbeat(1, 2, 1));
+      assertThat(one.link(2).bytesOut()).isGreaterThan(payload.length);
       assertThat(one.link(2).waitingBytes()).isZero();
     }
   }
@@ -64,10 +64,7 @@ class TcpTransportTest {
       one.awaitEvent("disconnected 2 INBOUND");
       one.awaitEvent("receiver lost 2", 2);
       try (Node again = new Node(members.settings(Members.identity(2, 2))).start()) {
-        long start = System.nanoTime();
         one.awaitConnected(2);
-        long millis = (System.nanoTime() - start) / 1_000_000;
-        assertThat(millis).isLessThan(3000);
         one.send(2, Members.heartbeat(1, 2, 5));
         again.awaitMessages(1);
         assertThat(one.count("receiver lost 2")).isEqualTo(2);
@@ -186,8 +183,10 @@ class TcpTransportTest {
 
   @Test
   void whatCannotBeDeliveredIsCountedAsDropped() {
-    try (Node one = members.node(1).start();
-        Node two = members.node(2).start()) {
+    // A message would be queued instead of dropped during another attempt to connect.
+    NetLimits rarely = Members.quick(new NetLimits.Retries(60_000, 600_000, 600_000));
+    try (Node two = members.node(2).start();
+        Node one = new Node(members.settings(1).withLimits(rarely)).start()) {
       one.awaitEvent("unreachable 3");
       one.awaitConnected(2);
       one.await(

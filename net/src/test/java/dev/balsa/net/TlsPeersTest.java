@@ -9,6 +9,8 @@ import dev.balsa.net.tls.TlsFailure;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers with a TLS that is wrong for a member: its version, its dates, its pace. */
+@SystemTest
 class TlsPeersTest {
   private static final String TLS_1_2 = "TLSv1.2";
 
@@ -44,8 +47,7 @@ class TlsPeersTest {
 
   private Node hasty() {
     return new Node(
-            settings(authority.member(1))
-                .withLimits(Members.quick(new NetLimits.Times(10, 1000, 100, 50, 2000, 2000))))
+            settings(authority.member(1)).withLimits(Members.quick(Members.handshakeTimeout(100))))
         .start();
   }
 
@@ -71,7 +73,7 @@ class TlsPeersTest {
   }
 
   private static SSLSocket secured(SSLSocket socket) throws IOException {
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
     return socket;
   }
 

@@ -9,6 +9,7 @@ import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members show each other certificates, and both sides say why if one does not count. */
+@SystemTest
 class TlsTest {
   private final Members members = new Members(3);
   @TempDir Path folder;

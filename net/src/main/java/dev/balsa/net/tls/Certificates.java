@@ -34,12 +34,13 @@ public final class Certificates implements AutoCloseable {
     void kept(String text);
   }
 
-  /** How long a handshake waits for the files, in milliseconds. */
-  static final int READ_MILLIS_MAX = 2_000;
+  /** How long a handshake waits for the files by default, in milliseconds. */
+  public static final int DEFAULT_READ_TIMEOUT_MILLIS = 2_000;
 
   private final TlsFiles files;
   private final @Nullable String name;
   private final Watcher watcher;
+  private final int readTimeoutMillis;
   private final InstantSource clock;
   private final ExecutorService reader;
   private final AtomicBoolean hangs = new AtomicBoolean();
@@ -55,12 +56,14 @@ public final class Certificates implements AutoCloseable {
       TlsFiles files,
       @Nullable String name,
       Watcher watcher,
+      int readTimeoutMillis,
       InstantSource clock,
       CertificateContents contents,
       CurrentCertificates current) {
     this.files = files;
     this.name = name;
     this.watcher = watcher;
+    this.readTimeoutMillis = readTimeoutMillis;
     this.clock = clock;
     this.contents = contents;
     this.current = current;
@@ -80,16 +83,27 @@ public final class Certificates implements AutoCloseable {
    */
   public static Certificates load(TlsFiles files, @Nullable String name, Watcher watcher)
       throws CertificateFilesException {
-    return load(files, name, watcher, InstantSource.system());
+    return load(files, name, watcher, DEFAULT_READ_TIMEOUT_MILLIS);
   }
 
-  /** As {@link #load(TlsFiles, String, Watcher)}, by a clock. */
+  /** As {@link #load(TlsFiles, String, Watcher)}, with the given timeout for {@link #fresh}. */
+  public static Certificates load(
+      TlsFiles files, @Nullable String name, Watcher watcher, int readTimeoutMillis)
+      throws CertificateFilesException {
+    return load(files, name, watcher, readTimeoutMillis, InstantSource.system());
+  }
+
+  /** As {@link #load(TlsFiles, String, Watcher, int)}, by a clock. */
   static Certificates load(
-      TlsFiles files, @Nullable String name, Watcher watcher, InstantSource clock)
+      TlsFiles files,
+      @Nullable String name,
+      Watcher watcher,
+      int readTimeoutMillis,
+      InstantSource clock)
       throws CertificateFilesException {
     CertificateContents contents = CertificateContents.read(files);
     CurrentCertificates current = contents.use(name, clock.instant());
-    return new Certificates(files, name, watcher, clock, contents, current);
+    return new Certificates(files, name, watcher, readTimeoutMillis, clock, contents, current);
   }
 
   /** The certificates in use. */
@@ -99,7 +113,7 @@ public final class Certificates implements AutoCloseable {
 
   /**
    * Reads the files again, then hands over the certificates in use. If the files cannot be read
-   * within {@value #READ_MILLIS_MAX} milliseconds, hands over the old ones.
+   * within the read timeout, hands over the old ones.
    *
    * @param then called once, by any thread; it must not block
    */
@@ -111,12 +125,12 @@ public final class Certificates implements AutoCloseable {
     try {
       nextLook()
           .copy()
-          .orTimeout(READ_MILLIS_MAX, TimeUnit.MILLISECONDS)
+          .orTimeout(readTimeoutMillis, TimeUnit.MILLISECONDS)
           .whenComplete((read, late) -> {
             if (late != null && hangs.compareAndSet(false, true)) {
               watcher.kept(
                   "the files of the certificates could not be read within "
-                      + READ_MILLIS_MAX
+                      + readTimeoutMillis
                       + " ms; the former certificates stay in use until they can");
             }
             then.accept(current);

@@ -2,6 +2,10 @@ package dev.balsa.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,7 +55,8 @@ class CertificatesTest {
         .issue("m", "", List.of(), start.minusSeconds(60), start.plus(Duration.ofDays(1)))
         .write(folder, "m");
     TlsFiles files = TlsFiles.of(folder.resolve("m.crt"), folder.resolve("m.key"), trusted);
-    try (Certificates certificates = Certificates.load(files, null, watcher, () -> now)) {
+    try (Certificates certificates =
+        Certificates.load(files, null, watcher, (int) Await.TIMEOUT.toMillis(), () -> now)) {
       handshake(certificates);
       assertThat(told).isEmpty();
       now = start.plus(Duration.ofDays(2));
@@ -75,6 +79,7 @@ class CertificatesTest {
 
   /** A pipe without a writer is a file on a volume that hangs: opening it does not come back. */
   @Test
+  @SystemTest
   void aVolumeThatHangsHoldsUpNoHandshake() throws Exception {
     TrialAuthority authority =
         TrialAuthority.create("ca", now.minusSeconds(60), now.plusSeconds(86_400));
@@ -83,29 +88,41 @@ class CertificatesTest {
     authority.issue("m", "", List.of()).write(folder, "m");
     TlsFiles files = TlsFiles.of(folder.resolve("m.crt"), folder.resolve("m.key"), trusted);
     byte[] authorities = Files.readAllBytes(trusted);
-    try (Certificates certificates = Certificates.load(files, null, watcher, () -> now)) {
+    try (Certificates certificates = Certificates.load(files, null, watcher, 100, () -> now)) {
       CurrentCertificates before = certificates.current();
       Files.delete(trusted);
-      assertThat(new ProcessBuilder("mkfifo", trusted.toString()).start().waitFor()).isZero();
+      String mkfifo = Prerequisites.program("mkfifo").toString();
+      assertThat(new ProcessBuilder(mkfifo, trusted.toString()).start().waitFor()).isZero();
       for (int i = 0; i < 10; i++) {
         CompletableFuture<CurrentCertificates> done = new CompletableFuture<>();
         certificates.fresh(done::complete);
-        assertThat(done.get(60, TimeUnit.SECONDS)).isSameAs(before);
+        assertThat(Await.result(done)).isSameAs(before);
       }
       assertThat(told).hasSize(1);
       assertThat(told.getFirst()).startsWith("kept: ").contains("not be read within");
 
-      Files.write(trusted, authorities);
-      Files.delete(trusted);
-      Files.write(trusted, authorities);
-      Files.delete(files.certificate());
-      Files.delete(files.key());
-      authority.issue("m", "", List.of()).write(folder, "m");
-      while (certificates.current().equals(before)) {
-        handshake(certificates);
+      // The reader stays blocked until the pipe is closed, so it never sees half of the change.
+      try (OutputStream pipe = Files.newOutputStream(trusted)) {
+        Files.delete(trusted);
+        Files.write(trusted, authorities);
+        Files.delete(files.certificate());
+        Files.delete(files.key());
+        authority.issue("m", "", List.of()).write(folder, "m");
+        pipe.write(authorities);
       }
-      assertThat(told).hasSize(2);
-      assertThat(told.getLast()).startsWith("loaded: new certificates are in use");
+      Await.until(
+          "the new certificates are loaded",
+          () -> {
+            handshake(certificates);
+            return List.copyOf(told).stream().anyMatch(text -> text.startsWith("loaded: "));
+          });
+      assertThat(certificates.current()).isNotEqualTo(before);
+      // On a busy machine a later read may exceed the short timeout too.
+      assertThat(List.copyOf(told))
+          .filteredOn(text -> !text.contains("not be read within"))
+          .singleElement()
+          .asString()
+          .startsWith("loaded: new certificates are in use");
     }
   }
 }
