@@ -14,8 +14,6 @@
 
   <properties>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- Seeds are long computations: the optimising compiler pays. -->
-    <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
     <surefire.pages/>
   </properties>
 
@@ -27,6 +25,19 @@
   </dependencies>
 
   <profiles>
+    <!-- Many seeds pay for the optimizing compiler and a large young generation. Active with -Pfaults, too. -->
+    <profile>
+      <id>faults</id>
+      <activation>
+        <property>
+          <name>balsa.effort</name>
+          <value>long</value>
+        </property>
+      </activation>
+      <properties>
+        <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
+      </properties>
+    </profile>
     <!-- As for "balsa simulate". Other systems than Linux refuse the option. -->
     <profile>
       <id>huge-pages</id>

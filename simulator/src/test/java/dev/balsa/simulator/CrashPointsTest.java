@@ -8,6 +8,9 @@ import dev.balsa.log.SegmentedLog;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -22,10 +25,12 @@ import org.junit.jupiter.api.Test;
  * After a crash at any step of a disk, the log opens with all durable records and perhaps a prefix
  * of the unfinished write; nothing else, and the same at a second start. The steps are those of the
  * members of a simulated cluster: votes, appends, tails that a new leader replaced, new segments,
- * and the starts after crashes. {@code -Dbalsa.images=N} asks for more images than usual.
+ * and the starts after crashes.
  */
+@QuickTest
+@FaultsTest
 class CrashPointsTest {
-  private static final int IMAGES_USUAL = 20_000;
+  private static final int IMAGES = Effort.choose(2_000, 20_000, 200_000);
   private static final int MEMBERS = 3;
 
   private final Set<Long> seen = new HashSet<>();
@@ -35,17 +40,17 @@ class CrashPointsTest {
 
   @Test
   void everyCrashPointRecovers() {
-    int wanted = Integer.getInteger("balsa.images", IMAGES_USUAL);
+
     long start = System.nanoTime();
     int runs = 0;
-    while (images < wanted && runs < 1 + wanted / 1000) {
+    while (images < IMAGES && runs < 1 + IMAGES / 1000) {
       runs++;
       play(runs);
     }
     System.out.printf(
         "%,d distinct images of %d runs recovered in %.1f s%n",
         images, runs, (System.nanoTime() - start) / 1e9);
-    assertThat(images).isGreaterThanOrEqualTo(Math.max(wanted, IMAGES_USUAL));
+    assertThat(images).isGreaterThanOrEqualTo(IMAGES);
     assertThat(rolled).as("images of several segments").isGreaterThan(images / 20);
     assertThat(replaced).as("images while a tail was replaced").isGreaterThan(images / 100);
   }

@@ -2,14 +2,19 @@ package dev.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The same seed is the same run: without that, no failure could be looked into. */
+@QuickTest
+@FaultsTest
 class DeterminismTest {
-  private static final int SEEDS = 50;
+  private static final int SEEDS = Effort.choose(5, 50, 500);
   private static final long SAFETY_NANOS = 10_000_000_000L;
 
   @Test

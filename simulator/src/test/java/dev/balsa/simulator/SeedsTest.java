@@ -1,8 +1,12 @@
 package dev.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.balsa.core.Mark;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,16 +18,24 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /**
- * Whole clusters under faults. First every seed that has ever failed, then new ones with every
- * change of the code, and the same ones for the same code, so that a check can be repeated; the
- * first one is printed. {@code -Dbalsa.seeds=N} plays fewer or more, {@code -Dbalsa.seeds.from=S}
- * says which; only a run of the usual length or longer has to meet every rare event and to last.
+ * Runs whole clusters under faults. The quick tier uses fixed seeds. The other tiers derive the
+ * first seed from the sources, so each change gets new seeds and each commit always the same ones;
+ * {@code -Dbalsa.seeds.from=N} overrides it.
  */
 class SeedsTest {
-  private static final int SEEDS_USUAL = 3_200;
+  /** The number of seeds that together must reach every rare event. */
+  private static final int SEEDS_FOR_ALL_MARKS = 3_200;
+
+  private static final int SEEDS = Effort.choose(32, 400, SEEDS_FOR_ALL_MARKS);
+
+  /** Each batch is a test of its own, so that a long run stays within the timeout of a test. */
+  private static final int BATCH_SIZE = 100;
+
   private static final double CLUSTER_HOURS_LEAST = 100;
   private static final int THREADS = 2;
   private static final int MARKS_LEAST = 40;
@@ -34,27 +46,62 @@ class SeedsTest {
       List.of("answer beyond the leader's log ignored");
 
   @Test
+  @FaultsTest
   void seedsThatOnceFailedHold() throws IOException, InterruptedException {
-    Report report =
-        Swarm.usual(THREADS).run(kept().stream().mapToLong(Long::longValue), outcome -> {});
-    assertThat(report.failures()).isEmpty();
-    assertThat(report.seeds()).isEqualTo(kept().size());
+    run(kept().stream().mapToLong(Long::longValue).toArray(), new Report());
   }
 
-  @Test
-  void newSeedsHoldAndMeetEveryRareEvent() throws IOException, InterruptedException {
-    int count = Integer.getInteger("balsa.seeds", SEEDS_USUAL);
-    long from = Long.getLong("balsa.seeds.from", Sources.number());
-    System.out.println("seeds from " + from);
+  @TestFactory
+  @QuickTest
+  @FaultsTest
+  List<DynamicTest> newSeedsHoldAndMeetEveryRareEvent() {
+    long first =
+        Long.getLong("balsa.seeds.from", Effort.choose(1L, Sources.number(), Sources.number()));
     long start = System.nanoTime();
-    Report report = Swarm.usual(THREADS).run(LongStream.range(from, from + count), outcome -> {});
-    System.out.println(report.line((System.nanoTime() - start) / 1e9));
-    assertThat(report.failures()).isEmpty();
-    assertThat(report.seeds()).isEqualTo(count);
-    if (count >= SEEDS_USUAL) {
-      assertThat(report.clusterHours()).isGreaterThanOrEqualTo(CLUSTER_HOURS_LEAST);
-      assertThat(tooRare(report)).as("met fewer than %d times", TIMES_EACH).isEmpty();
+    Report total = new Report();
+    List<DynamicTest> tests = new ArrayList<>();
+    for (int offset = 0; offset < SEEDS; offset += BATCH_SIZE) {
+      long from = first + offset;
+      long last = first + Math.min(offset + BATCH_SIZE, SEEDS) - 1;
+      tests.add(
+          dynamicTest(
+              "seeds " + from + " to " + last,
+              () -> {
+                run(LongStream.rangeClosed(from, last).toArray(), total);
+                System.out.println(
+                    "seeds "
+                        + first
+                        + " to "
+                        + last
+                        + ": "
+                        + total.line((System.nanoTime() - start) / 1e9));
+              }));
     }
+    if (SEEDS >= SEEDS_FOR_ALL_MARKS) {
+      tests.add(
+          dynamicTest(
+              "rare events",
+              () -> {
+                assertThat(total.clusterHours()).isGreaterThanOrEqualTo(CLUSTER_HOURS_LEAST);
+                assertThat(tooRare(total))
+                    .as("met fewer than %d times with -Dbalsa.seeds.from=%d", TIMES_EACH, first)
+                    .isEmpty();
+              }));
+    }
+    return tests;
+  }
+
+  /** Runs the seeds, adds their outcomes to a total, and fails if any of them failed. */
+  private static void run(long[] seeds, Report total) throws InterruptedException {
+    Report report = Swarm.usual(THREADS).run(LongStream.of(seeds), total::add);
+    List<String> failures =
+        report.failures().stream()
+            .map(failed -> failed + "; replay: ./balsa simulate --seed " + failed.seed())
+            .toList();
+    // Printed now, because a long run may be stopped before Maven reports its failures.
+    failures.forEach(System.out::println);
+    assertThat(failures).isEmpty();
+    assertThat(report.seeds()).isEqualTo(seeds.length);
   }
 
   @Test

@@ -6,20 +6,25 @@ import dev.balsa.simulator.mutants.Mutant;
 import dev.balsa.simulator.mutants.MutantLoader;
 import dev.balsa.simulator.mutants.Mutants;
 import dev.balsa.simulator.mutants.MutantsOfStories;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 
 /**
- * Stories, and the crash points, notice the mistake they tell of. Usually a few of them are tried,
- * others each day; {@code -Dbalsa.mutants=all} tries all, {@code -Dbalsa.mutants=M01,E1} those of
- * these mistakes.
+ * Stories, and the crash points, notice the mistake they tell of. The sources determine which few
+ * are tried; {@code -Dbalsa.effort=long} tries all, {@code -Dbalsa.mutants=M01,E1} those of these
+ * mistakes.
  */
+@FaultsTest
 class StoriesCanFailTest {
   private static final int USUALLY = 4;
 
@@ -76,31 +81,24 @@ class StoriesCanFailTest {
           new Told("Q1", "Sleep", "aSleepingGroupElectsAnotherLeaderWhenItsLeaderDies"),
           new Told("R12", "Client", "b54AWriteIsAnsweredOnceItIsApplied"));
 
-  @Test
-  void storiesNoticeTheMistakeTheyTellOf() throws ReflectiveOperationException, IOException {
-    List<String> missed = new ArrayList<>();
-    for (Told told : chosen()) {
-      if (!fails(told)) {
-        missed.add(told.story() + " does not notice " + told.mutant());
-      }
-    }
-    assertThat(missed).isEmpty();
+  @TestFactory
+  Stream<DynamicTest> storiesNoticeTheMistakeTheyTellOf() {
+    return DynamicTest.stream(
+        chosen().stream(),
+        told -> told.mutant() + " " + told.story(),
+        told -> assertThat(fails(told)).as("%s detects %s", told.story(), told.mutant()).isTrue());
   }
 
   private static List<Told> chosen() {
     String wanted = System.getProperty("balsa.mutants", "");
     if (!wanted.isEmpty()) {
-      return TOLD.stream()
-          .filter(told ->
-              wanted.equals("all") || List.of(wanted.split(",", -1)).contains(told.mutant()))
-          .toList();
+      List<String> ids = List.of(wanted.split(",", -1));
+      return TOLD.stream().filter(told -> ids.contains(told.mutant())).toList();
     }
-    long day = System.currentTimeMillis() / 86_400_000;
-    List<Told> some = new ArrayList<>();
-    for (int i = 0; i < USUALLY; i++) {
-      some.add(TOLD.get((int) ((day * USUALLY + i) % TOLD.size())));
-    }
-    return some;
+    long first = Sources.number();
+    return LongStream.range(first, first + Effort.choose(USUALLY, USUALLY, TOLD.size()))
+        .mapToObj(i -> TOLD.get((int) (i % TOLD.size())))
+        .toList();
   }
 
   private static boolean fails(Told told) throws ReflectiveOperationException, IOException {

@@ -3,6 +3,7 @@ package dev.balsa.simulator.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The checker gives the verdict that others recorded, on every history that is at hand. */
 class RecordedVerdictsTest {
-  private static final Path DATA =
-      Path.of("../../shared/data/porcupine").toAbsolutePath().normalize();
+  private static final Path DATA = Sources.root().resolveSibling("shared/data/porcupine");
 
   @Test
   @DisplayName("the recorded histories are at hand")

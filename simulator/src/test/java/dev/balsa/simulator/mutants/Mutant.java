@@ -1,5 +1,6 @@
 package dev.balsa.simulator.mutants;
 
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public record Mutant(String id, String what, String file, List<Edit> edits, int 
   /** The bound for those that need a rare order of events. */
   static final int SEEDS_HARD = 2000;
 
-  private static final Path ROOT = Path.of("..");
+  private static final Path ROOT = Sources.root();
 
   /** One that must be caught soon. */
   static Mutant usual(String id, String what, String file, String search, String replace) {

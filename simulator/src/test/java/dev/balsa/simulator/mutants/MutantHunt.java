@@ -2,14 +2,7 @@ package dev.balsa.simulator.mutants;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,29 +35,8 @@ final class MutantHunt {
 
   private MutantHunt() {}
 
-  /** Hunts for each mistake, on a few threads at once, and tells each result as it comes. */
-  static List<Caught> all(List<Mutant> mutants, int threads)
-      throws InterruptedException, ExecutionException {
-    try (ExecutorService executor = Executors.newFixedThreadPool(threads)) {
-      List<Future<Caught>> hunts = new ArrayList<>();
-      for (Mutant mutant : mutants) {
-        hunts.add(
-            executor.submit(() -> {
-              Caught caught = one(mutant);
-              System.out.println(caught);
-              return caught;
-            }));
-      }
-      List<Caught> caught = new ArrayList<>();
-      for (Future<Caught> hunt : hunts) {
-        caught.add(hunt.get());
-      }
-      caught.sort(Comparator.comparingInt(found -> mutants.indexOf(found.mutant())));
-      return caught;
-    }
-  }
-
-  private static Caught one(Mutant mutant) throws ReflectiveOperationException, IOException {
+  /** Runs seeds until one of them detects the mutant, or its limit is reached. */
+  static Caught run(Mutant mutant) throws ReflectiveOperationException, IOException {
     long startNanos = cpuNanos();
     Class<?> type = MutantLoader.of(mutant).loadClass(MutantSeeds.class.getName());
     @SuppressWarnings("unchecked")

@@ -4,28 +4,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Swarm;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The seeds that find planted mistakes, without any: what they find there is not just the weather.
- * {@code -Dbalsa.unmutated=N} plays so many of them.
  */
+@QuickTest
+@FaultsTest
 class MutantSeedsTest {
-  private static final int SEEDS_USUAL = 50;
+  private static final int SEEDS = Effort.choose(5, 50, Mutant.SEEDS_HARD);
+
+  /** Each batch is a test of its own, so that a long run stays within the timeout of a test. */
+  private static final int BATCH_SIZE = Math.min(SEEDS, 200);
+
   private static final int THREADS = 2;
 
-  @Test
-  void unmutatedCodePasses() throws InterruptedException {
-    long count = Long.getLong("balsa.unmutated", SEEDS_USUAL);
+  static LongStream firstSeeds() {
+    return LongStream.range(0, SEEDS / BATCH_SIZE).map(i -> MutantHunt.FIRST_SEED + i * BATCH_SIZE);
+  }
+
+  @ParameterizedTest
+  @MethodSource("firstSeeds")
+  void unmutatedCodePasses(long first) throws InterruptedException {
     long start = System.nanoTime();
     Report report =
         new Swarm(THREADS, MutantSeeds::plan)
-            .run(
-                LongStream.range(MutantHunt.FIRST_SEED, MutantHunt.FIRST_SEED + count),
-                outcome -> {});
+            .run(LongStream.range(first, first + BATCH_SIZE), outcome -> {});
     System.out.println(report.line((System.nanoTime() - start) / 1e9));
     assertThat(report.failures()).isEmpty();
-    assertThat(report.seeds()).isEqualTo(count);
+    assertThat(report.seeds()).isEqualTo(BATCH_SIZE);
   }
 }

@@ -2,9 +2,9 @@ package dev.balsa.simulator.mutants;
 
 import static dev.balsa.simulator.mutants.Mutant.usual;
 
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -27,7 +27,7 @@ final class MutantsOfTests {
   record Tested(Mutant mutant, String test, String method) {
     /** Whether that method is there. */
     boolean isThere() throws IOException {
-      return Files.readString(Path.of("..").resolve(test)).contains("void " + method + "(");
+      return Files.readString(Sources.root().resolve(test)).contains("void " + method + "(");
     }
 
     /** Its row on the page. */

@@ -1,5 +1,6 @@
 package dev.balsa.simulator.mutants;
 
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.Map;
 
 /** The page that shows which mistake is found by what. */
 final class MutantsPage {
-  static final Path FILE = Path.of("..", "docs", "mutants.md");
+  static final Path FILE = Sources.root().resolve("docs/mutants.md");
 
   private static final String HEAD =
       """
@@ -75,14 +76,12 @@ final class MutantsPage {
 
         To break Balsa and watch it being caught:
 
-            ./mvnw -pl simulator -am test -Dtest=MutantsTest \\
-                -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.mutants=M05
+            ./mvnw -pl simulator -am test -Dtest=MutantsTest -Dbalsa.mutants=M05
 
         prints the change, the number of the seed that caught it, and the property that broke.
-        Several are named with commas between them; `-Dbalsa.mutants=all
-        -Dbalsa.mutants.threads=2` hunts for all, and with `-Dbalsa.mutants.write=true` this
-        page is written anew from the results. Without a name the tests try %d of the quick
-        ones, drawn by a number that they print and that `-Dbalsa.mutants.choice=N` repeats.
+        Separate several names with commas. `-Dbalsa.effort=long` instead of a name tries all of
+        them, and with `-Dbalsa.mutants.write=true` it also regenerates this page. The faults tier
+        tries %d that are caught quickly, chosen by a checksum of the sources.
 
         Every hunt begins at seed %d and plays a cluster for %d simulated seconds before it has
         to recover. A mutant must be caught within %,d seeds, and one marked * within %,d,
@@ -90,13 +89,12 @@ final class MutantsPage {
         `package-info` of `dev.balsa.simulator.invariants`, each with its section of the paper;
         "a node only stops if its disk fails" means that one of the checks that Balsa always makes
         has stopped a node. The same seeds pass without a mistake:
-        `-Dtest=MutantSeedsTest -Dbalsa.unmutated=%d` plays them.
+        `-Dtest=MutantSeedsTest -Dbalsa.effort=long` plays them.
         """,
         MutantsTest.USUALLY,
         MutantHunt.FIRST_SEED,
         MutantSeeds.SAFETY_SECONDS,
         Mutant.SEEDS_USUAL,
-        Mutant.SEEDS_HARD,
         Mutant.SEEDS_HARD);
   }
 

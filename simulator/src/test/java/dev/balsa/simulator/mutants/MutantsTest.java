@@ -1,24 +1,30 @@
 package dev.balsa.simulator.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /**
- * Tests for the tester: planted mistakes are found. Usually a few of the quick ones are tried,
- * drawn by a number that is printed ({@code -Dbalsa.mutants.choice=N} draws the same); {@code
- * -Dbalsa.mutants=all} tries all, {@code -Dbalsa.mutants=M01,R3} those two. {@code
- * -Dbalsa.mutants.threads=N} hunts for so many at once, and {@code -Dbalsa.mutants.write=true}
- * writes the results to {@code docs/mutants.md}.
+ * Checks that the simulator detects planted bugs. The sources determine which few are tried; {@code
+ * -Dbalsa.effort=long} tries all, {@code -Dbalsa.mutants=M01,R3} those two. With all of them,
+ * {@code -Dbalsa.mutants.write=true} writes the results to {@code docs/mutants.md}.
  */
 class MutantsTest {
   /** How many are tried unless told. */
@@ -26,6 +32,8 @@ class MutantsTest {
 
   /** A mutant that is caught within this many seeds is quick enough for every run of the tests. */
   private static final int QUICK_SEEDS = 10;
+
+  private static final int THREADS = 2;
 
   @Test
   void everyMutantStillApplies() throws IOException {
@@ -86,38 +94,57 @@ class MutantsTest {
         .forEach((id, why) -> assertThat(page).contains(MutantsPage.notPlanted(id, why)));
   }
 
-  @Test
-  void plantedMistakesAreFound() throws IOException, InterruptedException, ExecutionException {
+  /** Each mutant is a test of its own, so that a long run stays within the timeout of a test. */
+  @TestFactory
+  @FaultsTest
+  Stream<DynamicTest> plantedMistakesAreFound() throws IOException {
     List<Mutant> chosen = chosen();
-    List<MutantHunt.Caught> caught =
-        MutantHunt.all(chosen, Integer.getInteger("balsa.mutants.threads", 1));
-    assertThat(caught).allSatisfy(one -> assertThat(one.property()).as("%s", one).isNotNull());
-    if (Boolean.getBoolean("balsa.mutants.write")) {
-      assertThat(chosen).as("the page shows all mutants").isEqualTo(Mutants.all());
-      MutantsPage.write(caught);
+    ExecutorService executor = Executors.newFixedThreadPool(THREADS);
+    List<MutantHunt.Caught> detected = new ArrayList<>();
+    List<DynamicTest> tests = new ArrayList<>();
+    for (Mutant mutant : chosen) {
+      Future<MutantHunt.Caught> hunt = executor.submit(() -> MutantHunt.run(mutant));
+      tests.add(
+          dynamicTest(
+              mutant.id(),
+              () -> {
+                MutantHunt.Caught caught = hunt.get();
+                System.out.println(caught);
+                assertThat(caught.property())
+                    .as("%s; replay: -Dtest=MutantsTest -Dbalsa.mutants=%s", caught, mutant.id())
+                    .isNotNull();
+                detected.add(caught);
+              }));
     }
+    if (Boolean.getBoolean("balsa.mutants.write")) {
+      tests.add(
+          dynamicTest(
+              "write the page",
+              () -> {
+                assertThat(detected).as("the page shows all mutants").hasSameSizeAs(Mutants.all());
+                MutantsPage.write(detected);
+              }));
+    }
+    return tests.stream().onClose(executor::shutdownNow);
   }
 
   private static List<Mutant> chosen() throws IOException {
     String wanted = System.getProperty("balsa.mutants", "");
-    if (wanted.equals("all")) {
-      return Mutants.all();
-    }
     if (!wanted.isEmpty()) {
       List<Mutant> named = named(List.of(wanted.split(",", -1)));
       named.forEach(mutant -> System.out.println(mutant.change()));
       return named;
     }
-    long choice = Long.getLong("balsa.mutants.choice", System.nanoTime() & 0xffff);
+
     List<String> quick =
         new ArrayList<>(
             MutantsPage.rows().stream()
                 .filter(row -> row.seeds() <= QUICK_SEEDS)
                 .map(MutantsPage.Row::id)
                 .toList());
-    Collections.shuffle(quick, new Random(choice));
-    System.out.println("mutants drawn by -Dbalsa.mutants.choice=" + choice);
-    return named(quick.subList(0, USUALLY));
+    Collections.shuffle(quick, new Random(Sources.number()));
+    List<Mutant> sample = named(quick.subList(0, USUALLY));
+    return Effort.choose(sample, sample, Mutants.all());
   }
 
   private static List<Mutant> named(List<String> ids) {
