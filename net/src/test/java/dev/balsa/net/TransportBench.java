@@ -2,6 +2,7 @@ package dev.balsa.net;
 
 import dev.balsa.core.Message.AppendEntriesResponse;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.Await;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.Semaphore;
 
@@ -43,9 +44,7 @@ final class TransportBench {
               1,
               new PeerMessage.Consensus(
                   new AppendEntriesResponse(2, 1, 1, Members.round(message), true, 0, 1, 0, 0))));
-      while (!one.isConnected(2) || !two.isConnected(1)) {
-        Thread.onSpinWait();
-      }
+      Await.until("the members are connected", () -> one.isConnected(2) && two.isConnected(1));
       PeerMessage message = Members.bulk(1, 2, 1, bytes);
       send(one, window, message, 1_000_000_000L);
       long cpu = cpuNanos();
