@@ -21,7 +21,7 @@ condense() {
     # With -T, only the name of the thread identifies the module that logged a line.
     module=
     case $line in
-      '[mvn-builder-'*'] '* | '[main] '* | '[ThreadedStreamConsumer] '*)
+      '['*'] [INFO]'* | '['*'] [WARNING]'* | '['*'] [ERROR]'*)
         thread=${line%%\] *}
         case $thread in *mvn-builder-*) module="${thread#*mvn-builder-}: " ;; esac
         line=${line#*\] }
@@ -45,7 +45,7 @@ mkfifo "$work/output"
 condense <"$work/output" &
 filter=$!
 # In the background, because the shell runs a trap only after a foreground command has exited.
-MAVEN_OPTS="-Dorg.slf4j.simpleLogger.showThreadName=true ${MAVEN_OPTS:-}" "$@" -B >"$work/output" &
+MAVEN_OPTS="-Dorg.slf4j.simpleLogger.showThreadName=true ${MAVEN_OPTS:-}" "$@" -B -ntp >"$work/output" &
 maven=$!
 trap 'kill "$maven"; wait "$maven" || :; exit 130' HUP INT TERM
 status=0

@@ -19,9 +19,11 @@ class MavenOutputTest {
       """
       [mvn-builder-a] [INFO] Building Balsa a 1.0    [2/3]
       [mvn-builder-a] [INFO] --- surefire:3.6.1:test (default-test) @ a ---
+      [BfDependencyCollector-0-1] [INFO] Downloading from central: a.pom
       [mvn-builder-a] [WARNING] A.java:[3,1] deprecated
       [ThreadedStreamConsumer] [INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in ATest
-      [ThreadedStreamConsumer] [ERROR] Tests run: 3, Failures: 1, Errors: 1, Skipped: 1, Time elapsed: 1 s <<< FAILURE! -- in BTest
+      [ThreadedStreamConsumer] [ERROR] Tests run: 3, Failures: 1, Errors: 1, Skipped: 1, \
+      Time elapsed: 1 s <<< FAILURE! -- in BTest
       \tat BTest.fails(BTest.java:7)
       [mvn-builder-a] [ERROR] Tests run: 5, Failures: 1, Errors: 1, Skipped: 1
       [main] [ERROR] BUILD FAILURE
