@@ -106,7 +106,8 @@ maven() {
   progress 'starting Maven'
   (cd "$root" && MAVEN_VERBOSE=true ./mvnw "$@" </dev/null 2>&1 && echo 'Maven succeeded.') | follow_maven
   if [ "$(tail -n 1 "$log")" != 'Maven succeeded.' ]; then
-    message "$({ grep '^\[ERROR\] [^ ]' "$log" || tail -n 5 "$log"; } | grep -v -e ' FAILURE' -e 'Maven with\|Maven using\|\[Help 1\] http\|For more info\|After correcting' | head -n 10 | cut -c 1-500)"
+    boilerplate=' FAILURE|ERROR. -> |Help .. http|-[eX] switch|For more information|After correcting'
+    message "$({ grep '^\[ERROR\] [^ ]' "$log" || tail -n 5 "$log"; } | grep -Ev "$boilerplate" | head -n 10 | cut -c 1-500)"
     if grep -q -e 'Could not transfer' -e 'Failed to fetch' "$log"; then
       message 'The first build downloads Maven and libraries. Behind a proxy, set https_proxy; for a mirror, set MVNW_REPOURL.'
     fi

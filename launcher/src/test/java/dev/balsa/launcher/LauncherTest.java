@@ -142,6 +142,13 @@ class LauncherTest {
   }
 
   @Test
+  void doctorBuildsThePageSoThatAClassNeedsNoNetworkLater() throws Exception {
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "doctor"))
+        .endsWith("<doctor>");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
+  }
+
+  @Test
   void theProgramAndTheServerEachGetAnAotCache() throws Exception {
     String balsa = checkout.root.resolve("balsa").toString();
     Path output = checkout.root.toRealPath().resolve("target/launcher");
