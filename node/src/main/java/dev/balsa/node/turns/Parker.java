@@ -1,6 +1,8 @@
 package dev.balsa.node.turns;
 
-import java.util.concurrent.atomic.AtomicReference;
+import java.lang.invoke.ConstantBootstraps;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -15,18 +17,22 @@ final class Parker {
    * one of them sees the other. The first of many producers removes the sleeper's name, so there
    * is one unpark for all of them.
    */
-  private final AtomicReference<@Nullable Thread> sleeper = new AtomicReference<>();
+  private static final VarHandle SLEEPER =
+      ConstantBootstraps.fieldVarHandle(
+          MethodHandles.lookup(), "sleeper", VarHandle.class, Parker.class, Thread.class);
+
+  private volatile @Nullable Thread sleeper;
 
   /**
    * Announces that the calling thread will sleep. It must check for mail once more before it does.
    */
   void announce() {
-    sleeper.set(Thread.currentThread());
+    sleeper = Thread.currentThread();
   }
 
   /** Tells that the calling thread does not sleep, or no longer. */
   void revoke() {
-    sleeper.set(null);
+    sleeper = null;
   }
 
   /** Sleeps until the thread is woken or the time has passed; may return early. */
@@ -36,9 +42,16 @@ final class Parker {
 
   /** Wakes the sleeping thread, if there is one. */
   void wake() {
-    Thread thread = sleeper.get();
-    if (thread != null && sleeper.compareAndSet(thread, null)) {
-      LockSupport.unpark(thread);
+    Thread thread = sleeper;
+    if (thread != null && SLEEPER.compareAndSet(this, thread, (Thread) null)) {
+      try {
+        LockSupport.unpark(thread);
+      } catch (StackOverflowError e) {
+        // The caller may be an application thread. An assignment needs no stack, and lets the next
+        // caller wake the thread.
+        sleeper = thread;
+        throw e;
+      }
     }
   }
 }
