@@ -7,6 +7,7 @@ module dev.balsa.node {
   exports dev.balsa.node.divergence;
   exports dev.balsa.node.sessions;
   exports dev.balsa.node.timing;
+  exports dev.balsa.node.transport;
   exports dev.balsa.node.turns;
   exports dev.balsa.node;
 }

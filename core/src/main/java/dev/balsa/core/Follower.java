@@ -16,6 +16,9 @@ final class Follower implements Role {
    * entries that were verified while being written for an earlier leader, no write carries an
    * answer, and the rules send one.
    *
+   * No entry is acknowledged before the term is durable. After a crash this server would be back in
+   * an older term, whose leader could replace the entry.
+   *
    * Refusals leave at once and one by one; all the successes of a turn share one answer of each
    * kind.
    */
@@ -202,6 +205,11 @@ final class Follower implements Role {
     if (state.nowNanos() - electionDeadlineNanos < 0) {
       return this;
     }
+    if (state.voteWithholding().isAgainst(state.id())) {
+      // A vote for itself breaks a promise, too. Only a lone voter gets here, after a restart.
+      electionDeadlineNanos = state.voteWithholding().untilNanos();
+      return this;
+    }
     if (!state.membership().mayCampaign(state.commitIndex())) {
       state.forgetLeader();
       rearm();
@@ -230,9 +238,10 @@ final class Follower implements Role {
       // The leader asks again; then the answer names all that the disk holds.
       return;
     }
-    long durable = Math.min(verifiedIndex, state.log().durableIndex());
+    long stored = Math.min(verifiedIndex, state.log().durableIndex());
+    long durable = state.hardStateDurable() ? stored : 0;
     if (answerNow || (answerDue && !answerWithWrite)) {
-      if (durable < verifiedIndex && !answerWithWrite && !answeredBeforeDisk) {
+      if (stored < verifiedIndex && !answerWithWrite && !answeredBeforeDisk) {
         state.note(Mark.ANSWERED_BEFORE_DISK);
         answeredBeforeDisk = true;
       }

@@ -187,8 +187,7 @@ final class Leader implements Role {
       if (follower.accepted(answer.prevLogIndex(), answer.matchIndex(), log.start().index())) {
         state.note(Mark.FOLLOWER_RESUMED);
       }
-    } else if (!follower.refused(
-        answer.prevLogIndex(), answer.hintIndex(), answer.hintTerm(), log)) {
+    } else if (!follower.refused(answer, log)) {
       state.note(Mark.REFUSAL_LATE);
     }
   }

@@ -23,7 +23,7 @@ public sealed interface Message {
 
   /**
    * Whether it may overtake messages with payloads: elections and heartbeats must get through when
-   * a link is full of data.
+   * a link is full of data. See also {@link AppendEntries#withoutPosition}.
    */
   default boolean isUrgent() {
     return !(this instanceof AppendEntries append) || append.entries().isEmpty();
@@ -121,6 +121,14 @@ public sealed interface Message {
         long leaderCommit,
         long round) {
       this(from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit, round, 0);
+    }
+
+    /**
+     * Returns a heartbeat of the same round that every follower accepts, whatever its log holds. A
+     * transport sends it in place of a heartbeat that overtakes entries.
+     */
+    public AppendEntries withoutPosition() {
+      return new AppendEntries(from, to, term, 0, 0, List.of(), leaderCommit, round, matchIndex);
     }
 
     /**

@@ -38,7 +38,12 @@ final class Progress {
   private final LongQueue inFlightEnds = new LongQueue();
   private final LongQueue inFlightSizes = new LongQueue();
   private long inFlightBytes;
-  private long inFlightStart;
+
+  /**
+   * The round in which streaming last resumed. Rejections up to this round may refer to messages
+   * that were queued behind a lost one; acting on each of them would resend the window each time.
+   */
+  private long resumedRound = -1;
 
   private long diskNanos;
   private long promisedNanos;
@@ -191,9 +196,6 @@ final class Progress {
   }
 
   void sentEntries(long lastIndex, long bytes, long round, long commitIndex) {
-    if (nothingInFlight()) {
-      inFlightStart = nextIndex;
-    }
     inFlightEnds.add(lastIndex);
     inFlightSizes.add(bytes);
     inFlightBytes += bytes;
@@ -230,24 +232,27 @@ final class Progress {
     nextIndex = agreed + 1;
     streaming = true;
     probeWanted = false;
+    resumedRound = sentRound;
     return true;
   }
 
   /**
-   * The logs differ at {@code prevLogIndex}; they cannot agree above {@code hintIndex}, where the
-   * follower has {@code hintTerm}. Returns false if this is a late answer that says nothing new.
+   * Handles a rejection: the logs differ at its {@code prevLogIndex} and cannot agree above its
+   * hint. Returns false if the rejection is outdated.
    */
-  boolean refused(long prevLogIndex, long hintIndex, long hintTerm, RaftLog log) {
+  boolean refused(Message.AppendEntriesResponse rejection, RaftLog log) {
+    long prevLogIndex = rejection.prevLogIndex();
     boolean late =
         isInstalling()
+            || rejection.round() <= resumedRound
             || prevLogIndex <= matchIndex
             || prevLogIndex >= nextIndex
             || (!streaming && prevLogIndex != nextIndex - 1);
     if (late) {
       return false;
     }
-    long below = Math.min(hintIndex, prevLogIndex - 1);
-    probe(log.lastIndexUpTo(below, hintTerm) + 1);
+    long below = Math.min(rejection.hintIndex(), prevLogIndex - 1);
+    probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 1);
     return true;
   }
 
@@ -286,14 +291,6 @@ final class Progress {
     }
     probe(arrived ? index + 1 : matchIndex + 1);
     return true;
-  }
-
-  /**
-   * Messages on their way may be lost: asks again where they began. That may be above the match
-   * index, since a new leader knows nothing of a follower that has not answered yet.
-   */
-  void lost() {
-    probe(inFlightStart);
   }
 
   /** Stops streaming and starts to ask, at or above the match index. */

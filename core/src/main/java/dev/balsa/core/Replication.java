@@ -59,7 +59,8 @@ final class Replication {
         && !follower.nothingInFlight()
         && state.nowNanos() - follower.contactNanos() >= state.timeouts().electionNanos()) {
       state.note(Mark.FOLLOWER_SILENT);
-      follower.lost();
+      // Silence does not prove a loss. Only a rejection of this probe does.
+      follower.probe(follower.nextIndex());
     }
     if (follower.nextIndex() <= log.start().index() && follower.mayInstall(round)) {
       SnapshotMeta snapshot = Objects.requireNonNull(state.snapshot());

@@ -284,7 +284,8 @@ final class State {
    */
   List<Effect> endTurn(long lackedIndex) {
     long index = Math.min(commitIndex, log.durableIndex());
-    if (index > committedHereIndex) {
+    // A snapshot must not outlive the term in which its entries were known to be committed.
+    if (index > committedHereIndex && hardStateDurable()) {
       committedHereIndex = index;
       effects.commit(index);
     }

@@ -30,6 +30,11 @@ final class VoteWithholding {
     return leases && server != leader && state.nowNanos() - untilNanos < 0;
   }
 
+  /** Returns the time at which the promise expires. */
+  long untilNanos() {
+    return untilNanos;
+  }
+
   /** How long it lasts from the moment it is made. */
   int millis() {
     return leases ? state.settings().electionTimeoutMillis() : 0;

@@ -58,6 +58,7 @@ class CoreStatusTest {
     assertThat(status(server).term()).isEqualTo(5);
     assertThat(status(server).votedFor()).isEqualTo(HardState.NONE);
     assertThat(status(server).leader()).isEqualTo(2);
+    server.persisted();
     assertThat(status(server).commitIndex()).isEqualTo(2);
   }
 

@@ -107,7 +107,7 @@ class DiskFullTest {
 
   @Test
   void aTailIsNotCutForEntriesThatDoNotFit() {
-    OneServer server = OneServer.of(3, 1, 1);
+    OneServer server = OneServer.inTerm(2, HardState.NONE, 3, 1, 1);
     server.on(EXHAUSTED);
     assertThat(server.receive(append(2, 2, 1, 1, 1, 1, entry(2, 2))))
         .contains("send AppendEntriesResponse 1->2 term=2 ok match=1 prev=1 round=1 disk-full");

@@ -83,7 +83,7 @@ class RaftosDefectsTest {
 
   @Test
   void r7_anAnswerNamesWhatIsVerifiedNotTheLastIndex() {
-    OneServer server = OneServer.of(3, 1, 1, 1, 1, 1);
+    OneServer server = OneServer.inTerm(2, 0, 3, 1, 1, 1, 1, 1);
     assertThat(server.receive(append(2, 2, 2, 1, 0, 1)))
         .contains("send AppendEntriesResponse 1->2 term=2 ok match=2 prev=2 round=1");
   }

@@ -128,19 +128,48 @@ class ReplicationTest {
     assertThat(server.propose(2, "y"))
         .contains("send AppendEntries 1->3 term=1 prev=2/1 [3/1 y] commit=1 round=2 match=1")
         .noneMatch(line -> line.contains("AppendEntries 1->2"));
-    assertThat(server.receive(ok(2, 1, 2, 1, 1)))
-        .contains("send AppendEntries 1->2 term=1 prev=1/1 [2/1 x, 3/1 y] commit=1 round=2");
+    // Entry 2 was only delayed, so it is not sent again.
+    assertThat(server.receive(ok(2, 1, 2, 2, 1)))
+        .contains("send AppendEntries 1->2 term=1 prev=2/1 [3/1 y] commit=1 round=2 match=1");
   }
 
   @Test
-  void whoHasNotAnsweredTheNewLeaderIsAskedWhereItsFirstEntriesBegan() {
+  void aSilentFollowerIsSentEntriesAgainOnlyAfterItRejectsTheProbe() {
     OneServer server = OneServer.of(3, 1, 1, 1).leader();
     server.wait(99).receive(ok(3, 2, 1, 4, 3));
     assertThat(server.elapse(1)).contains("noted follower silent, entries stop streaming");
     assertThat(server.elapse(20))
+        .contains("send AppendEntries 1->2 term=2 prev=4/2 commit=0 round=3");
+    assertThat(server.receive(refused(2, 2, 3, 4, 3, 1)))
         .contains("send AppendEntries 1->2 term=2 prev=3/1 commit=0 round=3");
     assertThat(server.receive(ok(2, 2, 3, 3, 3)))
         .contains("send AppendEntries 1->2 term=2 prev=3/1 [4/2 no-op] commit=0 round=3");
+  }
+
+  @Test
+  void rejectionsOfMessagesBehindALostOneCauseOneResend() {
+    OneServer server = OneServer.of(3).settled();
+    server.propose(1, "lost");
+    server.propose(2, "y");
+    server.propose(3, "z");
+    server.receive(refused(2, 1, 1, 2, 1, 1));
+    assertThat(server.receive(ok(2, 1, 1, 1, 1))).anyMatch(line -> line.contains("2/1 lost"));
+    assertThat(server.receive(refused(2, 1, 1, 3, 1, 1))).noneMatch(line -> line.contains("1->2"));
+
+    // A second loss is found by the next heartbeat.
+    server.elapse(20);
+    assertThat(server.receive(refused(2, 1, 2, 4, 1, 1)))
+        .contains("send AppendEntries 1->2 term=1 prev=1/1 commit=1 round=2");
+  }
+
+  @Test
+  void nothingIsAcknowledgedOrCommittedBeforeTheTermIsDurable() {
+    OneServer server = OneServer.of(3, 1, 1);
+    assertThat(server.receive(append(2, 3, 2, 1, 2, 1)))
+        .contains("send AppendEntriesResponse 1->2 term=3 ok match=0 prev=2 round=1")
+        .doesNotContain("commit 2");
+    assertThat(server.persisted())
+        .contains("send AppendEntriesResponse 1->2 term=3 ok match=2 prev=2 round=1", "commit 2");
   }
 
   @Test
@@ -168,7 +197,7 @@ class ReplicationTest {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1)));
     assertThat(server.receive(append(3, 2, 1, 1, 0, 1, entry(2, 1))))
-        .contains("send AppendEntriesResponse 1->3 term=2 ok match=1 prev=1 round=1");
+        .contains("send AppendEntriesResponse 1->3 term=2 ok match=0 prev=1 round=1");
     assertThat(server.persisted())
         .containsExactly(
             "noted acknowledgement sent when the disk caught up",
@@ -195,7 +224,7 @@ class ReplicationTest {
         .contains("noted conflicting tail cut while being written");
     server.on(new Event.Persisted(1));
     assertThat(server.raft().durableIndex()).isEqualTo(1);
-    assertThat(server.raft().commitIndex()).isEqualTo(1);
+    assertThat(server.raft().commitIndex()).isZero();
     assertThat(server.on(new Event.Persisted(2))).contains("commit 3");
   }
 

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread may append and sync; any thread may read meanwhile. Appended entries are durable,
  * and readable, after {@link #sync}. These are two steps so that many appends share one sync.
+ *
+ * <p>One idea: the order of writes and syncs that keeps the log recoverable.
  */
 public final class SegmentedLog implements AutoCloseable {
   /*
@@ -58,6 +60,8 @@ public final class SegmentedLog implements AutoCloseable {
   private final ArrayList<Batch> written = new ArrayList<>();
   private final DurableEntries durable;
   private long firstSegmentId;
+  private long appendedTerm;
+  private volatile long durableTerm;
   private volatile @Nullable IOException failure;
 
   private SegmentedLog(Disk disk, LogSettings settings, Recovery.Outcome outcome) {
@@ -72,6 +76,8 @@ public final class SegmentedLog implements AutoCloseable {
     this.snapshots = new Snapshots(disk, settings, outcome.spares(), outcome.snapshot());
     this.recovered = outcome.recovered();
     this.firstSegmentId = outcome.firstSegmentId();
+    this.appendedTerm = replay.hardState().term();
+    this.durableTerm = appendedTerm;
   }
 
   /**
@@ -160,6 +166,9 @@ public final class SegmentedLog implements AutoCloseable {
       throws IOException {
     refuseIfFailed();
     appendBuffer.append(hardState, start, entries);
+    if (hardState != null) {
+      appendedTerm = hardState.term();
+    }
   }
 
   /**
@@ -184,7 +193,13 @@ public final class SegmentedLog implements AutoCloseable {
       appendBuffer.removeFirst();
     }
     settle();
+    durableTerm = appendedTerm;
     deleteUnneeded(DELETES_PER_SYNC);
+  }
+
+  /** Returns the highest term that is known to survive a crash. May be called from any thread. */
+  public long durableTerm() {
+    return durableTerm;
   }
 
   /**

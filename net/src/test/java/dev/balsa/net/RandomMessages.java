@@ -58,7 +58,7 @@ public final class RandomMessages {
       case 9 ->
           new PeerMessage.ForwardedReadResponse(random.nextLong(), refusal(), count(), count());
       case 10 -> snapshotChunk();
-      case 11 -> new PeerMessage.SnapshotChunkResponse(count(), count(), ranges(), bool());
+      case 11 -> new PeerMessage.SnapshotChunkResponse(count(), count(), count(), ranges(), bool());
       case 12 -> consensus(new TimeoutNow(member(), member(), count()));
       case 13 ->
           new PeerMessage.StateHashes(
@@ -94,7 +94,7 @@ public final class RandomMessages {
     Bytes piece = Bytes.wrap(new byte[1 + random.nextInt(600)]);
     long position = random.nextLong(1L << 40);
     long size = position + piece.length() + random.nextInt(2) * random.nextLong(1L << 40);
-    return new PeerMessage.SnapshotChunk(meta, size, position, piece);
+    return new PeerMessage.SnapshotChunk(count(), meta, size, position, piece);
   }
 
   private List<ByteRange> ranges() {

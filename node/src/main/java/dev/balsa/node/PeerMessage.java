@@ -114,11 +114,12 @@ public sealed interface PeerMessage {
    * (§7). Chunks may be lost and duplicated. The first chunks list the parts of the snapshot; then
    * the sender sends the parts that the follower lacks.
    *
+   * @param term the sender's durable term, in or before which the snapshot's entries were committed
    * @param sizeBytes length of the snapshot
    * @param position offset of this chunk in the snapshot, in the order in which it is sent
    * @param bytes at least one
    */
-  record SnapshotChunk(SnapshotMeta meta, long sizeBytes, long position, Bytes bytes)
+  record SnapshotChunk(long term, SnapshotMeta meta, long sizeBytes, long position, Bytes bytes)
       implements PeerMessage {
     /**
      * Checks that the chunk lies in the snapshot.
@@ -168,6 +169,7 @@ public sealed interface PeerMessage {
    * The answer to {@link SnapshotChunk}.
    *
    * @param index lastIncludedIndex of the snapshot
+   * @param chunkEnd the offset after the chunk that this responds to, or 0 if it responds to none
    * @param presentBytes bytes of the snapshot that the receiver has, sent or taken from an older
    *     snapshot
    * @param wanted the ranges to send next, in order, at most {@value #WANTED_MAX}; empty while the
@@ -175,7 +177,7 @@ public sealed interface PeerMessage {
    * @param durable whether the whole snapshot, or a newer one, is durable
    */
   record SnapshotChunkResponse(
-      long index, long presentBytes, List<ByteRange> wanted, boolean durable)
+      long index, long chunkEnd, long presentBytes, List<ByteRange> wanted, boolean durable)
       implements PeerMessage {
     /** Ranges in one answer; the next answer names further ones. */
     public static final int WANTED_MAX = 64;

@@ -18,11 +18,11 @@ public final class CalmPlan {
   private static final long MILLI = 1_000_000;
 
   /** A network that does all it can. */
-  static final Plan.Network CALM = new Plan.Network(MILLI, 0, 0, 0, 0, true, true);
+  static final Plan.Network CALM = Plan.Network.reliable(MILLI);
 
   /** A network that doubles, delays, reorders and loses. */
   static final Plan.Network NOISY =
-      new Plan.Network(5 * MILLI, 0.2, 300 * MILLI, 0.05, 0.5, false, true);
+      new Plan.Network(5 * MILLI, 0.2, 300 * MILLI, 0.05, 0.5, false, true, 0);
 
   private CalmPlan() {}
 

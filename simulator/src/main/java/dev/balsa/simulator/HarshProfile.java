@@ -53,7 +53,8 @@ final class HarshProfile {
         random.share() * 0.05,
         random.share() * 0.3,
         false,
-        random.below(3) > 0);
+        random.below(3) > 0,
+        0);
   }
 
   /** Syncs that take long. */

@@ -59,6 +59,7 @@ public record Plan(
    * @param doubled the share that arrives twice
    * @param ordered whether a connection keeps the order of its messages
    * @param noticing whether members notice that a connection is broken
+   * @param bytesPerSecond the rate of each link in each direction, or 0 for no limit
    */
   public record Network(
       long delayNanos,
@@ -67,7 +68,18 @@ public record Plan(
       double lost,
       double doubled,
       boolean ordered,
-      boolean noticing) {}
+      boolean noticing,
+      long bytesPerSecond) {
+    /** Returns a network that has no faults and no rate limit. */
+    public static Network reliable(long delayNanos) {
+      return new Network(delayNanos, 0, 0, 0, 0, true, true, 0);
+    }
+
+    Network withRate(long newBytesPerSecond) {
+      return new Network(
+          delayNanos, late, lateNanos, lost, doubled, ordered, noticing, newBytesPerSecond);
+    }
+  }
 
   /**
    * How long disks take.
@@ -238,7 +250,7 @@ public record Plan(
 
   /** The same plan with a network and disks that do all they can. */
   Plan smooth(boolean smoothNetwork, boolean smoothDisk) {
-    Network best = new Network(network.delayNanos(), 0, 0, 0, 0, true, true);
+    Network best = Network.reliable(network.delayNanos());
     return with(
         smoothNetwork ? best : network,
         smoothDisk ? new Disk(disk.syncNanos(), 0, 0, disk.journaled()) : disk,

@@ -31,6 +31,9 @@ final class PlanDraw {
   /** Of the seeds that allow it, one in this many has damaged disks. */
   private static final int DAMAGE_ONE_IN = 3;
 
+  /** One seed in this many has links with a finite rate. */
+  private static final int SLOW_LINKS_ONE_IN = 4;
+
   private PlanDraw() {}
 
   /** Draws the plan of a seed. */
@@ -52,7 +55,9 @@ final class PlanDraw {
         limits(random, electionMillis),
         snapshots(new SeededRandom(seed).fork("snapshots"), electionMillis),
         chunks(new SeededRandom(seed).fork("chunks"), log(random, consensus)),
-        harsh != null ? harsh.network(electionMillis) : network(random, electionMillis, faultFree),
+        harsh != null
+            ? harsh.network(electionMillis)
+            : network(random, electionMillis, faultFree).withRate(linkRate(seed, electionMillis)),
         harsh != null ? harsh.disk(electionMillis) : disk(random, electionMillis, faultFree),
         workload(random, consensus, port(new SeededRandom(seed).fork("port"), electionMillis)),
         faultFree ? Map.of() : faults(random, configuration, membership, electionMillis),
@@ -138,7 +143,7 @@ final class PlanDraw {
     long delayNanos = random.spread(50 * MICRO, electionNanos / 20);
     boolean ordered = random.below(2) == 0;
     if (faultFree) {
-      return new Plan.Network(delayNanos, 0, 0, 0, 0, true, true);
+      return Plan.Network.reliable(delayNanos);
     }
     return new Plan.Network(
         delayNanos,
@@ -147,7 +152,16 @@ final class PlanDraw {
         random.below(2) == 0 ? 0 : random.share() * random.pick(List.of(0.01, 0.1, 0.3)),
         random.below(2) == 0 ? 0 : random.share() * 0.1,
         ordered,
-        random.below(3) > 0);
+        random.below(3) > 0,
+        0);
+  }
+
+  /** From 16 to 256 KiB per election timeout, so that a follower that catches up fills the link. */
+  private static long linkRate(long seed, int electionMillis) {
+    SeededRandom random = new SeededRandom(seed).fork("link rate");
+    return random.below(SLOW_LINKS_ONE_IN) == 0
+        ? random.spread(16 << 10, 256 << 10) * 1000 / electionMillis
+        : 0;
   }
 
   private static Plan.Disk disk(SeededRandom random, int electionMillis, boolean faultFree) {

@@ -44,6 +44,7 @@ public final class SimMarks {
   public static final String MESSAGE_LOST = "message lost";
   public static final String MESSAGE_DOUBLED = "message doubled";
   public static final String MESSAGE_OVERTAKEN = "message overtaken by a later one";
+  public static final String HEARTBEAT_OVERTOOK = "heartbeat overtook entries on a full link";
   public static final String MESSAGE_LATE = "message held up for long";
   public static final String CORE_VISITED = "core turned by the thread that brought it mail";
   public static final String WRITE_OVERTAKEN = "core took turns while its disk worked";
@@ -149,6 +150,7 @@ public final class SimMarks {
           MESSAGE_LOST,
           MESSAGE_DOUBLED,
           MESSAGE_OVERTAKEN,
+          HEARTBEAT_OVERTOOK,
           MESSAGE_LATE,
           CORE_VISITED,
           WRITE_OVERTAKEN,

@@ -147,6 +147,15 @@ public final class Scenario {
     }
   }
 
+  /** Like {@link #await}, but returns immediately after the event that makes the condition true. */
+  public void awaitExactly(String what, BooleanSupplier holds) {
+    long deadline = world.nowNanos() + nanos(PATIENCE);
+    while (!holds.getAsBoolean()) {
+      assertThat(world.nextNanos()).as("%s in time", what).isLessThan(deadline);
+      world.step();
+    }
+  }
+
   /** The leader of the newest term, once there is one. */
   public long leader() {
     await("a leader", () -> newestLeader() != 0);

@@ -27,7 +27,7 @@ class Section51Test {
             "leadership term=4 leader=2",
             "role follower term=4",
             "persist 1 term=4 vote=none",
-            "send AppendEntriesResponse 1->2 term=4 ok match=1 prev=1 round=1");
+            "send AppendEntriesResponse 1->2 term=4 ok match=0 prev=1 round=1");
   }
 
   @Test

@@ -56,7 +56,7 @@ class Section53Test {
 
   @Test
   void section53_aFollowerCommitsNoFurtherThanItsLogIsVerified() {
-    OneServer server = OneServer.of(3, 1, 1, 1);
+    OneServer server = OneServer.inTerm(2, 0, 3, 1, 1, 1);
     assertThat(server.receive(append(2, 2, 1, 1, 3, 1))).contains("commit 1");
   }
 

@@ -45,8 +45,8 @@ class Section7Test {
     OneServer server = compacted();
     server.receive(ok(3, 2, 1, 4, 4));
     server.wait(60).receive(ok(2, 2, 1, 4, 5));
-    // Silent for too long, so it is asked again from where it was last known to agree.
-    assertThat(server.elapse(60))
+    server.elapse(60);
+    assertThat(server.receive(OneServer.refused(3, 2, 3, 5, 4, 1)))
         .contains("send AppendEntries 1->3 term=2 prev=4/1 commit=5 round=3");
   }
 
@@ -128,6 +128,7 @@ class Section7Test {
   void section7_aSnapshotTakesThePlaceOfAShorterLog() {
     OneServer server = OneServer.of(3, 1, 1);
     server.receive(append(2, 3, 0, 0, 0, 1));
+    server.persisted();
     assertThat(server.on(new Event.SnapshotReceived(meta(9, 3))))
         .containsExactly(
             "noted snapshot took the place of the log",

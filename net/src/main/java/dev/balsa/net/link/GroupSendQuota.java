@@ -15,12 +15,12 @@ public class GroupSendQuota {
 
   /** Finds room for a message; there always is for one. */
   public boolean take(Outgoing message) {
-    Quota waiting = message.urgent ? urgentBytes : bulkBytes;
+    Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
     return waiting.take(message.weight()) || waiting.takeAlone(message.weight());
   }
 
   /** Gives back the room of a message that does not wait any more. */
   void release(Outgoing message) {
-    (message.urgent ? urgentBytes : bulkBytes).give(message.weight());
+    (message.isUrgent() ? urgentBytes : bulkBytes).give(message.weight());
   }
 }

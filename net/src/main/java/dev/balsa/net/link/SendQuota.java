@@ -31,7 +31,8 @@ public final class SendQuota {
 
   /** Finds room for a message, or counts it as dropped. */
   boolean take(Outgoing message, State state) {
-    boolean reachable = state == State.CONNECTED || (state == State.CONNECTING && message.urgent);
+    boolean reachable =
+        state == State.CONNECTED || (state == State.CONNECTING && message.isUrgent());
     if (reachable && fits(message)) {
       return true;
     }
@@ -40,11 +41,11 @@ public final class SendQuota {
   }
 
   private boolean fits(Outgoing message) {
-    Quota waiting = message.urgent ? urgentBytes : bulkBytes;
+    Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
     GroupSendQuota groupQuota = message.groupQuota;
     if (groupQuota != null && !groupQuota.take(message)) {
       lastDrop =
-          "messages of group " + message.groupId + " for member " + member + " fill its share";
+          "messages of group " + message.groupId() + " for member " + member + " fill its share";
       return false;
     }
     if (waiting.take(message.weight())) {
@@ -55,7 +56,7 @@ public final class SendQuota {
     }
     if (!overloaded) {
       overloaded = true;
-      String kind = message.urgent ? "urgent messages" : "messages with payloads";
+      String kind = message.isUrgent() ? "urgent messages" : "messages with payloads";
       String text =
           kind
               + " for member "
@@ -87,7 +88,7 @@ public final class SendQuota {
     if (groupQuota != null) {
       groupQuota.release(message);
     }
-    Quota waiting = message.urgent ? urgentBytes : bulkBytes;
+    Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
     if (waiting.give(message.weight()) == 0) {
       overloaded = false;
     }

@@ -4,6 +4,8 @@ import dev.balsa.net.wire.FragmentAssembler;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.MessageCodec;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.transport.SendQueue;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ final class Sender {
   private static final int PING_BYTES = Frame.HEADER_BYTES + 8;
 
   private final Consumer<Outgoing> done;
-  private final SendQueue sendQueue;
+  private final SendQueue<Outgoing> sendQueue;
   private @Nullable Connection connection;
   private int frameBytesMax;
   private @Nullable ByteBuf fragmented;
@@ -34,7 +36,7 @@ final class Sender {
 
   /** Calls {@code done} with each message that has left the queue, sent or not. */
   Sender(long overtakeNanos, Consumer<Outgoing> done) {
-    this.sendQueue = new SendQueue(overtakeNanos);
+    this.sendQueue = new SendQueue<>(overtakeNanos);
     this.done = done;
   }
 
@@ -118,10 +120,10 @@ final class Sender {
       for (Outgoing next = sendQueue.peek(nowNanos);
           next != null && next.bytes <= frameBytesMax && out.readableBytes() < BATCH_BYTES;
           next = sendQueue.peek(nowNanos)) {
-        sendQueue.remove(next);
+        PeerMessage message = sendQueue.remove(next);
         done.accept(next);
-        int start = Frame.open(out, FrameType.MESSAGE, next.groupId);
-        MessageCodec.encode(next.message, out);
+        int start = Frame.open(out, FrameType.MESSAGE, next.groupId());
+        MessageCodec.encode(message, out);
         Frame.seal(out, start, to.crc());
         frames++;
       }
@@ -137,13 +139,13 @@ final class Sender {
     if (whole == null) {
       whole = to.buffer(message.bytes);
       fragmented = whole;
-      MessageCodec.encode(message.message, whole);
+      MessageCodec.encode(message.message(), whole);
     }
     ByteBuf part =
         whole.readRetainedSlice(
             Math.min(whole.readableBytes(), frameBytesMax - FragmentAssembler.PREFIX_BYTES));
     ByteBuf header = to.buffer(Frame.HEADER_BYTES + FragmentAssembler.PREFIX_BYTES);
-    int start = Frame.open(header, FrameType.FRAGMENT, message.groupId);
+    int start = Frame.open(header, FrameType.FRAGMENT, message.groupId());
     header.writeInt(message.bytes);
     header.writeInt(whole.readerIndex() - part.readableBytes());
     Frame.seal(header, start, part, to.crc());

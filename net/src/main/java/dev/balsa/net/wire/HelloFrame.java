@@ -22,7 +22,7 @@ import java.util.List;
  */
 public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
   /** The version of the protocol above the frames. */
-  public static final int VERSION = 6;
+  public static final int VERSION = 7;
 
   /** No frame before the end of a handshake is longer. */
   public static final int BODY_BYTES_MAX = 2048;

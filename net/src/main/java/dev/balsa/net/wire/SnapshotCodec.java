@@ -17,14 +17,15 @@ final class SnapshotCodec {
   private SnapshotCodec() {}
 
   static long measure(SnapshotChunk chunk) {
-    return 2L * 8 + 4 + configuration(chunk).length() + 2 * 8 + 4 + chunk.bytes().length();
+    return 3L * 8 + 4 + configuration(chunk).length() + 2 * 8 + 4 + chunk.bytes().length();
   }
 
   static long measure(SnapshotChunkResponse response) {
-    return 2 * 8 + 1 + 4 + (long) RANGE_BYTES * response.wanted().size();
+    return 3 * 8 + 1 + 4 + (long) RANGE_BYTES * response.wanted().size();
   }
 
   static void encode(SnapshotChunk chunk, ByteBuf out) {
+    out.writeLong(chunk.term());
     out.writeLong(chunk.meta().index());
     out.writeLong(chunk.meta().term());
     encode(configuration(chunk), out);
@@ -35,6 +36,7 @@ final class SnapshotCodec {
 
   static void encode(SnapshotChunkResponse response, ByteBuf out) {
     out.writeLong(response.index());
+    out.writeLong(response.chunkEnd());
     out.writeLong(response.presentBytes());
     out.writeBoolean(response.durable());
     out.writeInt(response.wanted().size());
@@ -45,6 +47,7 @@ final class SnapshotCodec {
   }
 
   static SnapshotChunk chunk(ByteReader in) {
+    long senderTerm = in.count("term");
     long index = in.count("lastIncludedIndex");
     long term = in.count("lastIncludedTerm");
     SnapshotMeta meta =
@@ -53,18 +56,23 @@ final class SnapshotCodec {
             term,
             ConfigurationCodec.decode(in.bytes("configuration", in.size("configuration"))));
     return new SnapshotChunk(
-        meta, in.count("sizeBytes"), in.count("position"), in.bytes("piece", in.size("piece")));
+        senderTerm,
+        meta,
+        in.count("sizeBytes"),
+        in.count("position"),
+        in.bytes("piece", in.size("piece")));
   }
 
   static SnapshotChunkResponse response(ByteReader in) {
     long index = in.count("index");
+    long chunkEnd = in.count("chunkEnd");
     long presentBytes = in.count("presentBytes");
     boolean durable = in.bool("durable");
     ByteRange[] wanted = new ByteRange[in.elements("wanted", RANGE_BYTES)];
     for (int i = 0; i < wanted.length; i++) {
       wanted[i] = new ByteRange(in.count("from"), in.count("to"));
     }
-    return new SnapshotChunkResponse(index, presentBytes, List.of(wanted), durable);
+    return new SnapshotChunkResponse(index, chunkEnd, presentBytes, List.of(wanted), durable);
   }
 
   private static Bytes configuration(SnapshotChunk chunk) {

@@ -18,8 +18,8 @@ class OutboxTest {
     assertThat(outbox.push(message(1, 0))).isTrue();
     assertThat(outbox.push(message(1, 1))).isFalse();
     Outgoing first = outbox.drain();
-    assertThat(Members.round(first.message)).isZero();
-    assertThat(Members.round(first.next.message)).isEqualTo(1);
+    assertThat(Members.round(first.message())).isZero();
+    assertThat(Members.round(first.next.message())).isEqualTo(1);
     assertThat(first.next.next).isNull();
     assertThat(outbox.drain()).isNull();
     assertThat(outbox.push(message(1, 2))).isTrue();
@@ -46,8 +46,8 @@ class OutboxTest {
     for (int seen = 0; seen < THREADS * EACH; ) {
       wakeUps.acquire();
       for (Outgoing next = outbox.drain(); next != null; next = next.next) {
-        int from = (int) ((dev.balsa.node.PeerMessage.Consensus) next.message).message().from();
-        assertThat(Members.round(next.message)).isEqualTo(expected[from]++);
+        int from = (int) ((dev.balsa.node.PeerMessage.Consensus) next.message()).message().from();
+        assertThat(Members.round(next.message())).isEqualTo(expected[from]++);
         seen++;
       }
     }

@@ -2,6 +2,7 @@ package dev.balsa.node.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.Snapshots;
 import dev.balsa.log.snapshots.SnapshotReceiver;
 import dev.balsa.node.NodeEvent;
@@ -23,6 +24,9 @@ public final class SnapshotReceiving {
    * checksum of the complete snapshot is wrong after such copying, the next transfers use only the
    * sender's chunks, until one succeeds: a disk that returns wrong bytes must not keep a member
    * from catching up for ever.
+   *
+   * A snapshot becomes durable only after the sender's term has. Otherwise a crash could leave it
+   * beside an older term, whose deposed leader has other entries at the same indexes.
    */
 
   /** Bytes copied from the own snapshot in one turn, at most. */
@@ -33,6 +37,7 @@ public final class SnapshotReceiving {
 
   private record Source(long from, SnapshotMeta meta, long sizeBytes) {}
 
+  private final SegmentedLog log;
   private final Snapshots snapshots;
   private final Observers observers;
   private final long silenceNanos;
@@ -40,6 +45,7 @@ public final class SnapshotReceiving {
   private @Nullable SnapshotReceiver receiver;
   private boolean reuses = true;
   private long heardNanos;
+  private long senderTerm;
 
   /**
    * Creates it before any transfer.
@@ -49,8 +55,9 @@ public final class SnapshotReceiving {
    *     not newer: the sender may have lost leadership, and the next leader may have no newer
    *     snapshot
    */
-  SnapshotReceiving(Snapshots snapshots, Observers observers, long silenceNanos) {
-    this.snapshots = snapshots;
+  SnapshotReceiving(SegmentedLog log, Observers observers, long silenceNanos) {
+    this.log = log;
+    this.snapshots = log.snapshots();
     this.observers = observers;
     this.silenceNanos = silenceNanos;
   }
@@ -89,14 +96,17 @@ public final class SnapshotReceiving {
       receiver = into;
     }
     heardNanos = nowNanos;
+    senderTerm = chunk.term();
     if (into.isTaking()) {
       return null;
     }
     // The chunk's constructor has checked that it lies in the snapshot.
-    if (chunk.position() == into.position() && !write(into, chunk)) {
+    if (!into.isComplete() && chunk.position() == into.position() && !write(into, chunk)) {
       return nothing(offered);
     }
-    return into.isTaking() ? null : answer(offered, into);
+    return into.isTaking()
+        ? null
+        : answer(offered, into, chunk.position() + chunk.bytes().length());
   }
 
   /**
@@ -123,11 +133,11 @@ public final class SnapshotReceiving {
     }
     heardNanos = nowNanos;
     into.takeOwn(TAKEN_BYTES_MAX);
-    return answer(present, into);
+    return answer(present, into, 0);
   }
 
-  private Answer answer(Source present, SnapshotReceiver into) throws IOException {
-    if (into.isComplete()) {
+  private Answer answer(Source present, SnapshotReceiver into, long chunkEnd) throws IOException {
+    if (into.isComplete() && log.durableTerm() >= senderTerm) {
       return commit(into) ? durable(present) : nothing(present);
     }
     return new Answer(
@@ -135,6 +145,7 @@ public final class SnapshotReceiving {
         present.meta(),
         new PeerMessage.SnapshotChunkResponse(
             present.meta().index(),
+            chunkEnd,
             into.presentBytes(),
             into.wanted(PeerMessage.SnapshotChunkResponse.WANTED_MAX),
             false));
@@ -145,7 +156,7 @@ public final class SnapshotReceiving {
         present.from(),
         present.meta(),
         new PeerMessage.SnapshotChunkResponse(
-            present.meta().index(), present.sizeBytes(), List.of(), true));
+            present.meta().index(), 0, present.sizeBytes(), List.of(), true));
   }
 
   /** Tells the sender to begin again, because the chunks were deleted. */
@@ -153,7 +164,7 @@ public final class SnapshotReceiving {
     return new Answer(
         present.from(),
         present.meta(),
-        new PeerMessage.SnapshotChunkResponse(present.meta().index(), 0, List.of(), false));
+        new PeerMessage.SnapshotChunkResponse(present.meta().index(), 0, 0, List.of(), false));
   }
 
   private boolean write(SnapshotReceiver into, PeerMessage.SnapshotChunk chunk) throws IOException {

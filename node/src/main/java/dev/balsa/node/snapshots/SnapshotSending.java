@@ -15,11 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a snapshot to one follower (§7): first the list of its parts, then the chunks that the
- * follower lacks, in order. A few chunks may be unacknowledged; without an acknowledgement they are
- * sent again.
+ * follower lacks, in order. A few chunks may be unacknowledged.
+ *
+ * <p>Silence does not mean that chunks were lost; they may be waiting for a slow link. So it only
+ * triggers a one-byte probe, which queues behind them. Chunks are sent again when the response to
+ * the last message shows that they are missing.
  */
 final class SnapshotSending {
   private final long to;
+  private final long term;
   private final SnapshotReader reader;
   private final SnapshotMeta meta;
   private final long sizeBytes;
@@ -29,6 +33,7 @@ final class SnapshotSending {
   private List<ByteRange> wanted;
   private boolean heard;
   private boolean awaiting;
+  private boolean probeDue;
   private long present;
   private long next;
   private long movedNanos;
@@ -37,12 +42,14 @@ final class SnapshotSending {
   /** Begins a transfer. */
   SnapshotSending(
       long to,
+      long term,
       SnapshotReader reader,
       SnapshotLimits.Sending limits,
       Transport transport,
       long nowNanos)
       throws IOException {
     this.to = to;
+    this.term = term;
     this.reader = reader;
     this.meta = reader.meta();
     this.sizeBytes = reader.sizeBytes();
@@ -74,9 +81,7 @@ final class SnapshotSending {
     }
     heard = true;
     awaiting = false;
-    // An answer without progress is one to a repeated chunk. More repetitions would only fill a
-    // slow
-    // connection, which then carries little else.
+    probeDue = false;
     sentNanos = nowNanos;
     if (answer.presentBytes() < present) {
       return;
@@ -88,16 +93,20 @@ final class SnapshotSending {
       present = answer.presentBytes();
       movedNanos = nowNanos;
     }
+    if (answer.chunkEnd() == next && !wanted.isEmpty()) {
+      next = Math.min(next, wanted.getFirst().from());
+    }
   }
 
-  /** Goes back to the first missing chunk if no answer has come for too long. */
+  /** Asks the follower what it lacks if no response has arrived for too long. */
   void repeat(long nowNanos) {
     if (nowNanos - sentNanos >= resendNanos()) {
       if (wanted.isEmpty()) {
         // The answer to any chunk names the chunks that are still missing.
         wanted = List.of(new ByteRange(0, Math.min(outlineBytes, limits.chunkBytes())));
+        next = 0;
       }
-      next = wanted.getFirst().from();
+      probeDue = unanswered() > 0;
       sentNanos = nowNanos;
     }
   }
@@ -108,7 +117,7 @@ final class SnapshotSending {
    */
   boolean wantsToSend() {
     long chunks = heard ? limits.chunksInFlight() : 1;
-    return nextPiece() != null && unanswered() < limits.chunkBytes() * chunks;
+    return probeDue || (nextPiece() != null && unanswered() < limits.chunkBytes() * chunks);
   }
 
   private @Nullable ByteRange nextPiece() {
@@ -137,14 +146,17 @@ final class SnapshotSending {
    * @throws IOException if the snapshot cannot be read, or is damaged
    */
   int send(long nowNanos) throws IOException {
-    ByteRange range = Objects.requireNonNull(nextPiece());
+    ByteRange range =
+        probeDue ? new ByteRange(next - 1, next) : Objects.requireNonNull(nextPiece());
+    probeDue = false;
     ByteBuffer piece = ByteBuffer.allocate((int) (range.to() - range.from()));
     if (reader.read(range.from(), piece) < piece.capacity()) {
       throw new IOException("the snapshot of entry " + meta.index() + " is shorter than it was");
     }
     transport.send(
         to,
-        new PeerMessage.SnapshotChunk(meta, sizeBytes, range.from(), Bytes.wrap(piece.array())));
+        new PeerMessage.SnapshotChunk(
+            term, meta, sizeBytes, range.from(), Bytes.wrap(piece.array())));
     next = range.to();
     awaiting = true;
     sentNanos = nowNanos;

@@ -36,7 +36,7 @@ public final class Snapshotter implements Agent {
   /*
    * The core decides which follower needs a snapshot and how a snapshot changes the log. This
    * class only moves snapshots from disk to disk. They contain only committed entries, so any
-   * member may send one, in any term and any number of times; the core of the receiver ignores old
+   * member may send one, any number of times; the core of the receiver ignores old
    * ones.
    *
    * The state that the applier froze is written on another thread, except in a simulator: this may
@@ -87,7 +87,7 @@ public final class Snapshotter implements Agent {
     this.rate = new SendRate(limits.sending().sendBytesPerSecond());
     this.receiving =
         new SnapshotReceiving(
-            snapshots, context.observers(), limits.sending().resendMillis() * 1_000_000L);
+            log, context.observers(), limits.sending().resendMillis() * 1_000_000L);
     this.scrubber = new Scrubber(log.scrub(), scrub, clock.nanos());
   }
 
@@ -191,7 +191,10 @@ public final class Snapshotter implements Agent {
       before.close();
     }
     SnapshotReader reader = snapshots.openNewest();
-    sendings.put(to, new SnapshotSending(to, reader, limits.sending(), transport, clock.nanos()));
+    sendings.put(
+        to,
+        new SnapshotSending(
+            to, log.durableTerm(), reader, limits.sending(), transport, clock.nanos()));
   }
 
   private void offer(long to, long afterIndex) throws IOException {

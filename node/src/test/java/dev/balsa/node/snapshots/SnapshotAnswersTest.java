@@ -4,6 +4,7 @@ import static dev.balsa.node.snapshots.SnapshotMember.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.HardState;
 import dev.balsa.log.disk.ByteRange;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RecordingTransport;
@@ -73,7 +74,7 @@ public class SnapshotAnswersTest {
 
   private static SnapshotMail answer(long present, ByteRange... wanted) {
     return new SnapshotMail.Response(
-        2, new PeerMessage.SnapshotChunkResponse(5, present, List.of(wanted), false));
+        2, new PeerMessage.SnapshotChunkResponse(5, 0, present, List.of(wanted), false));
   }
 
   @Test
@@ -95,14 +96,81 @@ public class SnapshotAnswersTest {
     for (int i = 0; i <= PeerMessage.SnapshotChunkResponse.WANTED_MAX; i++) {
       many.add(new ByteRange(10L * i, 10L * i + 5));
     }
-    assertThatThrownBy(() -> new PeerMessage.SnapshotChunkResponse(5, 0, many, false))
+    assertThatThrownBy(() -> new PeerMessage.SnapshotChunkResponse(5, 0, 0, many, false))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("65 ranges are wanted; the most is 64");
     List<ByteRange> back = List.of(many.get(1), many.get(0));
-    assertThatThrownBy(() -> new PeerMessage.SnapshotChunkResponse(5, 0, back, false))
+    assertThatThrownBy(() -> new PeerMessage.SnapshotChunkResponse(5, 0, 0, back, false))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("is wanted after");
     assertThatThrownBy(() -> new ByteRange(5, 5)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new ByteRange(-1, 5)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void silenceCausesAProbeAndOnlyItsResponseCausesAResend() {
+    ByteRange rest = new ByteRange(50_000, 60_000);
+    long sentEnd = rest.from() + 4 * CHUNK;
+    leader.hand(answer(CHUNK, rest));
+    assertThat(sentChunks(leader)).hasSize(4);
+
+    clock.advanceMillis(LIMITS.sending().resendMillis());
+    leader.turn();
+    assertThat(sentChunks(leader))
+        .extracting(chunk -> new ByteRange(chunk.position(), end(chunk)))
+        .containsExactly(new ByteRange(sentEnd - 1, sentEnd));
+
+    // The first chunk was lost. The response to the second one is not the last word.
+    leader.hand(response(rest.from() + 2 * CHUNK, rest));
+    assertThat(sentChunks(leader)).isEmpty();
+    leader.hand(response(sentEnd, rest));
+    assertThat(sentChunks(leader)).hasSize(4).first().matches(c -> c.position() == rest.from());
+  }
+
+  @Test
+  void aSnapshotBecomesDurableOnlyAfterItsSendersTerm(@TempDir Path other) throws IOException {
+    SnapshotMember follower = SnapshotMember.open(other, LIMITS, Observers.of(), clock);
+    try {
+      leader.log().append(new HardState(3, 1), List.of());
+      leader.log().sync();
+      leader.hand(new SnapshotMail.Send(2));
+      follower.log().append(new HardState(3, 0), List.of());
+      exchange(follower);
+      assertThat(follower.log().snapshots().newest()).isNull();
+
+      follower.log().sync();
+      clock.advanceMillis(LIMITS.sending().resendMillis());
+      leader.turn();
+      exchange(follower);
+      assertThat(follower.log().snapshots().newest()).isEqualTo(meta(5));
+    } finally {
+      follower.close();
+    }
+  }
+
+  private void exchange(SnapshotMember follower) {
+    for (var chunks = sentChunks(leader); !chunks.isEmpty(); chunks = sentChunks(leader)) {
+      chunks.forEach(chunk -> follower.hand(new SnapshotMail.Chunk(1, chunk)));
+      for (Object sent : follower.transport().taken()) {
+        var response =
+            (PeerMessage.SnapshotChunkResponse) ((RecordingTransport.Sent) sent).message();
+        leader.hand(new SnapshotMail.Response(2, response));
+      }
+    }
+  }
+
+  private static List<PeerMessage.SnapshotChunk> sentChunks(SnapshotMember member) {
+    return member.transport().taken().stream()
+        .map(sent -> (PeerMessage.SnapshotChunk) ((RecordingTransport.Sent) sent).message())
+        .toList();
+  }
+
+  private static long end(PeerMessage.SnapshotChunk chunk) {
+    return chunk.position() + chunk.bytes().length();
+  }
+
+  private static SnapshotMail response(long chunkEnd, ByteRange wanted) {
+    return new SnapshotMail.Response(
+        2, new PeerMessage.SnapshotChunkResponse(5, chunkEnd, CHUNK, List.of(wanted), false));
   }
 }

@@ -319,7 +319,7 @@ public class SnapshotReuseTest {
     byte[] bytes = chunk.bytes().toArray().clone();
     bytes[bytes.length - 1] ^= 1;
     return new PeerMessage.SnapshotChunk(
-        chunk.meta(), chunk.sizeBytes(), chunk.position(), Bytes.wrap(bytes));
+        chunk.term(), chunk.meta(), chunk.sizeBytes(), chunk.position(), Bytes.wrap(bytes));
   }
 
   /** More gaps than an answer names. */

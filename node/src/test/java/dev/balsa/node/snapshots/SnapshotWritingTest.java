@@ -142,7 +142,7 @@ class SnapshotWritingTest {
         new SnapshotMail.Response(
             2,
             new PeerMessage.SnapshotChunkResponse(
-                sent.index(), 0, List.of(new ByteRange(sizeBytes - 1000, sizeBytes)), false)));
+                sent.index(), 0, 0, List.of(new ByteRange(sizeBytes - 1000, sizeBytes)), false)));
   }
 
   private File file(SnapshotMeta meta) throws IOException {

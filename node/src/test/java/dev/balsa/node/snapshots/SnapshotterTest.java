@@ -132,7 +132,7 @@ class SnapshotterTest {
     Bytes bytes = Bytes.wrap(new byte[1]);
     hand(
         new SnapshotMail.Chunk(
-            from, new PeerMessage.SnapshotChunk(meta, CONTENT, position, bytes)));
+            from, new PeerMessage.SnapshotChunk(1, meta, CONTENT, position, bytes)));
   }
 
   /** The snapshot of the last acknowledged chunk, or 0. */
@@ -151,7 +151,9 @@ class SnapshotterTest {
     List<ByteRange> wanted = durable ? List.of() : List.of(new ByteRange(position, sizeBytes()));
     hand(
         new SnapshotMail.Response(
-            from, new PeerMessage.SnapshotChunkResponse(META.index(), position, wanted, durable)));
+            from,
+            new PeerMessage.SnapshotChunkResponse(
+                META.index(), position, position, wanted, durable)));
   }
 
   private long sizeBytes() {

@@ -6,7 +6,7 @@ import dev.balsa.core.RoleName;
 /**
  * A server answers only after stable storage was updated (Figure 2): the entries that an
  * acknowledgement of AppendEntries claims are on the follower's disk, and equal the log of the
- * leader.
+ * leader. So is the term in which it acknowledges them.
  */
 final class AcknowledgedIsDurable implements Property {
   private static final String NAME = "acknowledged entries are durable";
@@ -23,6 +23,17 @@ final class AcknowledgedIsDurable implements Property {
         || !answer.success()
         || answer.matchIndex() == 0) {
       return;
+    }
+    if (member.durableState.term() < answer.term()) {
+      throw new BrokenProperty(
+          "entries are acknowledged only in a durable term",
+          member
+              + " acknowledges index "
+              + answer.matchIndex()
+              + " in term "
+              + answer.term()
+              + " and its disk holds term "
+              + member.durableState.term());
     }
     Member leader = cluster.member(answer.to());
     boolean leads = leader.role == RoleName.LEADER && leader.term == answer.term();

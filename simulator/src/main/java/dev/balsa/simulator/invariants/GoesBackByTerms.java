@@ -14,7 +14,8 @@ final class GoesBackByTerms implements Property {
    * Only the first refusal of the latest question counts, and only if the leader has not gone back
    * by the refusal of an earlier one in the meantime: others may be outdated by later answers, and
    * are then ignored. And it counts from the next turn on, because entries read from disk may have
-   * left in this one before it was heard.
+   * left in this one before it was heard. A rejection from a round in which the follower has also
+   * accepted something does not count, because it may be left over from an earlier loss.
    */
   private static final long ANYTHING = Long.MAX_VALUE;
 
@@ -23,6 +24,8 @@ final class GoesBackByTerms implements Property {
   private static final class Follower {
     long askedAt = NOTHING;
     long acknowledged;
+    long sentRound;
+    long acceptedRound = -1;
     long agreesAtMost = ANYTHING;
     long heardAtMost = ANYTHING;
   }
@@ -45,11 +48,12 @@ final class GoesBackByTerms implements Property {
     Follower follower = leaders.of(member).of(answer.from());
     if (answer.success()) {
       follower.acknowledged = Math.max(follower.acknowledged, answer.matchIndex());
+      follower.acceptedRound = follower.sentRound;
       follower.agreesAtMost = ANYTHING;
       follower.heardAtMost = ANYTHING;
       follower.askedAt = NOTHING;
     } else if (answer.prevLogIndex() > follower.acknowledged) {
-      if (answer.prevLogIndex() == follower.askedAt) {
+      if (answer.prevLogIndex() == follower.askedAt && answer.round() > follower.acceptedRound) {
         follower.heardAtMost = answer.hintIndex();
       }
       follower.askedAt = NOTHING;
@@ -89,6 +93,7 @@ final class GoesBackByTerms implements Property {
               + " and was told that their logs agree at most up to "
               + atMost);
     }
+    follower.sentRound = request.round();
     follower.askedAt = request.entries().isEmpty() ? request.prevLogIndex() : NOTHING;
   }
 }

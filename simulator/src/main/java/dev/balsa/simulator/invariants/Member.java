@@ -50,6 +50,9 @@ public final class Member {
   /** Whether it runs on less than its disk held once, without knowing it. */
   boolean forgot;
 
+  /** For each peer, this member's term when a message between them was last out of order. */
+  final PerMember<Long> linkFaultTerms = new PerMember<>(() -> 0L);
+
   Member(long id) {
     this.id = id;
   }

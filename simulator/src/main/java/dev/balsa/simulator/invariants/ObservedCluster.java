@@ -147,4 +147,10 @@ public final class ObservedCluster {
   boolean isDurableOnQuorum(Configuration configuration, long index, long term) {
     return Quorum.agrees(configuration, id -> isDurableOn(id, index, term));
   }
+
+  /** Records that the network has duplicated or reordered a message between two members. */
+  public void linkFault(long one, long other) {
+    member(one).linkFaultTerms.merge(other, member(one).term, Math::max);
+    member(other).linkFaultTerms.merge(one, member(other).term, Math::max);
+  }
 }

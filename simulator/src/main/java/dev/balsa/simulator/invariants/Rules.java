@@ -19,6 +19,7 @@ final class Rules {
         new CommitsAreTold(cluster, electionNanos),
         new FollowerCommits(),
         new GoesBackByTerms(),
+        new EntriesAreSentOnce(cluster),
         new StaysAboveAcknowledged(),
         new OneSnapshotAtATime(),
         new EveryoneAnswers(),

@@ -40,6 +40,8 @@
  * 5</td><td>FollowerCommits</td></tr>
  * <tr><td>a leader goes back by terms, not by
  * entries</td><td>§5.3</td><td>GoesBackByTerms</td></tr>
+ * <tr><td>no entry is sent twice without a fault</td><td>dissertation
+ * §10.2.2</td><td>EntriesAreSentOnce</td></tr>
  * <tr><td>a leader does not go back below acknowledged entries</td><td>Figure 2, Leaders:
  * nextIndex</td><td>StaysAboveAcknowledged</td></tr>
  * <tr><td>a snapshot is sent once, to a member that needs

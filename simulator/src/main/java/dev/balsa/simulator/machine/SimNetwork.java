@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries messages between machines: late, in another order, twice or not at all.
+ * Carries messages between machines: at a finite rate, late, out of order, twice or not at all.
  *
  * <p>A message of the consensus core may arrive twice; a request passed on arrives at most once, as
  * {@link dev.balsa.node.Transport} promises.
@@ -22,6 +22,9 @@ public final class SimNetwork {
   private static final class Link {
     final long from;
     final long to;
+
+    /** The member that sent the last message. */
+    long fromMember;
 
     /** The member at the other end when the connection was made. */
     long toMember;
@@ -35,11 +38,22 @@ public final class SimNetwork {
     long epoch;
     long cloggedUntilNanos;
     long lastArrivalNanos;
+    long payloadBytes;
+
+    /** Null if the rate is unlimited. */
+    @Nullable RateLimitedLink queue;
 
     Link(long from, long to) {
       this.from = from;
       this.to = to;
+      this.fromMember = from;
       this.toMember = to;
+    }
+
+    void discardQueue() {
+      if (queue != null) {
+        queue.drainTo(message -> {});
+      }
     }
   }
 
@@ -58,7 +72,13 @@ public final class SimNetwork {
     this.handshakes = new Handshakes(world, random.fork("handshakes"));
     for (int from = 1; from <= members; from++) {
       for (int to = 1; to <= members; to++) {
-        links[from][to] = new Link(from, to);
+        Link link = new Link(from, to);
+        links[from][to] = link;
+        if (behaviour.bytesPerSecond() > 0) {
+          link.queue =
+              new RateLimitedLink(
+                  world, behaviour.bytesPerSecond(), message -> transmit(link, message));
+        }
       }
     }
   }
@@ -89,15 +109,37 @@ public final class SimNetwork {
     if (!link.connected || link.toMember != to) {
       return;
     }
+    link.fromMember = from;
+    if (!message.isUrgent()) {
+      link.payloadBytes += message.memoryBytes();
+    }
+    if (link.queue == null) {
+      transmit(link, message);
+    } else if (!link.queue.offer(message)) {
+      world.mark(SimMarks.MESSAGE_LOST);
+    }
+  }
+
+  /** Returns the bytes of all messages with payloads that one machine has sent to another. */
+  public long payloadBytes(long from, long to) {
+    return link(from, to).payloadBytes;
+  }
+
+  private void transmit(Link link, PeerMessage message) {
     if (link.blocked || random.happens(behaviour.lost())) {
       world.mark(SimMarks.MESSAGE_LOST);
       return;
     }
-    carry(link, from, to, message);
+    carry(link, link.fromMember, link.toMember, message);
     if (message instanceof PeerMessage.Consensus && random.happens(behaviour.doubled())) {
-      world.mark(SimMarks.MESSAGE_DOUBLED);
-      carry(link, from, to, message);
+      fault(link, SimMarks.MESSAGE_DOUBLED);
+      carry(link, link.fromMember, link.toMember, message);
     }
+  }
+
+  private void fault(Link link, String mark) {
+    world.mark(mark);
+    world.checker().cluster().linkFault(link.fromMember, link.toMember);
   }
 
   private void carry(Link link, long from, long to, PeerMessage message) {
@@ -111,7 +153,7 @@ public final class SimNetwork {
     if (behaviour.ordered()) {
       arrival = Math.max(arrival, link.lastArrivalNanos);
     } else if (arrival < link.lastArrivalNanos) {
-      world.mark(SimMarks.MESSAGE_OVERTAKEN);
+      fault(link, SimMarks.MESSAGE_OVERTAKEN);
     }
     link.lastArrivalNanos = Math.max(link.lastArrivalNanos, arrival);
     long epoch = link.epoch;
@@ -141,7 +183,7 @@ public final class SimNetwork {
       if (!(message instanceof PeerMessage.Consensus) || random.below(4) > 0) {
         return;
       }
-      world.mark(SimMarks.OLD_CONNECTION);
+      fault(link, SimMarks.OLD_CONNECTION);
     }
     receiver.receive(from, message);
   }
@@ -178,9 +220,17 @@ public final class SimNetwork {
     }
   }
 
-  /** From now on nothing is late, lost or doubled. */
+  /** From now on no message is queued, late, lost or duplicated. */
   public void calm() {
-    behaviour = new Plan.Network(behaviour.delayNanos(), 0, 0, 0, 0, true, true);
+    behaviour = Plan.Network.reliable(behaviour.delayNanos());
+    for (int from = 1; from < links.length; from++) {
+      for (Link link : linksOf(from)) {
+        if (link.queue != null) {
+          link.queue.drainTo(message -> transmit(link, message));
+          link.queue = null;
+        }
+      }
+    }
   }
 
   /** Holds up all messages of one member until a time. */
@@ -205,6 +255,7 @@ public final class SimNetwork {
   /** A process ended: the others notice sooner or later that it is gone. */
   void ended(long member) {
     for (Link link : linksOf(member)) {
+      link.discardQueue();
       long wait = random.below(world.plan().electionNanos());
       world.at(
           world.nowNanos() + wait,
@@ -220,6 +271,7 @@ public final class SimNetwork {
     for (Link link : linksOf(member)) {
       Link back = link(link.to, link.from);
       link.connected = false;
+      back.discardQueue();
       if (back.connected) {
         back.connected = false;
         world.machine(back.from).disconnected(back.toMember);
@@ -243,6 +295,7 @@ public final class SimNetwork {
       if (link.connected) {
         link.connected = false;
         link.epoch++;
+        link.discardQueue();
         world.mark(SimMarks.CONNECTION_BROKEN);
         world.machine(link.from).disconnected(link.toMember);
       }

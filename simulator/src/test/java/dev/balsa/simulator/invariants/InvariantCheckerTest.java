@@ -211,9 +211,13 @@ class InvariantCheckerTest {
   void anAcknowledgementOfWhatIsNotDurableIsNoticed() {
     hands(1, write(1, null, entry(1, 1)));
     leads(1, 1);
-    hands(2, write(1, null, entry(1, 1)));
+    breaks(
+        "entries are acknowledged only in a durable term",
+        () -> checker.sent(acknowledges(2, 1, 1)));
+    stores(2, write(1, new HardState(1, 0)));
+    hands(2, write(2, null, entry(1, 1)));
     breaks("acknowledged entries are durable", () -> checker.sent(acknowledges(2, 1, 1)));
-    stores(3, write(1, null, new Entry(1, 2, EntryKind.NO_OP, Bytes.EMPTY)));
+    stores(3, write(1, new HardState(1, 0), new Entry(1, 2, EntryKind.NO_OP, Bytes.EMPTY)));
     breaks("acknowledged entries are durable", () -> checker.sent(acknowledges(3, 1, 1)));
   }
 

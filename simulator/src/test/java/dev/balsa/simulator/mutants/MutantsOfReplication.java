@@ -87,8 +87,26 @@ final class MutantsOfReplication {
               "M23",
               "conflict hint off by one",
               CORE + "Progress.java",
-              "probe(log.lastIndexUpTo(below, hintTerm) + 1);",
-              "probe(log.lastIndexUpTo(below, hintTerm) + 2);"),
+              "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 1);",
+              "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 2);"),
+          hard(
+              "G1",
+              "a heartbeat that overtakes entries names the last one sent",
+              "node/src/main/java/dev/balsa/node/transport/SendQueue.java",
+              "heartbeat.withoutPosition()",
+              "heartbeat"),
+          usual(
+              "G2",
+              "a silent follower is sent its entries again",
+              CORE + "Replication.java",
+              "follower.probe(follower.nextIndex());",
+              "follower.probe(follower.matchIndex() + 1);"),
+          usual(
+              "G3",
+              "follower acknowledges entries before its term is durable",
+              CORE + "Follower.java",
+              "state.hardStateDurable() ? stored : 0;",
+              "stored;"),
           usual(
               "M24",
               "entry before that is discarded taken for a conflict",
@@ -99,8 +117,8 @@ final class MutantsOfReplication {
               "R7",
               "follower acknowledges its last index, not the verified one",
               CORE + "Follower.java",
-              "long durable = Math.min(verifiedIndex, state.log().durableIndex());",
-              "long durable = state.log().durableIndex();"),
+              "long stored = Math.min(verifiedIndex, state.log().durableIndex());",
+              "long stored = state.log().durableIndex();"),
           usual(
               "R8",
               "follower whose log differs ends the round for those after it",
@@ -128,7 +146,7 @@ final class MutantsOfReplication {
               "R15",
               "next index goes back by one for each refusal",
               CORE + "Progress.java",
-              "probe(log.lastIndexUpTo(below, hintTerm) + 1);",
+              "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 1);",
               "probe(prevLogIndex);"),
           usual(
               "R16",

@@ -5,8 +5,8 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 import java.util.List;
 
 /**
- * Mistakes that a story notices and seeds do not: no plan of a seed has disks that are all slow for
- * ever, or puts back a copy that the handshake takes for the newest state.
+ * Planted bugs that a story detects but seeds do not, because they need a situation that no seed
+ * plans, such as disks that are all permanently slow, or only waste bandwidth.
  */
 public final class MutantsOfStories {
   private static final String CORE = "core/src/main/java/dev/balsa/core/";
@@ -30,7 +30,25 @@ public final class MutantsOfStories {
               "a member takes entries that it acknowledged and lost for a gap",
               CORE + "Follower.java",
               "if (lacksAcknowledged(request)) {",
-              "if (request.term() < 0) {"));
+              "if (request.term() < 0) {"),
+          usual(
+              "Y4",
+              "a lone voter votes for itself in spite of its promise",
+              CORE + "Follower.java",
+              "if (state.voteWithholding().isAgainst(state.id())) {",
+              "if (state.term() < 0) {"),
+          usual(
+              "Y5",
+              "each rejection of a message behind a lost one causes a resend",
+              CORE + "Progress.java",
+              "rejection.round() <= resumedRound",
+              "rejection.round() < 0"),
+          usual(
+              "Y6",
+              "snapshot chunks are sent again after a silence",
+              "node/src/main/java/dev/balsa/node/snapshots/SnapshotSending.java",
+              "probeDue = unanswered() > 0;",
+              "next = wanted.getFirst().from();"));
 
   private MutantsOfStories() {}
 }

@@ -202,4 +202,65 @@ class DurabilityStoriesTest {
           }
         });
   }
+
+  /**
+   * The follower acknowledged an old entry to a new leader and lost power before the new term was
+   * on its disk. It then let a deposed leader replace that entry, and was fenced for losing it.
+   */
+  @Test
+  void aFollowerAcknowledgesNothingUnderATermThatIsNotOnItsDisk() {
+    Scenario.play(
+        5,
+        s -> {
+          long leader = s.leader();
+          s.write(leader, "x", "committed");
+          s.settle(s.others());
+          long follower = s.others(leader).get(0);
+          long deposed = s.others(leader).get(1);
+          List<Long> voters = s.others(leader, follower, deposed);
+          s.cut(voters.get(0), voters.get(1));
+
+          // Only the leader and the follower get an entry.
+          s.others(leader, follower).forEach(other -> s.cut(leader, other));
+          s.propose(leader, "x", 1);
+          s.run(0.2);
+          // A second entry occupies the follower's disk, so that later writes wait in memory.
+          s.hangDisk(follower, 20);
+          s.propose(leader, "x", 1);
+          s.run(0.2);
+          s.isolate(follower);
+
+          // Another member wins a term, writes its own entry at that index, and is paused.
+          s.awaitExactly("the second leader", () -> s.leads(deposed));
+          s.isolate(deposed);
+          s.run(0.2);
+          s.pause(deposed, 24);
+          long secondTerm = s.term(deposed);
+
+          // The first leader wins a later term. The follower hears it, but cannot write.
+          s.join();
+          s.cut(voters.get(0), voters.get(1));
+          s.isolate(deposed);
+          s.isolate(follower);
+          s.await("the third term", () -> s.leads(leader) && s.term(leader) > secondTerm);
+          s.join();
+          s.isolate(deposed);
+          s.await("the follower in the third term", () -> s.term(follower) > secondTerm);
+          s.run(0.6);
+          s.cutPower(follower);
+
+          // Back in the first term, the follower hears the deposed leader.
+          s.join();
+          s.others(follower, deposed).forEach(other -> s.cut(other, follower));
+          s.others(follower, deposed).forEach(other -> s.cut(other, deposed));
+          s.start(follower);
+          assertThat(s.term(follower)).isLessThan(secondTerm);
+          s.await("the follower in the second term", () -> s.term(follower) == secondTerm);
+          s.run(0.6);
+          assertThat(s.term(follower)).isEqualTo(secondTerm);
+
+          s.join();
+          s.settle(s.others());
+        });
+  }
 }

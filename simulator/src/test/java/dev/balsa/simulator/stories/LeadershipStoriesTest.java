@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.Leading;
+import dev.balsa.simulator.Moving;
 import dev.balsa.simulator.Scenario;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,31 @@ class LeadershipStoriesTest {
               .isInstanceOf(RequestException.NotDone.class);
           s.join();
           assertThat(Leading.read(s, cut, Consistency.bounded(1), "x")).isEqualTo("new");
+        });
+  }
+
+  /** A lone voter campaigned immediately after a restart, while its former leader held a lease. */
+  @Test
+  void aVoterThatHasJustBecomeTheOnlyOneKeepsItsPromise() {
+    Leading.playWithLeases(
+        2,
+        s -> {
+          long leader = Moving.leader(s);
+          long voter = s.others(leader).getFirst();
+          s.write(leader, "x", "old");
+          var _ = Moving.change(s, leader, members -> members.without(leader));
+          s.awaitExactly("one voter", () -> !Moving.members(s, voter).isMember(leader));
+          s.cut(leader, voter);
+          s.run(0.05);
+          s.kill(voter);
+          s.start(voter);
+          s.write(voter, "x", "new");
+
+          CompletableFuture<String> read = Leading.get(s, leader, Consistency.LEASE, "x");
+          s.run(0.1);
+          assertThat(read).isNotCompleted();
+          s.join();
+          s.kill(leader);
         });
   }
 }

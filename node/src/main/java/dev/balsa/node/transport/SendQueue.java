@@ -1,0 +1,103 @@
+package dev.balsa.node.transport;
+
+import dev.balsa.core.Message;
+import dev.balsa.node.PeerMessage;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders the messages that wait for the link to one member (decision 0006). Not thread-safe.
+ *
+ * <p>Messages leave in the order in which they were added, except that an urgent message overtakes
+ * messages with payloads once it has waited long enough for a full link. Urgent messages never
+ * overtake each other, and neither do the others.
+ */
+public final class SendQueue<T extends QueuedMessage> {
+  private final ArrayDeque<T> urgent = new ArrayDeque<>();
+  private final ArrayDeque<T> bulk = new ArrayDeque<>();
+
+  /** The number of waiting messages with log entries, for each group that has any. */
+  private final Map<Long, Integer> appendsByGroup = new HashMap<>();
+
+  private final long overtakeNanos;
+  private long sequence;
+  private long weight;
+  private boolean crowded;
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param overtakeNanos how long an urgent message waits for a full link before it overtakes
+   */
+  public SendQueue(long overtakeNanos) {
+    this.overtakeNanos = overtakeNanos;
+  }
+
+  /** Adds a message at the end. */
+  public void add(T message, long nowNanos) {
+    message.sequence = sequence++;
+    message.addedNanos = nowNanos;
+    weight += message.weight();
+    (message.isUrgent() ? urgent : bulk).add(message);
+    if (message.hasEntries()) {
+      appendsByGroup.merge(message.groupId(), 1, Integer::sum);
+    }
+  }
+
+  public boolean isEmpty() {
+    return urgent.isEmpty() && bulk.isEmpty();
+  }
+
+  /** Returns the total bytes of the waiting messages. */
+  public long weight() {
+    return weight;
+  }
+
+  /** Returns the next message, or null if the queue is empty. */
+  public @Nullable T peek(long nowNanos) {
+    T first = urgent.peek();
+    T other = bulk.peek();
+    if (first == null || other == null) {
+      return first == null ? other : first;
+    }
+    boolean overtakes = crowded && nowNanos - first.addedNanos >= overtakeNanos;
+    return overtakes || first.sequence < other.sequence ? first : other;
+  }
+
+  /**
+   * Removes the message that {@link #peek} has just returned, and returns what to send for it.
+   *
+   * <p>That is the message itself, unless it is a heartbeat that overtakes entries of its group.
+   * The follower would reject such a heartbeat and the leader would conclude that the entries were
+   * lost, so it is sent {@linkplain Message.AppendEntries#withoutPosition without its position}.
+   */
+  public PeerMessage remove(T message) {
+    (message.isUrgent() ? urgent : bulk).remove();
+    weight -= message.weight();
+    if (message.hasEntries()) {
+      appendsByGroup.compute(message.groupId(), (group, count) -> count > 1 ? count - 1 : null);
+    } else if (overtakesOwnEntries(message)
+        && message.message() instanceof PeerMessage.Consensus(Message.AppendEntries heartbeat)) {
+      return new PeerMessage.Consensus(heartbeat.withoutPosition());
+    }
+    return message.message();
+  }
+
+  /**
+   * Other traffic must not count: a heartbeat with a position is how a leader finds lost entries,
+   * and snapshots or other groups can keep a link full indefinitely.
+   */
+  private boolean overtakesOwnEntries(T message) {
+    T overtaken = bulk.peek();
+    return overtaken != null
+        && overtaken.sequence < message.sequence
+        && appendsByGroup.containsKey(message.groupId());
+  }
+
+  /** Records that the link has taken all that it can for now. */
+  public void settle() {
+    crowded = !isEmpty();
+  }
+}
