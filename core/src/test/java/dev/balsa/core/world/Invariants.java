@@ -94,7 +94,7 @@ public final class Invariants {
   private void inForce(SimServer server) {
     List<Entry> log = server.memory();
     for (int i = log.size() - 1; i >= 0; i--) {
-      if (log.get(i).kind() == EntryKind.CONFIGURATION) {
+      if (isConfiguration(log.get(i))) {
         require(
             server.raft().configuration().equals(log.get(i).configuration()),
             "server " + server.id() + " goes by " + server.raft().configuration());
@@ -103,9 +103,16 @@ public final class Invariants {
     }
   }
 
+  private static boolean isConfiguration(Entry entry) {
+    return entry.kind() == EntryKind.CONFIGURATION;
+  }
+
   private void configurationChanged(SimServer server, Effect.ConfigurationChanged changed) {
+    // A joining server knows no configuration again after the only one in its log was truncated.
+    boolean knowsNone = changed.index() == 0 && changed.configuration().isNone();
     require(
         !changed.committed()
+            || (knowsNone && server.memory().stream().noneMatch(Invariants::isConfiguration))
             || changed.index() > committed.size()
             || members.asOf(changed.index()).equals(changed.configuration()),
         "server " + server.id() + " takes for committed " + changed);
