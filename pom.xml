@@ -290,11 +290,8 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <groups>${tier.quick} | ${tier.lint} | ${tier.system} | ${tier.browser} | ${tier.faults}</groups>
-            <systemPropertyVariables>
-              <balsa.effort>${balsa.effort}</balsa.effort>
-            </systemPropertyVariables>
             <!-- A fixed heap and processor count keep results independent of the machine's size. -->
-            <argLine>-Xms32m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
+            <argLine>-Xms32m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea -Dbalsa.effort=${balsa.effort} --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
           </configuration>
         </plugin>
         <plugin>
