@@ -260,14 +260,16 @@ public record Cluster(
    * @throws IllegalArgumentException if there is one of this name already, its class does not say
    *     of which types it is a {@link Machine}, or there is no JSON for one of them
    */
-  public <C, R, S> Cluster machine(Supplier<? extends Machine<C, R, S>> maker) {
+  public <C, R extends @Nullable Object, S> Cluster machine(
+      Supplier<? extends Machine<C, R, S>> maker) {
     return machine(MachineTypes.of(maker, null));
   }
 
   /**
    * As {@link #machine(Supplier)}, with a faster codec for the commands, the same on all members.
    */
-  public <C, R, S> Cluster machine(Supplier<? extends Machine<C, R, S>> maker, Codec<C> commands) {
+  public <C, R extends @Nullable Object, S> Cluster machine(
+      Supplier<? extends Machine<C, R, S>> maker, Codec<C> commands) {
     return machine(MachineTypes.of(maker, commands));
   }
 

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A value cannot be turned into bytes, or bytes are not the value they should be. Nothing was
- * written.
+ * written, unless the value is the result of {@link ReplicatedMachine#apply}.
  */
 public final class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -1,5 +1,7 @@
 package dev.balsa;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A state machine of a program, replicated beside the values, maps and lists: every member applies
  * the same commands in the same order, so all have the same state. Name it with {@link
@@ -12,14 +14,15 @@ package dev.balsa;
  * <p>One thread makes all calls, so it needs no locks.
  *
  * @param <C> the commands: best a sealed interface of records
- * @param <R> the answers
+ * @param <R> the results; may be {@link Void} or an {@link java.util.Optional}
  * @param <S> the state in a snapshot
  */
-public interface Machine<C, R, S> {
+public interface Machine<C, R extends @Nullable Object, S> {
   /**
    * Applies a command.
    *
-   * @return the answer, never null
+   * @return the result, which may be null. If it cannot be encoded, the command still takes effect,
+   *     and only its caller gets a {@link CodecException}
    * @throws RuntimeException if that is impossible. Then this member stops, and so do the others,
    *     until they are started with a program that can apply the command. So answer what a caller
    *     can do wrong, and throw nothing for it

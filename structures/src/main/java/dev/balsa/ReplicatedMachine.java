@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> its commands
  * @param <R> its answers
  */
-public final class ReplicatedMachine<M, C, R> {
+public final class ReplicatedMachine<M, C, R extends @Nullable Object> {
   private final Requests requests;
   private final MachineType<C, R, ?> type;
   private final Supplier<M> machine;
@@ -32,7 +32,13 @@ public final class ReplicatedMachine<M, C, R> {
     this.known = known;
   }
 
-  /** Has every member apply a command, once. Returns the answer. */
+  /**
+   * Applies a command once on every member.
+   *
+   * @return the result of {@link Machine#apply}, which may be null
+   * @throws CodecException if the command cannot be encoded, in which case it is not applied, or if
+   *     it was applied and its result cannot be encoded
+   */
   public R apply(C command) {
     known.await(type, command);
     return requests

@@ -21,7 +21,8 @@ public interface StateMachine {
    * snapshot that was {@linkplain #restore restored}.
    *
    * @param entry a committed entry of kind {@code COMMAND}
-   * @return the answer for the client that proposed it; it must be deterministic
+   * @return the answer for the client that proposed it; it must be deterministic. Null is treated
+   *     as {@link Bytes#EMPTY}
    * @throws RuntimeException if the command cannot be applied. The node then stops without
    *     acknowledging the command, because a member that skipped it would differ from the others.
    *     So answer bad input of a client; do not throw an exception for it

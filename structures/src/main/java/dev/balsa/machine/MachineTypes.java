@@ -32,7 +32,7 @@ public final class MachineTypes {
         first.getClass(),
         maker,
         commands == null ? codec(types[0]) : commands,
-        codec(types[1]),
+        new ResultCodec<>(first.name(), types[1]),
         codec(types[2]),
         CommandNames.all(types[0]));
   }

@@ -2,6 +2,7 @@ package dev.balsa.testkit;
 
 import dev.balsa.Balsa;
 import dev.balsa.Cluster;
+import dev.balsa.CodecException;
 import dev.balsa.DeterminismCheck;
 import dev.balsa.Machine;
 import dev.balsa.MachineType;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> its answers
  * @param <S> its state in a snapshot
  */
-public final class MachineRun<M extends Machine<C, R, S>, C, R, S> {
+public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable Object, S> {
   private static final int FAULTS = 4;
   private static final int COMMANDS = 5;
   private static final int TRACE_LINES = 50;
@@ -98,8 +99,8 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R, S> {
    * order of {@code Map.of}, if the state machine has a constructor without arguments.
    *
    * @throws AssertionError if the state machine calls a clock or the like, if it answers otherwise
-   *     in the second JVM, if a property is broken, or if two members have different states; it
-   *     names the seed and shows how the run ended
+   *     in the second JVM, if a command or result cannot be encoded, if a property is broken, or if
+   *     two members have different states; it names the seed and shows how the run ended
    */
   public void run() {
     List<String> calls = DeterminismCheck.of(machineClass);
@@ -169,7 +170,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R, S> {
         for (int client = 0; client < clients; client++) {
           Balsa member = cluster.member(1 + client % cluster.size());
           long own = random.nextLong();
-          var unused = member.async(() -> send(member, new Random(own)));
+          var unused = member.async(() -> send(member, new Random(own), broken));
         }
         faults.next();
       }
@@ -187,7 +188,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R, S> {
     return cluster.machine(maker);
   }
 
-  private int send(Balsa member, Random random) {
+  private int send(Balsa member, Random random, List<AssertionError> broken) {
     Function<RandomGenerator, C> next = command;
     int sent = 0;
     while (next != null && sent < COMMANDS) {
@@ -196,6 +197,8 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R, S> {
         member.machine(machineClass).apply(next.apply(random));
       } catch (RequestException notDoneOrUnknown) {
         // The state is judged, not the answer.
+      } catch (CodecException unencodable) {
+        broken.add(new AssertionError(unencodable.getMessage(), unencodable));
       }
     }
     return sent;

@@ -2,6 +2,7 @@ package dev.balsa.testkit;
 
 import dev.balsa.Machine;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clusters under faults, one for each seed.
@@ -12,7 +13,8 @@ import java.util.function.Supplier;
  */
 public record SeedRun(int members, int seeds, long only) {
   /** A run of a program's own state machine. */
-  public <M extends Machine<C, R, S>, C, R, S> MachineRun<M, C, R, S> machine(Supplier<M> maker) {
+  public <M extends Machine<C, R, S>, C, R extends @Nullable Object, S>
+      MachineRun<M, C, R, S> machine(Supplier<M> maker) {
     return new MachineRun<>(this, maker);
   }
 }

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,7 @@ public final class HashedMachine implements StateMachine {
     if (boundary > 0 && lastIndex <= boundary) {
       hashes.add(new StateHash(boundary, hash));
     }
-    Bytes result = machine.apply(entry);
+    Bytes result = Objects.requireNonNullElse(machine.apply(entry), Bytes.EMPTY);
     hash = mixed(mixed(mixed(hash, entry.index()), entry.payload()), result);
     lastIndex = entry.index();
     return result;

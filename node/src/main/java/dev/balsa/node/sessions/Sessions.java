@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,8 @@ public final class Sessions implements StateMachine {
   }
 
   private Bytes applied(Entry entry, Bytes command) {
-    return machine.apply(new Entry(entry.index(), entry.term(), entry.kind(), command));
+    Bytes result = machine.apply(new Entry(entry.index(), entry.term(), entry.kind(), command));
+    return Objects.requireNonNullElse(result, Bytes.EMPTY);
   }
 
   /** A hash of all sessions and of log time; equal content has equal hashes on every member. */

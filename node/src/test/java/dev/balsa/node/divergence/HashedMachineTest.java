@@ -54,6 +54,14 @@ class HashedMachineTest {
   }
 
   @Test
+  @SuppressWarnings("NullAway") // A program without a nullness checker can return null.
+  void aNullResultIsEmpty() {
+    HashedMachine machine = new HashedMachine(entry -> null, EVERY, new StateHashes());
+    assertThat(machine.apply(new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("a"))))
+        .isEqualTo(Bytes.EMPTY);
+  }
+
+  @Test
   void aHashIsKeptForEachMultipleOnceTheNextCommandComes() {
     apply(machine, 1, 10);
     assertThat(hashes.all()).isEmpty();

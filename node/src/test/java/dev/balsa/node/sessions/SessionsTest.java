@@ -86,6 +86,16 @@ class SessionsTest {
   }
 
   @Test
+  @SuppressWarnings("NullAway") // A program without a nullness checker can return null.
+  void aNullResultIsEmpty() {
+    Sessions sessions = new Sessions(entry -> null);
+    sessions.apply(new Entry(1, 1, EntryKind.COMMAND, new Open(LIMITS).encode()));
+    Bytes command = new Numbered(1, 1, 1, 0, Bytes.utf8("a")).encode();
+    assertThat(SessionAnswer.decode(sessions.apply(new Entry(2, 1, EntryKind.COMMAND, command))))
+        .isEqualTo(new Done(Bytes.EMPTY, false));
+  }
+
+  @Test
   void aCommandThatComesAgainIsAnsweredAndNotApplied() {
     One one = new One();
     long session = one.open(LIMITS);
