@@ -24,9 +24,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.stereotype.Component;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -85,6 +87,51 @@ class ApplicationTest {
     applications.get(0).getBean(SlowVisits.class).begun.await();
     applications.get(0).close();
     assertEquals("1", answer.get().body());
+  }
+
+  @Test
+  void theMemberOutlivesTheBeansThatUseIt() {
+    LastVisits visits = applications.get(0).getBean(LastVisits.class);
+    visits.isEnabled = true;
+    applications.get(0).close();
+    assertEquals(List.of(1L, 2L), visits.counts);
+  }
+
+  /** Uses the member in the last lifecycle phase, after schedulers, and when it is destroyed. */
+  @Component
+  static class LastVisits implements SmartLifecycle, DisposableBean {
+    private final Balsa balsa;
+    private final List<Long> counts = new ArrayList<>();
+    private boolean isEnabled;
+
+    LastVisits(Balsa balsa) {
+      this.balsa = balsa;
+    }
+
+    @Override
+    public int getPhase() {
+      return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public boolean isRunning() {
+      return isEnabled;
+    }
+
+    @Override
+    public void start() {}
+
+    @Override
+    public void stop() {
+      counts.add(balsa.counter("last").add(1));
+    }
+
+    @Override
+    public void destroy() {
+      if (isEnabled) {
+        stop();
+      }
+    }
   }
 
   /** Begins to use the member only when the web server waits for the last requests. */

@@ -232,7 +232,8 @@ public final class Balsa implements AutoCloseable {
    * @param type its class
    * @throws IllegalArgumentException if it was not named
    */
-  public <C, R, S, M extends Machine<C, R, S>> ReplicatedMachine<M, C, R> machine(Class<M> type) {
+  public <C, R extends @Nullable Object, S, M extends Machine<C, R, S>>
+      ReplicatedMachine<M, C, R> machine(Class<M> type) {
     MachineType<C, R, S> found = MachineTypes.find(cluster.part().machines(), type);
     return new ReplicatedMachine<>(requests, found, () -> member.machines().machine(type), known);
   }
@@ -554,9 +555,14 @@ public final class Balsa implements AutoCloseable {
   }
 
   /**
-   * Stops this member: tells the program that it leads no more, ends its holds, answers all
-   * requests that wait, and gives back the address and the directory. The others go on if they are
-   * a majority. Idempotent; returns in bounded time.
+   * Stops this member: tells the program that it leads no more, answers all requests that wait, and
+   * gives back the address and the directory. The others go on if they are a majority. Idempotent;
+   * returns in bounded time.
+   *
+   * <p>Never releases a lock, permit, delivery or election that is still held. It grants no new
+   * ones, and waits up to {@link MemberSettings#leaseSeconds()} for other threads to release
+   * theirs; they can use the member meanwhile. Whatever is still held after that is lost, and other
+   * members can acquire it only when the lease has expired.
    */
   @Override
   public void close() {

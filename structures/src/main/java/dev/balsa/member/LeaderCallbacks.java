@@ -58,6 +58,7 @@ public final class LeaderCallbacks {
 
   private boolean news;
   private boolean closed;
+  private boolean isInOnFollower;
 
   public LeaderCallbacks(String threadName, ProgramThreads threads) {
     this.threadName = threadName;
@@ -80,8 +81,21 @@ public final class LeaderCallbacks {
   }
 
   /** Waits until onFollower has returned for the last term that the program was told of. */
-  public void awaitTold(long waitMillis) throws InterruptedException {
-    threads.await(followerTold, TimeUnit.MILLISECONDS.toNanos(waitMillis));
+  public void awaitTold() throws InterruptedException {
+    threads.await(followerTold, Long.MAX_VALUE);
+  }
+
+  /** Returns whether {@link #awaitTold} would return immediately. */
+  public boolean isTold() {
+    return followerTold.isDone();
+  }
+
+  public boolean hasFollowerListener() {
+    return !copy(followerListeners).isEmpty();
+  }
+
+  public boolean isCallbackThread() {
+    return Thread.currentThread().equals(thread);
   }
 
   private void look() {
@@ -160,11 +174,33 @@ public final class LeaderCallbacks {
     }
     try {
       if (!threads.await(ended, TimeUnit.MILLISECONDS.toNanos(waitMillis))) {
-        callbacks.interrupt();
+        interruptOnLeader(callbacks);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      callbacks.interrupt();
+      interruptOnLeader(callbacks);
+    }
+  }
+
+  /** An interrupted onFollower would return before the leader's work has stopped. */
+  private void interruptOnLeader(Thread callbacks) {
+    lock.lock();
+    try {
+      if (!isInOnFollower) {
+        callbacks.interrupt();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void setInOnFollower(boolean value) {
+    lock.lock();
+    try {
+      isInOnFollower = value;
+      Thread.interrupted(); // Clears an interrupt that was meant for onLeader.
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -182,7 +218,9 @@ public final class LeaderCallbacks {
       if (announcedTerm != 0 && announcedTerm != ready) {
         long over = announcedTerm;
         announcedTerm = 0;
+        setInOnFollower(true);
         copy(followerListeners).forEach(listener -> tell(listener, over));
+        setInOnFollower(false);
         followerTold.complete(this);
       }
       if (ready != 0) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Election implements AutoCloseable {
   private static final System.Logger LOGGER = AsyncLogger.of(Election.class);
 
-  /** How long the next leader waits for the callbacks of one that resigns or closes. */
+  /** How long {@link #close} waits for the callbacks. */
   private static final long CALLBACKS_MILLIS_MAX = 1000;
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -38,6 +38,7 @@ public final class Election implements AutoCloseable {
   private final Signal changed = new Signal();
   private volatile @Nullable LeasedKey candidacy;
   private volatile boolean isClosed;
+  private volatile boolean isLeftToExpire;
 
   private Election(WaitQueue queue, String text) {
     this.context = queue.context();
@@ -49,7 +50,7 @@ public final class Election implements AutoCloseable {
   /** Programs call {@link Balsa#election}. */
   public static Election start(WaitQueue queue, String text) {
     Election election = new Election(queue, text);
-    queue.context().elections().add(election);
+    queue.context().elections().put(election, election::closeWithMember);
     election.callbacks.start();
     queue.context().requests().threads().callbacks().execute(election::run);
     return election;
@@ -109,24 +110,41 @@ public final class Election implements AutoCloseable {
 
   /**
    * Stops leading, if this candidate leads, and stands again as the last one. Returns at once. The
-   * next leader begins when onFollower has returned here, or after a second.
+   * next leader begins when onFollower has returned here.
    */
   public void resign() {
     callbacks.leads(0);
     changed.raise();
   }
 
-  /** Leaves the election; waits up to a second for onFollower. Idempotent. */
+  /**
+   * Leaves the election. Waits up to a second for the callbacks, and then interrupts an onLeader
+   * callback that is still running. The next leader begins when onFollower has returned, even if
+   * that is later. Idempotent.
+   */
   @Override
   public void close() {
     isClosed = true;
     callbacks.close(CALLBACKS_MILLIS_MAX);
     LeasedKey own = candidacy;
-    if (own != null) {
+    if (own != null && callbacks.isTold() && !isLeftToExpire) {
       own.abandon();
     }
     changed.raise();
     context.elections().remove(this);
+  }
+
+  /** Only the return of onFollower shows that a leader has stopped its work. */
+  private void closeWithMember() {
+    synchronized (this) {
+      isClosed = true;
+      isLeftToExpire = callbacks.term() != 0 && !callbacks.hasFollowerListener();
+    }
+    close();
+    LeasedKey own = candidacy;
+    if (own != null && (isLeftToExpire || callbacks.isCallbackThread())) {
+      own.adopt();
+    }
   }
 
   private void run() {
@@ -156,12 +174,17 @@ public final class Election implements AutoCloseable {
         LeasedKey.create(context, queue.prefix(), text, context.deadline(Duration.ZERO), changed);
     candidacy = own;
     if (!isClosed && queue.awaitTurn(own, WaitQueue.EXCLUSIVE, context.noDeadline(), changed)) {
-      callbacks.leads(own.token());
+      synchronized (this) {
+        callbacks.leads(isClosed ? 0 : own.token());
+      }
       own.whenLost(() -> callbacks.leads(0));
       while (isLeader()) {
         changed.await(context.noDeadline());
       }
-      callbacks.awaitTold(CALLBACKS_MILLIS_MAX);
+      callbacks.awaitTold();
+      if (isLeftToExpire) {
+        return;
+      }
     }
     own.abandon();
   }

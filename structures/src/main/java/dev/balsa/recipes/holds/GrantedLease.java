@@ -12,9 +12,12 @@ import dev.balsa.member.Signal;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.requests.Requests;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +36,16 @@ final class GrantedLease {
   private final AtomicLong names = new AtomicLong();
   private final Signal lost = new Signal();
   private final Set<LeasedKey> keys = new LinkedHashSet<>();
+
+  /** The keys that were granted to the program and not yet released, with the acquiring thread. */
+  private final Map<LeasedKey, Thread> holders = new HashMap<>();
+
   private volatile Renewal answered;
+  private volatile boolean isClosing;
+
+  /** Completes when a holder is removed or the lease is lost. Guarded by this. */
+  private CompletableFuture<Boolean> released = new CompletableFuture<>();
+
   private volatile @Nullable String lossReason;
 
   GrantedLease(Requests requests, long id, Renewal grant) {
@@ -74,6 +86,7 @@ final class GrantedLease {
       lossReason = reason;
       ended = List.copyOf(keys);
     }
+    wakeClosers();
     ended.forEach(key -> key.lose(reason));
     lost.raise();
   }
@@ -99,6 +112,71 @@ final class GrantedLease {
 
   synchronized void detach(LeasedKey key) {
     keys.remove(key);
+  }
+
+  /** Records that the calling thread holds a key. Returns false if the member is closing. */
+  synchronized boolean addHolder(LeasedKey key) {
+    if (!isClosing) {
+      holders.put(key, Thread.currentThread());
+    }
+    return !isClosing;
+  }
+
+  /** Makes the calling thread the holder of a key that is held already. */
+  synchronized void replaceHolder(LeasedKey key) {
+    holders.replace(key, Thread.currentThread());
+  }
+
+  void removeHolder(LeasedKey key) {
+    synchronized (this) {
+      holders.remove(key);
+    }
+    if (isClosing) {
+      wakeClosers();
+    }
+  }
+
+  private void wakeClosers() {
+    CompletableFuture<Boolean> waiting;
+    synchronized (this) {
+      waiting = released;
+      released = new CompletableFuture<>();
+    }
+    waiting.complete(true);
+  }
+
+  boolean isClosing() {
+    return isClosing;
+  }
+
+  /** Grants no further hold, and removes this member's waiters from their queues. */
+  void beginClose() {
+    List<LeasedKey> waiters;
+    synchronized (this) {
+      isClosing = true;
+      waiters = keys.stream().filter(key -> !holders.containsKey(key)).toList();
+    }
+    waiters.forEach(LeasedKey::abandon);
+  }
+
+  /** Whether a revocation is safe. A loss removes the holders, although they may still run. */
+  synchronized boolean isUnused() {
+    return lossReason == null && holders.isEmpty();
+  }
+
+  /** Waits until all other threads have released their holds, or the lease is lost. */
+  void awaitOtherHolders(Deadline deadline) throws InterruptedException {
+    while (!deadline.isOver()) {
+      CompletableFuture<Boolean> next;
+      synchronized (this) {
+        if (lossReason != null
+            || holders.values().stream().allMatch(Thread.currentThread()::equals)) {
+          return;
+        }
+        next = released;
+      }
+      threads.await(next, deadline.leftNanos());
+    }
   }
 
   /** Renews the lease until it is lost. */

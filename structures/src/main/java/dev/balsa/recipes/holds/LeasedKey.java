@@ -103,7 +103,28 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     check();
     if (!isHeld()) {
       unwatch();
+    } else if (lease.isClosing()) {
+      abandon();
     }
+  }
+
+  /**
+   * Turns a waiter into a hold of the calling thread, which closing the member does not release.
+   *
+   * @return false if the key has ended or the member is closing
+   */
+  final boolean grant() {
+    if (lease.addHolder(this) && isHeld()) {
+      return true;
+    }
+    abandon();
+    lease.removeHolder(this);
+    return false;
+  }
+
+  /** Makes the calling thread the holder, so that it does not wait for this key in a close. */
+  public final void adopt() {
+    lease.replaceHolder(this);
   }
 
   private void unwatch() {
@@ -129,6 +150,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   final void lose(String reason) {
     if (!isClosed.get() && loss.complete(reason)) {
       unwatch();
+      lease.removeHolder(this);
       changed.raise();
     }
   }
@@ -214,6 +236,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
       if (isDeleted) {
         isClosed.set(true);
         unwatch();
+        lease.removeHolder(this);
       }
       return isDeleted;
     } finally {
@@ -236,14 +259,14 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
       return true;
     }
     unwatch();
-    if (!wasHeld) {
-      return false;
-    }
     try {
-      return deletion().await().succeeded();
+      return wasHeld && deletion().await().succeeded();
     } catch (RequestException unanswered) {
       Retries.inBackground(requests.threads(), lease::isValid, deletion()::await);
       return true;
+    } finally {
+      // Not earlier: a closing member would revoke the lease, and the deletion would find no key.
+      lease.removeHolder(this);
     }
   }
 
@@ -260,6 +283,8 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
                   Retries.inBackground(requests.threads(), lease::isValid, deletion()::await);
                 }
               });
+      lease.removeHolder(this);
+      changed.raise();
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.recipes.holds;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
@@ -8,10 +9,12 @@ import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.member.Deadline;
 import dev.balsa.member.ProgramThreads;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RaftNode;
@@ -19,6 +22,7 @@ import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.requests.PendingResult;
 import dev.balsa.requests.Requests;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +51,7 @@ public final class MemberLease {
   private @Nullable CompletableFuture<GrantedLease> granting;
   private volatile @Nullable GrantedLease granted;
   private volatile long newestId;
+  private volatile boolean isClosing;
   private volatile boolean isStopped;
 
   /** Sends nothing yet. The prefix is that of the keys that name this member's leases. */
@@ -64,6 +69,9 @@ public final class MemberLease {
    */
   GrantedLease get() {
     GrantedLease present = granted;
+    if (isClosing && !isStopped) {
+      throw new NotDone(NotDone.Reason.STOPPED, "the member is closing");
+    }
     return present != null && present.isValid()
         ? present
         : requests.result(() -> successor(present)).await();
@@ -91,7 +99,7 @@ public final class MemberLease {
       return;
     }
     granted = lease;
-    if (isStopped) {
+    if (isStopped || isClosing) {
       lease.lose(STOPPED);
     }
     result.complete(lease);
@@ -100,7 +108,7 @@ public final class MemberLease {
     } catch (InterruptedException e) {
       lease.lose("the thread that renews the lease was interrupted");
     }
-    if (!isStopped) {
+    if (!isStopped && !isClosing) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "all holds on lease %x are lost: %s".formatted(lease.id(), lease.lossReason()));
@@ -114,7 +122,7 @@ public final class MemberLease {
       newestId = id;
       Renewal sent = Renewal.sentNow(threads, ttlSeconds);
       requests.write(new LeaseGrantRequest(id, ttlSeconds), LeaseGrantResponse.class).await();
-      Bytes key = Bytes.utf8(prefix.utf8() + Long.toHexString(id));
+      Bytes key = key(id);
       try {
         requests.write(PutRequest.of(key, Bytes.EMPTY).withLease(id), PutResponse.class).await();
         return new GrantedLease(requests, id, sent);
@@ -122,6 +130,10 @@ public final class MemberLease {
         refused.throwUnless(KvError.LEASE_NOT_FOUND);
       }
     }
+  }
+
+  private Bytes key(long id) {
+    return Bytes.utf8(prefix.utf8() + Long.toHexString(id));
   }
 
   private PendingResult<?, RevisionResponse> revocation(long id) {
@@ -182,16 +194,61 @@ public final class MemberLease {
     }
   }
 
-  /** Stops, and gives the cluster half a second to revoke the lease. Else it expires. */
+  /**
+   * Grants no further hold, and waits up to the lease's time to live for the holds of other
+   * threads. If all were released, the lease is revoked. Otherwise it expires, as if the process
+   * had crashed.
+   */
   public void close() {
-    boolean wasRunning = !isStopped;
-    stop();
-    if (wasRunning && newestId != 0) {
-      try {
-        threads.await(revocation(newestId).send(), REVOKE_NANOS_MAX);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+    if (isStopped) {
+      return;
     }
+    isClosing = true;
+    GrantedLease last = granted;
+    try {
+      boolean isUnused = last == null || drain(last);
+      stop();
+      if (newestId != 0 && (isUnused || newestId != Objects.requireNonNull(last).id())) {
+        threads.await(revocation(newestId).send(), REVOKE_NANOS_MAX);
+      }
+    } catch (InterruptedException e) {
+      stop();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns whether all holds were released in time. */
+  private boolean drain(GrantedLease lease) throws InterruptedException {
+    lease.beginClose();
+    if (lease.isUnused() || !lease.isValid()) {
+      return lease.isUnused();
+    }
+    CompletableFuture<Boolean> hidden = hideFromNextStart(lease);
+    lease.awaitOtherHolders(Deadline.after(threads, Duration.ofSeconds(ttlSeconds)));
+    if (lease.isUnused()) {
+      return true;
+    }
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "the member is closing while a lock, permit, delivery or leadership is still held; other"
+            + " members can acquire it when lease %x expires, within %d s. Release it before close()"
+                .formatted(lease.id(), ttlSeconds));
+    threads.await(hidden, REVOKE_NANOS_MAX);
+    return false;
+  }
+
+  /** A holder can outlive the member's lock on the directory, so a restart must not revoke. */
+  private CompletableFuture<Boolean> hideFromNextStart(GrantedLease lease) {
+    CompletableFuture<Boolean> hidden = new CompletableFuture<>();
+    var deletion =
+        requests.writeIdempotent(DeleteRangeRequest.of(key(lease.id())), DeleteRangeResponse.class);
+    Retries.inBackground(
+        threads,
+        lease::isValid,
+        () -> {
+          deletion.await();
+          hidden.complete(true);
+        });
+    return hidden;
   }
 }

@@ -76,7 +76,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     var delivery =
         new ReceivedElement<>(requests, lease, take.marker(element.key()), element, codec);
     delivery.watch();
-    return delivery.isHeld() ? delivery : null;
+    return delivery.grant() ? delivery : null;
   }
 
   /** Gives back the element that an unanswered request may have marked. */

@@ -6,8 +6,9 @@ import dev.balsa.recipes.Election;
 import dev.balsa.requests.Requests;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -15,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * The state that all recipes of one member share. So two objects for one name behave as one.
  *
  * @param address of the member; keys carry it, so that people see who holds or waits
- * @param elections those in which the member stands, oldest first
+ * @param elections those in which the member stands, oldest first, each with the action that closes
+ *     it together with the member
  * @param inTransaction the threads that run the body of a transaction
  */
 public record RecipeContext(
@@ -24,7 +26,7 @@ public record RecipeContext(
     String address,
     ThreadHolds threadHolds,
     IdleConsumers idleConsumers,
-    Set<Election> elections,
+    Map<Election, Runnable> elections,
     Set<Thread> inTransaction) {
   public RecipeContext(Requests requests, MemberLease lease, String address) {
     this(
@@ -33,7 +35,7 @@ public record RecipeContext(
         address,
         new ThreadHolds(),
         new IdleConsumers(),
-        Collections.synchronizedSet(new LinkedHashSet<>()),
+        Collections.synchronizedMap(new LinkedHashMap<>()),
         ConcurrentHashMap.newKeySet());
   }
 
@@ -68,9 +70,12 @@ public record RecipeContext(
     requests.watches().close();
   }
 
-  /** Tells leaders that they lead no more, and then gives up all holds. */
+  /**
+   * Tells leaders that they lead no more, and then waits for the holds; see {@link
+   * MemberLease#close}.
+   */
   public void close() {
-    List.copyOf(elections).forEach(Election::close);
+    List.copyOf(elections.values()).forEach(Runnable::run);
     lease.close();
     stop();
   }

@@ -86,7 +86,7 @@ public record WaitQueue(RecipeContext context, Bytes prefix) {
             keys(view).stream().takeWhile(pair -> !pair.key().equals(own.key())).toList();
         List<Bytes> blockers = rule.blockers(older.reversed(), view);
         if (blockers.isEmpty() && own.existsIn(view)) {
-          return own.isHeld();
+          return own.grant();
         }
         if (deadline.isOver()) {
           own.abandon();

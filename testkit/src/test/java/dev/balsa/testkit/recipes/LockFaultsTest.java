@@ -91,16 +91,6 @@ class LockFaultsTest {
   }
 
   @Test
-  void closingAMemberFreesItsLocksAtOnce(TestCluster cluster) throws Exception {
-    Balsa holder = cluster.member(follower(cluster));
-    Hold first = holder.lock("l").acquire();
-    CompletableFuture<Hold> next = waiter(cluster, cluster.leader());
-    holder.close();
-    assertThat(first.isHeld()).isFalse();
-    assertThat(next).succeedsWithin(ofMillis(100));
-  }
-
-  @Test
   void aPausedHolderKnowsOfItsLossAndItsLateWriteIsRefused(TestCluster cluster) throws Exception {
     Balsa holder = cluster.member(1);
     AtomicInteger losses = new AtomicInteger();
