@@ -40,7 +40,7 @@ public record MemberSettings(
     SessionLimits sessions,
     int leaseSeconds) {
   /*
-   * A stored byte takes a byte of heap, as KeyValue.sizeBytes counts it, and two while a snapshot
+   * A stored byte takes a byte of heap, as KeyValue.heapBytes counts it, and two while a snapshot
    * is written or restored: the state that it holds stays in memory, and all of it may have been
    * replaced meanwhile. So a store of a quarter of the heap may need half of it. Each kind of queue
    * (entries, commands, messages, results) gets a 32nd, and at least 2 MiB.
@@ -104,6 +104,7 @@ public record MemberSettings(
    */
   static MemberSettings forHeap(long heapBytes) {
     long waitingBytes = Math.max(heapBytes / WAITING_PART, WAITING_BYTES_LEAST);
+    long cacheBytes = Math.max(waitingBytes / arrayInflation(heapBytes), WAITING_BYTES_LEAST);
     Settings core = Settings.STANDARD;
     NodeLimits.Queues queues = NodeLimits.STANDARD.queues();
     LogSettings log = LogSettings.STANDARD;
@@ -116,7 +117,7 @@ public record MemberSettings(
             core.appendBytesMax(),
             Math.min(core.windowBytesMax(), waitingBytes),
             Math.min(core.uncommittedBytesMax(), waitingBytes),
-            Math.min(core.recentBytesMax(), waitingBytes),
+            Math.min(core.recentBytesMax(), cacheBytes),
             core.readsMax()),
         new NodeLimits(
             new NodeLimits.Queues(
@@ -130,7 +131,7 @@ public record MemberSettings(
             log.segmentBytes(),
             log.recordBytesMax(),
             log.batchBytesMax(),
-            Math.min(log.tailBytesMax(), waitingBytes),
+            Math.min(log.tailBytesMax(), cacheBytes),
             log.group(),
             log.owner(),
             log.snapshotChunkBytes(),
@@ -149,6 +150,14 @@ public record MemberSettings(
             Math.min(sessions.bytesMax(), 2 * waitingBytes),
             sessions.timeoutMillis()),
         LEASE_SECONDS_STANDARD);
+  }
+
+  /**
+   * How many times its length a log entry can occupy. ZGC gives 2 MiB to an array that is too large
+   * for its medium pages, whose size depends on the heap; G1 at most doubles an array.
+   */
+  private static int arrayInflation(long heapBytes) {
+    return heapBytes < 128 << 20 ? 8 : heapBytes < 256 << 20 ? 4 : 2;
   }
 
   /**

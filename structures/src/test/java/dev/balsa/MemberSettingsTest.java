@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.NodeLimits;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MemberSettingsTest {
   private static final long MIB = 1 << 20;
@@ -55,6 +61,34 @@ class MemberSettingsTest {
     for (int seconds : new int[] {1, 601}) {
       assertThatThrownBy(() -> MemberSettings.STANDARD.withLeaseSeconds(seconds))
           .hasMessageContaining("from 2 to 600");
+    }
+  }
+
+  private static MemberSettings withQuota(MemberSettings settings, long bytes) {
+    return settings.with(settings.store().withStoreBytes(bytes));
+  }
+
+  @Test
+  @SystemTest
+  void restartingOneMemberLowersAndRaisesTheQuotaOfTheCluster(@TempDir Path root) throws Exception {
+    Bytes value = Bytes.wrap(new byte[1_200_000]);
+    try (ThreeMembers members =
+        ThreeMembers.start(
+            root, cluster -> cluster.settings(withQuota(cluster.memberSettings(), 8 * MIB)))) {
+      Balsa writer = members.get(members.leader());
+      int follower = (int) writer.self().id() % 3 + 1;
+      ReplicatedMap<String, Bytes> map = writer.map("m", Codec.utf8(), Codec.bytes());
+      map.put("a", value);
+
+      members.stop(follower);
+      members.start(follower, withQuota(writer.memberSettings(), 2 * MIB));
+      Await.until("the quota is lowered", () -> writer.store().view().quotaBytes() == 2 * MIB);
+      assertThatThrownBy(() -> map.put("b", value)).isInstanceOf(KvException.class);
+
+      members.stop(follower);
+      members.start(follower);
+      Await.until("the quota is raised", () -> writer.store().view().quotaBytes() == 8 * MIB);
+      map.put("b", value);
     }
   }
 }

@@ -98,6 +98,14 @@ public final class Failure extends RuntimeException {
   /** A member that ran has stopped by itself. */
   public static Failure stopped(long member, Throwable cause) {
     ExitCode code = ExitCode.stopped(cause);
+    if (code == ExitCode.USAGE) {
+      Throwable reason = Objects.requireNonNullElse(cause.getCause(), cause);
+      return new Failure(
+          code,
+          Faq.STORE_FULL,
+          "Member " + member + " cannot run: " + reason.getMessage() + ".",
+          cause);
+    }
     return make(
         code,
         cause,

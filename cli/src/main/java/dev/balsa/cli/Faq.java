@@ -33,6 +33,7 @@ public enum Faq {
   UNAVAILABLE("nobody-answers-or-nobody-leads"),
   UNKNOWN("the-outcome-is-unknown"),
   NODE_FAILED("a-node-stopped-by-itself"),
+  STORE_FULL("the-store-is-full"),
   OUT_OF_MEMORY("the-memory-is-used-up"),
   DIVERGED("members-have-different-states"),
   INTERRUPTED("ctrl-c"),

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.GatewayException;
+import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -27,10 +28,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member with a heap of 64 MiB, as a process of its own. */
+/** A member with a small heap, as a process of its own. */
 @SystemTest
 class SmallHeapTest {
-  private static final int VALUE_BYTES = 200_000;
+  /** Under ZGC with a small heap, an array of this length occupies 2 MiB. */
+  private static final int VALUE_BYTES = 270_000;
 
   @TempDir Path folder;
   private final List<Process> started = new ArrayList<>();
@@ -52,7 +54,7 @@ class SmallHeapTest {
 
   @Test
   void aMemberThatIsFilledToItsQuotaGoesOnAndStartsAgain() throws Exception {
-    Process first = start();
+    Process first = start(64, "Serial", 15);
     int stored;
     try (GatewayClient client = client()) {
       stored = fill(client);
@@ -70,7 +72,7 @@ class SmallHeapTest {
     assertThat(first.isAlive()).isTrue();
     first.destroyForcibly().waitFor();
 
-    Process second = start();
+    Process second = start(64, "Serial", 15);
     try (GatewayClient client = client()) {
       for (int i = 0; i < stored; i++) {
         assertThat(client.get(key(i)).orElseThrow().value()).isEqualTo(value(i));
@@ -78,6 +80,20 @@ class SmallHeapTest {
       assertThat(client.get(Bytes.utf8("never"))).isEmpty();
     }
     assertThat(second.isAlive()).isTrue();
+  }
+
+  @Test
+  void largeValuesFitUnderZgcAndASmallerHeapIsRejected() throws Exception {
+    Process first = start(96, "Z", 24);
+    try (GatewayClient client = client()) {
+      assertThat((long) fill(client) * VALUE_BYTES).isGreaterThan(23 << 20);
+    }
+    first.destroyForcibly().waitFor();
+
+    Process tooSmall = launch(64, "Serial");
+    assertThat(new String(tooSmall.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .contains("cannot run: the cluster's store has at least", "-Xmx");
+    assertThat(tooSmall.waitFor()).isEqualTo(ExitCode.USAGE.number());
   }
 
   /** Writes until the store is full; answers how many keys there are. */
@@ -126,14 +142,13 @@ class SmallHeapTest {
         new ClientSettings(timeoutMillis, timeoutMillis, 256 << 20, true));
   }
 
-  /** Starts the member and waits until it says that it runs. */
-  private Process start() throws IOException {
+  private Process launch(int heapMib, String collector) throws IOException {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
+                "-Xmx" + heapMib + "m",
                 "-XX:ActiveProcessorCount=2",
-                "-XX:+UseSerialGC",
+                "-XX:+Use" + collector + "GC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
@@ -149,6 +164,12 @@ class SmallHeapTest {
             .redirectErrorStream(true)
             .start();
     started.add(process);
+    return process;
+  }
+
+  /** Starts the member and waits until it says that it runs. */
+  private Process start(int heapMib, String collector, int quotaMib) throws IOException {
+    Process process = launch(heapMib, collector);
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     List<String> said = new ArrayList<>();
     String line = output.readLine();
@@ -156,7 +177,7 @@ class SmallHeapTest {
       said.add(line);
       line = output.readLine();
     }
-    assertThat(line).as("%s", said).contains("the store 15 MiB of them");
+    assertThat(line).as("%s", said).contains("the store " + quotaMib + " MiB of them");
     return process;
   }
 }

@@ -65,7 +65,8 @@ public final class Change {
    * change.
    */
   long sizeBytes() {
-    return OVERHEAD_BYTES + (before != null ? before.sizeBytes() : ownKey.length());
+    return OVERHEAD_BYTES
+        + (before != null ? before.heapBytes() : KeyValue.arrayBytes(ownKey.length()));
   }
 
   /** This change without a pair of an earlier revision. */

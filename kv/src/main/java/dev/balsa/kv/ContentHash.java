@@ -23,7 +23,10 @@ public final class ContentHash {
     hash = add(hash, pair.version());
     hash = add(hash, pair.lease());
     hash = add(hash, pair.key());
-    hash = add(hash, pair.value());
+    hash = add(hash, pair.valueLength());
+    for (int i = 0; i < pair.valueChunkCount(); i++) {
+      hash = addContent(hash, pair.valueChunk(i));
+    }
     return mixed(hash);
   }
 
@@ -42,10 +45,14 @@ public final class ContentHash {
 
   /** The hash with more bytes, and their length, in it. */
   public static long add(long hash, Bytes bytes) {
+    return addContent(add(hash, bytes.length()), bytes);
+  }
+
+  private static long addContent(long hash, Bytes bytes) {
     byte[] array = bytes.sharedArray();
     int position = bytes.sharedOffset();
     int end = position + bytes.length();
-    long sum = add(hash, bytes.length());
+    long sum = hash;
     for (; position <= end - Long.BYTES; position += Long.BYTES) {
       sum = add(sum, (long) LONGS.get(array, position));
     }

@@ -14,6 +14,7 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.responses.AlarmResponse;
@@ -61,6 +62,7 @@ final class ControlChanges {
         yield done();
       }
       case RestoreRequest restore -> restore();
+      case QuotaRequest quota -> recordQuota(quota);
       case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
       case MemberAttributesRequest member -> {
         draft.control(draft.control().withMember(member.attributes()));
@@ -87,7 +89,19 @@ final class ControlChanges {
     for (long id : before.members().keys()) {
       draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));
     }
+    for (long member : before.control().quotas().keys()) {
+      draft.control(draft.control().withQuota(member, QuotaRequest.NONE));
+    }
     before.leases().all().forEach(lease -> start(lease.id(), lease.ttlSeconds()));
+    return done();
+  }
+
+  private RevisionResponse recordQuota(QuotaRequest request) {
+    if (StoreCapacity.isOutgrown(
+        request.capacityBytes(), before.sizeBytes(), before.quotaBytes())) {
+      throw new KvException(KvError.NO_SPACE);
+    }
+    draft.control(draft.control().withQuota(request.member(), request.quotaBytes()));
     return done();
   }
 

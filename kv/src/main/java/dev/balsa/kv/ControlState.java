@@ -11,9 +11,11 @@ import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.QuotaRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The state of a store beside its keys and their history. Most writes leave it as it is. */
 record ControlState(
@@ -21,16 +23,23 @@ record ControlState(
     Leases leases,
     List<Alarm> alarms,
     ImmutableTreeMap<Long, MemberAttributes> members,
-    AuthState auth) {
+    AuthState auth,
+    ImmutableTreeMap<Long, Long> quotas) {
   static final ControlState EMPTY =
-      new ControlState(0, Leases.EMPTY, List.of(), ImmutableTreeMap.empty(), AuthState.EMPTY);
+      new ControlState(
+          0,
+          Leases.EMPTY,
+          List.of(),
+          ImmutableTreeMap.empty(),
+          AuthState.EMPTY,
+          ImmutableTreeMap.empty());
 
   ControlState withLogTime(long millis) {
-    return new ControlState(millis, leases, alarms, members, auth);
+    return new ControlState(millis, leases, alarms, members, auth, quotas);
   }
 
   ControlState withLeases(Leases newLeases) {
-    return new ControlState(logTimeMillis, newLeases, alarms, members, auth);
+    return new ControlState(logTimeMillis, newLeases, alarms, members, auth, quotas);
   }
 
   ControlState withAlarm(Alarm alarm, boolean raised) {
@@ -41,7 +50,7 @@ record ControlState(
     if (!changed.remove(alarm)) {
       changed.add(alarm);
     }
-    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members, auth);
+    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members, auth, quotas);
   }
 
   ControlState withMember(MemberAttributes member) {
@@ -50,11 +59,36 @@ record ControlState(
         leases,
         alarms,
         member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member),
-        auth);
+        auth,
+        quotas);
   }
 
   ControlState withAuth(AuthState newAuth) {
-    return new ControlState(logTimeMillis, leases, alarms, members, newAuth);
+    return new ControlState(logTimeMillis, leases, alarms, members, newAuth, quotas);
+  }
+
+  ControlState withQuota(long member, long bytes) {
+    return new ControlState(
+        logTimeMillis,
+        leases,
+        alarms,
+        members,
+        auth,
+        bytes == QuotaRequest.NONE ? quotas.without(member) : quotas.with(member, bytes));
+  }
+
+  /** As {@link StoreView#quotaBytes()}. */
+  long quotaBytes() {
+    long least = QuotaRequest.NONE;
+    for (long bytes : quotas.values()) {
+      least = Math.min(least, bytes);
+    }
+    return least;
+  }
+
+  /** As {@link StoreView#quotaBytes(long)}. */
+  long quotaBytes(long member) {
+    return Objects.requireNonNullElse(quotas.get(member), QuotaRequest.NONE);
   }
 
   /** Whether anything here ends by log time, so that the leader has to propose ticks. */
@@ -77,6 +111,10 @@ record ControlState(
     ByteWriter out = new ByteWriter(16);
     ControlCodec.writeList(alarms, out, alarm -> ControlCodec.writeAlarm(alarm, out));
     ControlCodec.writeList(members.values(), out, member -> ControlCodec.writeMember(member, out));
+    if (!quotas.isEmpty()) {
+      ControlCodec.writeList(
+          quotas.keys(), out, member -> out.varint(member).varint(quotaBytes(member)));
+    }
     return out.written();
   }
 
@@ -106,12 +144,29 @@ record ControlState(
     List<Alarm> alarms = ControlCodec.readList(rest, () -> ControlCodec.readAlarm(rest));
     AuthState auth = AuthSnapshot.decodeState(in.bytes("users and roles"));
     ControlState state =
-        new ControlState(logTimeMillis, leases, alarms, ImmutableTreeMap.empty(), auth);
+        new ControlState(
+            logTimeMillis,
+            leases,
+            alarms,
+            ImmutableTreeMap.empty(),
+            auth,
+            ImmutableTreeMap.empty());
     for (MemberAttributes member :
         ControlCodec.readList(rest, () -> ControlCodec.readMember(rest))) {
       state = state.withMember(member);
     }
-    rest.end();
+    Bytes quotas = rest.rest();
+    return quotas.isEmpty()
+        ? state
+        : state.withQuotas(new ByteReader("the list of quotas", quotas));
+  }
+
+  private ControlState withQuotas(ByteReader in) {
+    ControlState state = this;
+    for (int left = in.elements("quotas"); left > 0; left--) {
+      state = state.withQuota(in.varint("member"), in.varint("quotaBytes"));
+    }
+    in.end();
     return state;
   }
 }

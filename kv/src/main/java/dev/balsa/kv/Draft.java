@@ -78,7 +78,7 @@ final class Draft {
       control = control.withLeases(control.leases().attached(pair));
     }
     tree = tree.with(pair);
-    pairBytes += pair.sizeBytes();
+    pairBytes += pair.heapBytes();
     pairHash += ContentHash.of(pair);
     history = history.with(new Change(nextRevision, nextSub++, key, old, pair));
     hasPut = true;
@@ -92,7 +92,7 @@ final class Draft {
   }
 
   private void subtract(KeyValue old, long nextLease) {
-    pairBytes -= old.sizeBytes();
+    pairBytes -= old.heapBytes();
     pairHash -= ContentHash.of(old);
     if (old.lease() != 0 && old.lease() != nextLease) {
       control = control.withLeases(control.leases().detached(old));

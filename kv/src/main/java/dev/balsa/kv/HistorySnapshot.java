@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class HistorySnapshot {
   private final Map<Integer, Bytes> deletedKeys = new HashMap<>();
   private int size;
   private int unlinked;
+  private long sizeBytes;
 
   static void write(History history, SnapshotOutput out) throws IOException {
     out.buffer().varint(history.compactRevision()).varint(history.size());
@@ -53,7 +55,8 @@ final class HistorySnapshot {
     }
   }
 
-  HistorySnapshot(SnapshotInput in, long storeRevision) throws IOException {
+  /** Reads a history, and reports its size so far after each change. */
+  HistorySnapshot(SnapshotInput in, long storeRevision, LongConsumer sizeCheck) throws IOException {
     this.in = in;
     this.compactRevision = in.varint("the compact revision", 0, storeRevision);
     long count = in.varint("the number of changes", 0, Integer.MAX_VALUE);
@@ -72,10 +75,19 @@ final class HistorySnapshot {
         KeyValue before = Snapshot.readPair(in, revision, Bytes.EMPTY);
         befores[size] = before;
         link(before);
+        sizeBytes += before.heapBytes();
       } else if (kind == 0) {
-        deletedKeys.put(size, in.bytes("a key"));
+        Bytes key = in.bytes("a key");
+        deletedKeys.put(size, key);
+        sizeBytes += KeyValue.arrayBytes(key.length());
       }
+      sizeBytes += Change.OVERHEAD_BYTES;
+      sizeCheck.accept(sizeBytes);
     }
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
   }
 
   private void grow(int capacity) {

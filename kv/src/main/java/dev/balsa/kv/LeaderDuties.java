@@ -74,7 +74,7 @@ public final class LeaderDuties {
    * Whether the store is nine tenths full, and compacting for the quota is allowed and may help.
    */
   public boolean historyFillsQuota(StoreView view) {
-    long quota = limits.storeBytesMax();
+    long quota = view.quotaBytes(limits);
     return watchesQuota()
         && view.history().sizeBytes() >= quota / 20
         && (view.sizeBytes() >= quota - quota / 10 || view.alarms().contains(Alarm.QUOTA));

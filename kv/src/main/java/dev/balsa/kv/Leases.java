@@ -113,16 +113,19 @@ public final class Leases {
   Leases attached(KeyValue pair) {
     WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
     Bytes key = pair.copyOfKey();
-    return withKeys(old.lease, old.keys.with(key, key), ATTACHMENT_BYTES + key.length());
+    return withKeys(
+        old.lease, old.keys.with(key, key), ATTACHMENT_BYTES + KeyValue.arrayBytes(key.length()));
   }
 
   Leases detached(KeyValue pair) {
     WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
     return withKeys(
-        old.lease, old.keys.without(pair.key()), -ATTACHMENT_BYTES - pair.key().length());
+        old.lease,
+        old.keys.without(pair.key()),
+        -ATTACHMENT_BYTES - KeyValue.arrayBytes(pair.key().length()));
   }
 
-  private Leases withKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys, int moreBytes) {
+  private Leases withKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys, long moreBytes) {
     return new Leases(
         byId.with(lease.id(), new WithKeys(lease, keys)), byExpiry, sizeBytes + moreBytes, hash);
   }

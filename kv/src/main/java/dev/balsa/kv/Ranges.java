@@ -137,7 +137,7 @@ final class Ranges {
           case VERSION -> Comparator.comparingLong(KeyValue::version);
           case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
           case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-          case VALUE -> Comparator.<KeyValue, Bytes>comparing(KeyValue::value);
+          case VALUE -> KeyValue::compareValueTo;
         };
     return request.sortOrder() == SortOrder.DESCEND ? order.reversed() : order;
   }

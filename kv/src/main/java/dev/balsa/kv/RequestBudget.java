@@ -63,7 +63,7 @@ public final class RequestBudget {
 
   /** A pair is looked at, and its value compared with another one. */
   void visitAndCompareValue(KeyValue pair) {
-    visit(1 + pair.value().length() / COMPARED_BYTES_PER_KEY);
+    visit(1 + pair.valueLength() / COMPARED_BYTES_PER_KEY);
   }
 
   void visit(int keys) {

@@ -22,7 +22,7 @@ public final class Snapshot {
    *
    *   "balsakv", one byte for the format
    *   applied index, revision
-   *   log time, leases, alarms, members (ControlState)
+   *   log time, leases, alarms, members, quotas (ControlState)
    *   history (HistorySnapshot)
    *   number of pairs
    *   for each pair, in the order of the keys:
@@ -75,11 +75,14 @@ public final class Snapshot {
   /** Returns true, to be shown the next pair. */
   static boolean write(KeyValue pair, SnapshotOutput out) {
     Check.that(
-        pair.key().length() <= BYTES_MAX && pair.value().length() <= BYTES_MAX,
+        pair.key().length() <= BYTES_MAX && pair.valueLength() <= BYTES_MAX,
         "no command makes a key or value that a snapshot cannot hold");
     ByteWriter buffer = out.buffer();
     buffer.bytes(pair.key());
-    buffer.bytes(pair.value());
+    buffer.varint(pair.valueLength());
+    for (int i = 0; i < pair.valueChunkCount(); i++) {
+      buffer.raw(pair.valueChunk(i));
+    }
     buffer.varint(pair.createRevision());
     buffer.varint(pair.modRevision());
     buffer.varint(pair.version());
@@ -98,14 +101,16 @@ public final class Snapshot {
    *
    * @throws IOException if the stream cannot be read or does not hold exactly one view
    */
-  static StoreView read(InputStream from) throws IOException {
+  static StoreView read(InputStream from, StoreCapacity capacity) throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
     long appliedIndex = in.varint("the applied index", 0, Long.MAX_VALUE);
     long revision = in.varint("the revision", 1, Long.MAX_VALUE);
     ControlState control = readControl(in);
     Leases leases = control.leases();
-    HistorySnapshot history = new HistorySnapshot(in, revision);
+    long quotaBytes = control.quotaBytes();
+    HistorySnapshot history =
+        new HistorySnapshot(in, revision, bytes -> capacity.check(bytes, quotaBytes));
     int count = (int) in.varint("the number of pairs", 0, PAIRS_MAX);
     TreeBuilder tree = new TreeBuilder(count);
     long sizeBytes = 0;
@@ -121,7 +126,8 @@ public final class Snapshot {
         }
         leases = leases.attached(pair);
       }
-      sizeBytes += pair.sizeBytes();
+      sizeBytes += pair.heapBytes();
+      capacity.check(history.sizeBytes() + sizeBytes + leases.sizeBytes(), quotaBytes);
       hash += ContentHash.of(pair);
       before = pair.key();
     }

@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
@@ -27,10 +28,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
+  private final StoreCapacity capacity;
   private volatile StoreView view = StoreView.EMPTY;
 
-  /** An empty store. */
-  public Store() {}
+  /** An empty store that assumes it can hold any amount of data. */
+  public Store() {
+    this.capacity = StoreCapacity.UNLIMITED;
+  }
+
+  /**
+   * An empty store whose {@link #apply} and {@link #restore} throw {@link
+   * CapacityExceededException} instead of exhausting the heap.
+   *
+   * @param capacityBytes the largest quota that fits into the heap
+   * @param limits the limits of the member
+   */
+  public Store(long capacityBytes, StoreLimits limits) {
+    this.capacity = new StoreCapacity(capacityBytes, limits.commandBytesMax());
+  }
+
+  /** Returns the largest quota that this store can hold, in bytes. */
+  public long capacityBytes() {
+    return capacity.quotaBytesMax();
+  }
 
   /**
    * Applies a command that {@link Commands#encode} made. Bytes that no member of this version can
@@ -52,8 +72,12 @@ public final class Store implements StateMachine {
       Command command = Commands.decode(entry.payload());
       StoreView.Trial done =
           new Changes(view, RequestBudget.of(command)).apply(command, entry.index());
+      StoreView after = done.after();
+      if (after.sizeBytes() > Math.max(view.sizeBytes(), capacityBytes())) {
+        capacity.check(after.sizeBytes(), StoreQuota.quotaBytes(command, after.control()));
+      }
       response = done.response();
-      view = done.after();
+      view = after;
     } catch (MalformedBytesException malformed) {
       if (Commands.isOfAnotherFormat(entry.payload())) {
         throw malformed;
@@ -92,7 +116,7 @@ public final class Store implements StateMachine {
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    view = Snapshot.read(snapshot);
+    view = Snapshot.read(snapshot, capacity);
     tellListeners();
   }
 

@@ -36,7 +36,7 @@ public final class StoreBuilder {
    */
   public void put(KeyValue pair) {
     Check.range("the length of a key", pair.key().length(), 1, Snapshot.BYTES_MAX);
-    Check.range("the length of a value", pair.value().length(), 0, Snapshot.BYTES_MAX);
+    Check.range("the length of a value", pair.valueLength(), 0, Snapshot.BYTES_MAX);
     Check.range("createRevision", pair.createRevision(), 2, pair.modRevision());
     Check.range("version", pair.version(), 1, Long.MAX_VALUE);
     add(new Change(pair.modRevision(), pair.sub(), pair.key(), tree.find(pair.key()), pair));
@@ -116,7 +116,7 @@ public final class StoreBuilder {
     long bytes = 0;
     long hash = 0;
     for (KeyValue pair : pairs) {
-      bytes += pair.sizeBytes();
+      bytes += pair.heapBytes();
       hash += ContentHash.of(pair);
       if (pair.lease() != 0) {
         if (leases.get(pair.lease()) == null) {

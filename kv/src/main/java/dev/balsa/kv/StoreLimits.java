@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param txnDepthMax how deep transactions may be nested, the outermost counted; 1 to 64, standard
  *     16
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
- *     (see {@link KeyValue#sizeBytes}) is refused; 0 to 2^50, standard 2 GiB
+ *     (see {@link KeyValue#heapBytes}) is refused. The cluster uses the smallest quota of its
+ *     members, see {@link StoreView#quotaBytes()}; 0 to 2^50, standard 2 GiB
  * @param answerBytesMax the largest answer of a command, which every member makes when it applies
  *     it, in bytes as {@link KeyValue#sizeBytes} counts its pairs; above it the command is refused
  *     as a whole; 0 to 16 MiB, standard 4 MiB

@@ -7,6 +7,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
@@ -82,11 +83,34 @@ public final class StoreView implements FrozenState {
   }
 
   /**
-   * The memory that no compaction frees, in bytes: the sum of {@link KeyValue#sizeBytes()}, and the
+   * The memory that no compaction frees, in bytes: the sum of {@link KeyValue#heapBytes()}, and the
    * leases.
    */
   public long liveBytes() {
     return pairBytes + control.sizeBytes();
+  }
+
+  /**
+   * Returns the cluster's quota in bytes: the smallest one that a member has recorded, or {@link
+   * QuotaRequest#NONE}.
+   */
+  public long quotaBytes() {
+    return control.quotaBytes();
+  }
+
+  /** Returns the recorded quota of a member number in bytes, or {@link QuotaRequest#NONE}. */
+  public long quotaBytes(long member) {
+    return control.quotaBytes(member);
+  }
+
+  /** Returns the numbers of the members that have recorded a quota, in order. */
+  public List<Long> quotaMembers() {
+    return control.quotas().keys();
+  }
+
+  /** Returns the quota in bytes for a write through a member with the given limits. */
+  public long quotaBytes(StoreLimits limits) {
+    return Math.min(limits.storeBytesMax(), quotaBytes());
   }
 
   /** The changes from {@link #compactRevision} up to {@link #revision}. */

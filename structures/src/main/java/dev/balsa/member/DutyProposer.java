@@ -8,33 +8,41 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ControlRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.NodeStatus;
 import dev.balsa.node.sessions.SessionTicker;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Polls the {@link LeaderDuties} of a member and proposes their requests, until the node ends. */
+/**
+ * Polls the {@link LeaderDuties} and {@link QuotaRecords} of a member and proposes their requests,
+ * until the node ends.
+ */
 public final class DutyProposer {
   private static final System.Logger LOG = AsyncLogger.of(DutyProposer.class);
 
   private final RunningMember member;
   private final StoreLimits limits;
   private final LeaderDuties duties;
+  private final QuotaRecords quotas;
   private final SessionTicker ticker;
   private final Consumer<StoreView> starter = this::startIfNeeded;
   private boolean stopped;
+  private long loggedQuotaBytes;
 
   private DutyProposer(RunningMember member, MemberSettings settings) {
     this.member = member;
     this.limits = settings.store();
     this.duties = new LeaderDuties(settings.compaction(), limits);
-    this.ticker =
-        member
-            .threads()
-            .ticker(
-                "balsa-" + MemberId.number(member.identity().memberId()) + "-duties",
-                LeaderDuties.POLL_MILLIS);
+    long number = MemberId.number(member.identity().memberId());
+    this.quotas =
+        new QuotaRecords(
+            new QuotaRequest(number, limits.storeBytesMax(), member.store().capacityBytes()));
+    this.loggedQuotaBytes = limits.storeBytesMax();
+    this.ticker = member.threads().ticker("balsa-" + number + "-duties", LeaderDuties.POLL_MILLIS);
   }
 
   /** The timer begins only when the store first needs it. */
@@ -46,7 +54,7 @@ public final class DutyProposer {
   }
 
   private void startIfNeeded(StoreView view) {
-    if (duties.isNeeded(view)) {
+    if (duties.isNeeded(view) || quotas.isNeeded(view)) {
       member.store().removeListener(starter);
       synchronized (this) {
         if (!stopped) {
@@ -77,10 +85,30 @@ public final class DutyProposer {
   }
 
   private List<ControlRequest> due() {
-    boolean isLeader = member.node().status().role() == RoleName.LEADER;
+    NodeStatus status = member.node().status();
+    boolean isLeader = status.role() == RoleName.LEADER;
+    List<Long> members =
+        status.members().configuration().members().stream().map(MemberId::number).toList();
     synchronized (this) {
       StoreView view = member.store().view();
-      return duties.poll(view, isLeader, member.threads().nanos());
+      long nowNanos = member.threads().nanos();
+      List<ControlRequest> due = new ArrayList<>(duties.poll(view, isLeader, nowNanos));
+      QuotaRequest quota = quotas.poll(view, members, isLeader, nowNanos);
+      if (quota != null) {
+        due.add(quota);
+      }
+      logIfChanged(view.quotaBytes(limits));
+      return due;
+    }
+  }
+
+  private void logIfChanged(long quotaBytes) {
+    if (quotaBytes != loggedQuotaBytes) {
+      loggedQuotaBytes = quotaBytes;
+      LOG.log(
+          System.Logger.Level.INFO,
+          "the cluster's quota is %,d bytes, the smallest of its members; this member allows %,d"
+              .formatted(quotaBytes, limits.storeBytesMax()));
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.balsa.Cluster;
 import dev.balsa.HostPort;
 import dev.balsa.Member;
 import dev.balsa.MemberList;
+import dev.balsa.MemberSettings;
 import dev.balsa.core.Configuration;
 import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
@@ -94,7 +95,10 @@ public record MemberAssembly(
       for (Cluster.Observing observing : cluster.observers()) {
         through = observing.between(through);
       }
-      Store store = new Store();
+      Store store =
+          new Store(
+              MemberSettings.quotaBytesMax(Runtime.getRuntime().maxMemory()),
+              cluster.memberSettings().store());
       CombinedMachine machines = new CombinedMachine(store, cluster.part().machines());
       RaftNode node =
           RaftNode.start(

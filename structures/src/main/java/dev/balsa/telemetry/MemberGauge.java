@@ -60,7 +60,7 @@ public enum MemberGauge {
           limits.historyBytesMax() == StoreLimits.HISTORY_UNLIMITED
               ? store.sizeBytes()
               : store.liveBytes();
-      case STORE_BYTES_MAX -> limits.storeBytesMax();
+      case STORE_BYTES_MAX -> store.quotaBytes(limits);
       case STORE_REVISION -> store.revision();
     };
   }

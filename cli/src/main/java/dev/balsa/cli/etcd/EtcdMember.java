@@ -10,6 +10,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.lab.mirror.CommandText;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsSockets;
@@ -90,8 +91,8 @@ final class EtcdMember {
   }
 
   /**
-   * Waits until a linearizable read has worked, the name and URLs of the member are published, and
-   * a new voter has its vote.
+   * Waits until a linearizable read has worked, the name, URLs and quota of the member are
+   * published, and a new voter has its vote.
    *
    * @return false if the member has stopped before
    */
@@ -135,10 +136,15 @@ final class EtcdMember {
             flags.text(Flag.NAME),
             old == null ? flags.list(Flag.INITIAL_ADVERTISE_PEER_URLS) : old.peerUrls(),
             flags.list(clients));
+    // The limit on the requests of clients may be too small for these.
+    StoreLimits limits =
+        member.memberSettings().store().withCommandBytes(StoreLimits.STANDARD.commandBytesMax());
+    long number = member.self().id();
+    if (view.quotaBytes(number) != limits.storeBytesMax()) {
+      var quota = new QuotaRequest(number, limits.storeBytesMax(), member.store().capacityBytes());
+      member.raftNode().propose(Commands.encode(quota, limits)).get();
+    }
     if (!own.equals(old)) {
-      // The limit on the requests of clients may be too small for this one.
-      StoreLimits limits =
-          member.memberSettings().store().withCommandBytes(StoreLimits.STANDARD.commandBytesMax());
       member.raftNode().propose(Commands.encode(new MemberAttributesRequest(own), limits)).get();
     }
   }

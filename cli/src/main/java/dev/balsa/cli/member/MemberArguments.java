@@ -90,8 +90,8 @@ public final class MemberArguments {
       converter = SnapshotArguments.ByteCount.class,
       description =
           "Refuse writes that would make the store larger than this, such as 100MiB; at most a"
-              + " third of a small heap (default: a quarter of the heap, 2GiB at most). The same on all"
-              + " members is best.")
+              + " third of a small heap (default: a quarter of the heap, 2GiB at most). The cluster uses"
+              + " the smallest of its members.")
   private @Nullable Long quotaBytes;
 
   @ArgGroup(exclusive = false, heading = "%nHow such a member looks for rot on its disk:%n")

@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.responses.AlarmResponse;
@@ -36,6 +37,7 @@ public final class ControlCodec {
   private static final int TICK = 5;
   private static final int ALARM = 6;
   private static final int MEMBER = 7;
+  private static final int QUOTA = 8;
   private static final int RESTORE = 20;
   private static final int AUTH = 40;
 
@@ -52,6 +54,11 @@ public final class ControlCodec {
       case TickRequest tick ->
           out.octet(TICK).varint(tick.fromMillis()).varint(tick.elapsedMillis());
       case RestoreRequest restore -> out.octet(RESTORE);
+      case QuotaRequest quota ->
+          out.octet(QUOTA)
+              .varint(quota.member())
+              .varint(quota.quotaBytes())
+              .varint(quota.capacityBytes());
       case AlarmRequest alarm -> {
         RequestCodec.constant(alarm.action(), out.octet(ALARM));
         RequestCodec.constant(alarm.type(), out.varint(alarm.memberId()));
@@ -88,6 +95,9 @@ public final class ControlCodec {
               in.varint("memberId"),
               RequestCodec.constant(in, Alarm.Type.values()));
       case RESTORE -> new RestoreRequest();
+      case QUOTA ->
+          new QuotaRequest(
+              in.varint("member"), in.varint("quotaBytes"), in.varint("capacityBytes"));
       case MEMBER -> new MemberAttributesRequest(readMember(in));
       default -> throw in.malformed("has a control request of type " + type);
     };

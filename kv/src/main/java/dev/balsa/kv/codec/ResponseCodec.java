@@ -61,9 +61,9 @@ public final class ResponseCodec {
 
   private static int sizeBytes(KeyValue pair) {
     return pair.key().length()
-        + pair.value().length()
+        + pair.valueLength()
         + ByteWriter.varintBytes(pair.key().length())
-        + ByteWriter.varintBytes(pair.value().length())
+        + ByteWriter.varintBytes(pair.valueLength())
         + ByteWriter.varintBytes(pair.createRevision())
         + ByteWriter.varintBytes(pair.modRevision())
         + ByteWriter.varintBytes(pair.version())
@@ -170,7 +170,10 @@ public final class ResponseCodec {
     out.varint(pairs.size());
     for (KeyValue pair : pairs) {
       out.bytes(pair.key());
-      out.bytes(pair.value());
+      out.varint(pair.valueLength());
+      for (int i = 0; i < pair.valueChunkCount(); i++) {
+        out.raw(pair.valueChunk(i));
+      }
       out.varint(pair.createRevision());
       out.varint(pair.modRevision());
       out.varint(pair.version());

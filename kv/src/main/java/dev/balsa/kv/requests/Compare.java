@@ -76,7 +76,7 @@ public record Compare(
           case VERSION -> Long.compare(pair.version(), number);
           case CREATE -> Long.compare(pair.createRevision(), number);
           case MOD -> Long.compare(pair.modRevision(), number);
-          case VALUE -> pair.value().compareTo(value);
+          case VALUE -> pair.compareValueTo(value);
           case LEASE -> Long.compare(pair.lease(), number);
         });
   }

@@ -10,4 +10,5 @@ public sealed interface ControlRequest extends Request
         AlarmRequest,
         RestoreRequest,
         AuthRequest,
+        QuotaRequest,
         MemberAttributesRequest {}

@@ -42,7 +42,7 @@ final class KvResponses {
   }
 
   private static long sizeBytes(List<KeyValue> pairs) {
-    return pairs.stream().mapToLong(pair -> pair.key().length() + pair.value().length()).sum();
+    return pairs.stream().mapToLong(pair -> pair.key().length() + pair.valueLength()).sum();
   }
 
   private static dev.balsa.etcd.rpc.PutResponse.Builder put(

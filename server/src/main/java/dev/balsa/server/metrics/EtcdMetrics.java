@@ -75,7 +75,10 @@ public record EtcdMetrics(
         "etcd_server_proposals_failed_total",
         "Writes that got no result.",
         store.failedProposals());
-    out.gauge("etcd_server_quota_backend_bytes", "Its quota.", member.limits().storeBytesMax());
+    out.gauge(
+        "etcd_server_quota_backend_bytes",
+        "Its quota.",
+        member.store().view().quotaBytes(member.limits()));
   }
 
   private static void durations(PrometheusText out, NodeTimings timings) {

@@ -1,6 +1,7 @@
 package dev.balsa.server.process;
 
 import dev.balsa.BalsaStartException;
+import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.node.DivergedException;
 import java.io.UncheckedIOException;
@@ -78,6 +79,9 @@ public enum ExitCode {
     return switch (cause) {
       case DivergedException other -> DIVERGED;
       case UncheckedIOException io when io.getCause() instanceof DamagedLogException -> DAMAGED;
+      case CapacityExceededException inSnapshot -> USAGE;
+      case IllegalStateException inLog when inLog.getCause() instanceof CapacityExceededException ->
+          USAGE;
       default -> NODE_FAILED;
     };
   }

@@ -41,13 +41,22 @@ public final class Protos {
         bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
   }
 
+  /** Joins the chunks of a value in a rope, so that a response holds no copy of it. */
+  private static ByteString value(KeyValue pair) {
+    ByteString value = bytes(pair.valueChunk(0));
+    for (int i = 1; i < pair.valueChunkCount(); i++) {
+      value = value.concat(bytes(pair.valueChunk(i)));
+    }
+    return value;
+  }
+
   public static dev.balsa.etcd.kv.KeyValue pair(KeyValue pair) {
     return dev.balsa.etcd.kv.KeyValue.newBuilder()
         .setKey(bytes(pair.key()))
         .setCreateRevision(pair.createRevision())
         .setModRevision(pair.modRevision())
         .setVersion(pair.version())
-        .setValue(bytes(pair.value()))
+        .setValue(value(pair))
         .setLease(pair.lease())
         .build();
   }

@@ -75,7 +75,7 @@ public final class MaintenanceService {
             .setStorageVersion(Version.ETCD_CLUSTER)
             .setDbSize(sizeBytes)
             .setDbSizeInUse(sizeBytes)
-            .setDbSizeQuota(member.limits().storeBytesMax())
+            .setDbSizeQuota(view.quotaBytes(member.limits()))
             .setLeader(status.leader())
             .setRaftIndex(status.commitIndex())
             .setRaftTerm(status.term())

@@ -93,7 +93,7 @@ final class EventEncoder {
   }
 
   private static int sizeBytes(Change change, @Nullable KeyValue pair) {
-    return PAIR_OVERHEAD_BYTES + change.key().length() + (pair == null ? 0 : pair.value().length());
+    return PAIR_OVERHEAD_BYTES + change.key().length() + (pair == null ? 0 : pair.valueLength());
   }
 
   private static Event event(Change change, @Nullable KeyValue before) {

@@ -1,0 +1,104 @@
+package dev.balsa.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.CapacityExceededException;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.QuotaRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RestoreRequest;
+import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.Response;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** The cluster has one quota, and a member that cannot hold the store stops with a reason. */
+class ClusterQuotaTest {
+  private static final long SMALL = 100_000;
+  private static final long LARGE = 120_000;
+  private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
+  private static final StoreLimits LIMITS =
+      StoreLimits.STANDARD
+          .withCommandBytes(1000)
+          .withStoreBytes(LARGE)
+          .withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+
+  private Store store = new Store();
+
+  @Test
+  void theSmallestRecordAppliesAndSurvivesASnapshot() throws IOException {
+    apply(new QuotaRequest(1, LARGE, LARGE));
+    apply(new QuotaRequest(2, SMALL, SMALL));
+    store = restored(new Store());
+    fill();
+    assertThat(store.sizeBytes()).isBetween(SMALL - 500, SMALL);
+    assertThat(store.view().alarms()).containsExactly(Alarm.QUOTA);
+
+    apply(new QuotaRequest(2, LARGE, LARGE));
+    assertThat(store.view().alarms()).isEmpty();
+    fill();
+    assertThat(store.sizeBytes()).isBetween(LARGE - 500, LARGE);
+    apply(new RestoreRequest());
+    assertThat(store.view().quotaBytes()).isEqualTo(QuotaRequest.NONE);
+  }
+
+  @Test
+  void aMemberThatCannotHoldTheStoreStopsAndDoesNotLowerTheQuota() {
+    apply(new QuotaRequest(1, LARGE, LARGE));
+    fill();
+    assertThat(apply(new QuotaRequest(2, SMALL, SMALL))).isEqualTo(NO_SPACE);
+    assertThat(store.view().quotaBytes()).isEqualTo(LARGE);
+    assertThatThrownBy(() -> restored(new Store(SMALL, LIMITS)))
+        .isInstanceOf(CapacityExceededException.class)
+        .hasMessageContaining("-Xmx");
+
+    apply(new QuotaRequest(1, SMALL / 4, LARGE));
+    assertThat(store.view().quotaBytes()).as("a member that can hold it").isEqualTo(SMALL / 4);
+    assertThatThrownBy(() -> restored(new Store(SMALL / 2, LIMITS)))
+        .isInstanceOf(CapacityExceededException.class);
+  }
+
+  @Test
+  void replayStopsAtTheCapacity() {
+    store = new Store(SMALL, LIMITS);
+    assertThatThrownBy(this::fill).isInstanceOf(CapacityExceededException.class);
+    assertThat(store.sizeBytes()).isBetween(SMALL - 500, SMALL);
+  }
+
+  @Test
+  void deletionsThatExceedTheQuotaStopNoMember() throws IOException {
+    store = new Store(SMALL, LIMITS);
+    apply(new QuotaRequest(2, SMALL, SMALL));
+    fill();
+    apply(Some.delete("k", "l"));
+    assertThat(store.sizeBytes()).isGreaterThan(SMALL + SMALL / 5);
+    assertThat(restored(new Store(SMALL, LIMITS)).stateHash()).isEqualTo(store.stateHash());
+  }
+
+  private void fill() {
+    Response response;
+    do {
+      response = apply(Some.put("k" + store.keyCount(), ""));
+    } while (!response.equals(NO_SPACE));
+  }
+
+  private Response apply(Request request) {
+    var command = Commands.encode(Command.of(request, LIMITS));
+    return Commands.decodeResponse(
+        store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command)));
+  }
+
+  private Store restored(Store into) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    store.view().writeTo(out);
+    into.restore(new ByteArrayInputStream(out.toByteArray()));
+    return into;
+  }
+}

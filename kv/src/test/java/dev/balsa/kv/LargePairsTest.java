@@ -1,0 +1,77 @@
+package dev.balsa.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.responses.RangeResponse;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** The store keeps no array that occupies more heap than the quota counts. */
+class LargePairsTest {
+  private static final Bytes KEY = Bytes.utf8("k");
+  private static final int CHUNK = 32 << 10;
+
+  private final Some.Log log = new Some.Log();
+
+  private static KeyValue pair(Bytes value) {
+    return new KeyValue(KEY, value, 2, 2, 1, 0);
+  }
+
+  /** Prefixes of each other, and values that differ only in their last byte. */
+  private static List<Bytes> values() {
+    byte[] content = new byte[3 * CHUNK + 5];
+    new Random(1).nextBytes(content);
+    List<Bytes> values = new ArrayList<>(List.of(Bytes.EMPTY));
+    for (int length : List.of(1, CHUNK - 1, CHUNK, CHUNK + 1, 2 * CHUNK, content.length)) {
+      values.add(Bytes.wrap(content, 0, length));
+      byte[] changed = values.getLast().toArray();
+      changed[length - 1]++;
+      values.add(Bytes.wrap(changed));
+    }
+    return values;
+  }
+
+  @Test
+  void valuesOfEveryLengthSurviveResponsesAndSnapshots() throws IOException {
+    for (Bytes value : values()) {
+      log.apply(PutRequest.of(KEY, value));
+      KeyValue read = log.apply(RangeRequest.of(KEY)).as(RangeResponse.class).kvs().getFirst();
+      assertThat(read.value()).isEqualTo(value);
+      assertThat(read.valueChunk(0).sharedArray().length).isLessThanOrEqualTo(1 + CHUNK);
+    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    log.store.view().writeTo(out);
+    Store restored = new Store();
+    restored.restore(new ByteArrayInputStream(out.toByteArray()));
+    assertThat(restored.view().get(KEY)).isEqualTo(log.store.view().get(KEY));
+    assertThat(restored.sizeBytes()).isEqualTo(log.store.sizeBytes());
+  }
+
+  @Test
+  void chunkedValuesCompareAsTheirBytes() {
+    for (Bytes one : values()) {
+      for (Bytes other : values()) {
+        int order = Integer.signum(one.compareTo(other));
+        assertThat(Integer.signum(pair(one).compareValueTo(other))).isEqualTo(order);
+        assertThat(Integer.signum(pair(one).compareValueTo(pair(other)))).isEqualTo(order);
+        assertThat(pair(one).equals(pair(other))).isEqualTo(order == 0);
+        assertThat(ContentHash.of(pair(one)) == ContentHash.of(pair(other))).isEqualTo(order == 0);
+      }
+    }
+  }
+
+  @Test
+  void aVeryLongKeyCountsAsAWholePage() {
+    log.apply(Some.put("k".repeat(300_000), ""));
+    assertThat(log.store.sizeBytes()).isGreaterThan(2 << 20);
+  }
+}
