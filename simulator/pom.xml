@@ -35,7 +35,7 @@
         </property>
       </activation>
       <properties>
-        <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
+        <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xms1g -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
       </properties>
     </profile>
     <!-- As for "balsa simulate". Other systems than Linux refuse the option. -->
