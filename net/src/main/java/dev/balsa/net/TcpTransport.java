@@ -17,6 +17,7 @@ import dev.balsa.net.link.Peer;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
@@ -29,6 +30,7 @@ import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -178,6 +180,15 @@ public final class TcpTransport implements Transport {
     } catch (CertificateFilesException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
+  }
+
+  /**
+   * Returns the certificates of the peer port, as by {@link Certificates#poll}; empty without TLS.
+   */
+  public Optional<CurrentCertificates> pollCertificates() {
+    return Optional.ofNullable(running)
+        .map(now -> now.net().certificates())
+        .map(Certificates::poll);
   }
 
   /** Serves a group from now on. */

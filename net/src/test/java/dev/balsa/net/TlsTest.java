@@ -140,7 +140,7 @@ class TlsTest {
     try (Node one = node(1, authority.member(1));
         Node two = members.node(2).start()) {
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .isEqualTo("the other side does not speak TLS; all members must, or none");
+          .isEqualTo("the other side does not speak TLS; use TLS on both sides, or on neither");
       assertThat(two.awaitRefusal(Direction.INBOUND, false, RefusalReason.MALFORMED).text())
           .isEqualTo(
               "the other side speaks TLS, and this side was told not to; all members must, or"

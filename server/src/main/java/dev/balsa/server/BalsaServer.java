@@ -66,7 +66,7 @@ public final class BalsaServer implements AutoCloseable {
             nanoClock,
             line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
     this.workers = new WorkerPool(id, clientLimits);
-    this.services = new EtcdServices(member, settings, workers, clientLimits);
+    this.services = new EtcdServices(member, settings, workers, clientLimits, certificates);
     this.bodies = bodies(settings);
     RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());
     JsonLimits json =

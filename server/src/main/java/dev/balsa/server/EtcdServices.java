@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.net.tls.Certificates;
 import dev.balsa.server.auth.AuthGate;
 import dev.balsa.server.auth.AuthService;
 import dev.balsa.server.cluster.ClusterService;
@@ -32,7 +33,11 @@ final class EtcdServices implements AutoCloseable {
   final WatchService watches;
 
   EtcdServices(
-      ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits clientLimits) {
+      ServedMember member,
+      ServerSettings settings,
+      WorkerPool workers,
+      ClientLimits clientLimits,
+      List<Certificates> certificates) {
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().timesCalls());
     CallGate gate = new CallGate(member);
     methods.intercept(gate);
@@ -47,7 +52,8 @@ final class EtcdServices implements AutoCloseable {
     watches = new WatchService(member, store, settings);
     watches.addTo(methods);
     metrics =
-        new MetricsService(member, clientLimits, new EtcdMetrics(member, store, watches, calls));
+        new MetricsService(
+            member, clientLimits, new EtcdMetrics(member, store, watches, calls), certificates);
     new LeaseService(member, store, workers, replies).addTo(methods);
     new LockService(store, watches, workers).addTo(methods);
     new ElectionService(store, watches, workers).addTo(methods);

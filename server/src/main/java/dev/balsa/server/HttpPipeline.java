@@ -1,7 +1,10 @@
 package dev.balsa.server;
 
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.LineRate;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
+import dev.balsa.net.tls.TlsFailure;
 import dev.balsa.server.grpc.GrpcServer;
 import dev.balsa.server.grpc.ProtocolSwitch;
 import dev.balsa.server.http.AllowedHosts;
@@ -16,11 +19,13 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
+import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up a connection: its admission, TLS, and then HTTP/1.1 or gRPC. */
 final class HttpPipeline extends ChannelInitializer<Channel> {
+  private static final System.Logger LOG = AsyncLogger.of(HttpPipeline.class);
   private static final int CHUNK_BYTES_MAX = 64 << 10;
 
   /** One read brings 64 KiB at most, and a request has 18 bytes at least. */
@@ -34,6 +39,7 @@ final class HttpPipeline extends ChannelInitializer<Channel> {
   private final @Nullable Certificates certificates;
   private final FairQuota bodies;
   private final @Nullable GrpcServer grpc;
+  private final LineRate rejections = new LineRate();
 
   /** Speaks TLS if there are certificates, and gRPC if there is a server for it. */
   HttpPipeline(
@@ -71,13 +77,33 @@ final class HttpPipeline extends ChannelInitializer<Channel> {
 
   private void secure(Channel channel, Connections.Admitted admitted, CurrentCertificates current) {
     if (channel.isActive()) {
-      SslHandler tls = current.server().newHandler(channel.alloc());
+      SslHandler tls = current.newServerHandler();
+      SocketAddress remote = channel.remoteAddress();
+      tls.handshakeFuture()
+          .addListener(done -> {
+            if (!done.isSuccess()) {
+              logRejection(remote, TlsFailure.text(done.cause(), current.own()));
+            }
+          });
       tls.engine()
           .setHandshakeApplicationProtocolSelector(
               (engine, offered) -> ProtocolSwitch.applicationProtocol(offered));
       channel.pipeline().addLast(tls);
       install(channel.pipeline(), admitted);
       channel.pipeline().fireChannelActive();
+    }
+  }
+
+  /** A null reason means that the client only disconnected, as TCP health checks do. */
+  private void logRejection(SocketAddress remote, @Nullable String reason) {
+    if (reason != null) {
+      // The reason can quote names that the client chose.
+      String text =
+          "rejected a TLS connection from " + remote + ": " + reason.replaceAll("\\p{Cntrl}", "?");
+      String line = rejections.pass(text, System.nanoTime());
+      if (line != null) {
+        LOG.log(System.Logger.Level.WARNING, line);
+      }
     }
   }
 

@@ -6,8 +6,10 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerCalls;
 import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.server.events.EventHub;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -23,6 +25,7 @@ import java.util.function.Supplier;
  * @param links the state of its connections to the others; called from any thread
  * @param events its events; must be among its node's observers
  * @param calls as {@link dev.balsa.net.TcpTransport#calls}
+ * @param peerCertificates as {@link dev.balsa.net.TcpTransport#pollCertificates}
  */
 public record ServedMember(
     Supplier<Identity> who,
@@ -31,7 +34,8 @@ public record ServedMember(
     StoreLimits limits,
     Supplier<? extends Collection<PeerConnectionStatus>> links,
     EventHub events,
-    Function<PeerCalls.Handler, PeerCalls> calls) {
+    Function<PeerCalls.Handler, PeerCalls> calls,
+    Supplier<Optional<CurrentCertificates>> peerCertificates) {
   public Identity identity() {
     return who.get();
   }
@@ -49,6 +53,7 @@ public record ServedMember(
         member.memberSettings().store(),
         () -> member.transport().status().values(),
         events,
-        member.transport()::calls);
+        member.transport()::calls,
+        member.transport()::pollCertificates);
   }
 }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -351,7 +352,8 @@ class HttpTest {
               StoreLimits.STANDARD,
               List::of,
               served.events,
-              handler -> new PeerCalls(new Security.LoopbackOnly(), 1));
+              handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
+              Optional::empty);
       assertThatThrownBy(() -> BalsaServer.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("cannot listen for clients on")

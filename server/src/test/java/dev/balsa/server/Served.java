@@ -23,6 +23,7 @@ import dev.balsa.testing.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,8 @@ public final class Served implements AutoCloseable {
             limits,
             () -> List.of(link),
             events,
-            handler -> new PeerCalls(new Security.LoopbackOnly(), 1));
+            handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
+            Optional::empty);
     this.server =
         BalsaServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

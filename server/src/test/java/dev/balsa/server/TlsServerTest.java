@@ -11,6 +11,7 @@ import dev.balsa.etcd.rpc.RangeStreamResponse;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
@@ -22,6 +23,7 @@ import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.http.ClientName;
 import dev.balsa.server.http.RateLimits;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -32,7 +34,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +128,43 @@ class TlsServerTest {
         assertThatThrownBy(() -> plain.get(Bytes.utf8("a"))).isInstanceOf(GatewayException.class);
         assertThat(known.get(Bytes.utf8("a"))).isPresent();
       }
+    }
+  }
+
+  @Test
+  void aRejectedHandshakeIsLoggedWithItsAddressAndReason() throws Exception {
+    CompletableFuture<String> logged = new CompletableFuture<>();
+    AsyncLogger.flush(TestSettings.LONG_MILLIS);
+    Logger logger = Logger.getLogger(HttpPipeline.class.getPackageName());
+    logger.setFilter(line -> logged.complete(line.getMessage()));
+    try (Served served = new Served();
+        BalsaServer server = serve(served, true);
+        GatewayClient nameless =
+            client(server, ClientTls.of(folder.resolve("ca.crt"), null, null))) {
+      assertThatThrownBy(() -> nameless.put(put("a"))).isInstanceOf(GatewayException.class);
+      assertThat(Await.result(logged))
+          .startsWith("rejected a TLS connection from /127.0.0.1:")
+          .contains("no certificate");
+    } finally {
+      logger.setFilter(null);
+    }
+  }
+
+  @Test
+  void theMetricsShowWhenEachCertificateExpires() throws Exception {
+    try (Served served = new Served();
+        BalsaServer server = serve(served, true);
+        RawHttp http =
+            new RawHttp(
+                server.listenForMetrics(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))) {
+      http.send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
+      long expiry = authority.certificate().getNotAfter().toInstant().getEpochSecond();
+      assertThat(http.receive().body().lines())
+          .filteredOn(
+              line -> line.startsWith("balsa_certificate_expiry_timestamp_seconds{port=\"client\""))
+          .hasSize(2)
+          .allMatch(line -> line.endsWith("} " + expiry));
     }
   }
 

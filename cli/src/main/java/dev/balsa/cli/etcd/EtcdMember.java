@@ -40,6 +40,7 @@ final class EtcdMember {
     ClientUrls clients = ClientUrls.of(flags);
     List<MemberUrl> peerUrls = flags.urls(Flag.LISTEN_PEER_URLS);
     Security peers = peerSecurity(flags, peerUrls);
+    TlsFlags.warnOfSharedAuthority(clients.security().values(), peers, EtcdLog::warn);
     MemberIdentity identity = MemberIdentity.of(flags, peers);
     Cluster cluster = identity.cluster(flags, peers).settings(limits);
     EventHub events = new EventHub(identity.number(), CommandText::json);

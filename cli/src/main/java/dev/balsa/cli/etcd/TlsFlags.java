@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -100,6 +101,25 @@ enum TlsFlags {
       }
     }
     return security;
+  }
+
+  /** Warns if a client certificate would also be accepted on the peer port. */
+  static void warnOfSharedAuthority(
+      Collection<Security> clients, Security peers, Consumer<String> warnings) throws IOException {
+    if (!(peers instanceof Security.Tls(TlsFiles peer))
+        || !peer.rules().commonNames().isEmpty()
+        || !peer.rules().hosts().isEmpty()) {
+      return;
+    }
+    for (Security each : clients) {
+      if (each instanceof Security.Tls(TlsFiles client) && client.sharesAuthorityWith(peer)) {
+        warnings.accept(
+            ("%s and %s contain the same CA, so any client with a certificate can act as a member"
+                    + " and bypass authentication; use separate CAs, or set %s or %s")
+                .formatted(CLIENT.trusted, PEER.trusted, Flag.PEER_CERT_ALLOWED_CN, PEER.hosts));
+        return;
+      }
+    }
   }
 
   private Stream<Flag> needingAuthority() {

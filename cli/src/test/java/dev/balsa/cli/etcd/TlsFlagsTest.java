@@ -50,6 +50,43 @@ class TlsFlagsTest {
     List.of(b, a).forEach(EtcdFixture::close);
   }
 
+  @Test
+  void oneCaForClientsAndPeersWithoutARequiredPeerNameGetsAWarning() throws IOException {
+    Path ca = folder.resolve("ca.crt");
+    authority.write(ca);
+    Path other = folder.resolve("other.crt");
+    authority().write(other);
+    Path bundle =
+        Files.writeString(
+            folder.resolve("bundle.crt"), Files.readString(other) + Files.readString(ca));
+
+    assertThat(warnings(bundle, ca, List.of()))
+        .singleElement()
+        .asString()
+        .contains("same CA", "--peer-cert-allowed-cn");
+    assertThat(warnings(bundle, ca, List.of("peer"))).isEmpty();
+    assertThat(warnings(other, ca, List.of())).isEmpty();
+  }
+
+  private static List<String> warnings(Path clientCa, Path peerCa, List<String> peerNames)
+      throws IOException {
+    TlsRules rules =
+        new TlsRules(
+            List.of(TlsRules.TLS_1_3),
+            List.of(),
+            TlsRules.PeerName.HOST,
+            peerNames,
+            List.of(),
+            TlsRules.Revocation.NOT_LISTED);
+    Path unused = Path.of("unused");
+    List<String> warnings = new ArrayList<>();
+    TlsFlags.warnOfSharedAuthority(
+        List.of(new Security.Tls(TlsFiles.of(unused, unused, clientCa))),
+        new Security.Tls(new TlsFiles(unused, unused, peerCa, null, rules)),
+        warnings::add);
+    return warnings;
+  }
+
   private TrialAuthority authority() {
     return TrialAuthority.create("ca", now.minusSeconds(3600), now.plusSeconds(3600));
   }

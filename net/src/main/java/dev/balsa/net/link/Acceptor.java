@@ -103,7 +103,7 @@ public final class Acceptor {
       certificates.fresh(current ->
           net.execute(() -> {
             if (channel.isActive() && !connection.isClosing()) {
-              channel.pipeline().addFirst(current.server().newHandler(channel.alloc()));
+              channel.pipeline().addFirst(current.newServerHandler());
               channel.config().setAutoRead(true);
             }
           }));

@@ -1,6 +1,7 @@
 package dev.balsa.net.link;
 
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.wire.WireFormatException;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -9,7 +10,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class Connector {
   /** Bytes that the kernel may hold unsent: more would be ahead of a heartbeat on a slow link. */
   private static final long UNSENT_BYTES = 128 << 10;
-
-  /** In the place of a port. A resumed session would skip the check of the certificate. */
-  private static final int NO_SESSION_CACHE = -1;
 
   private final NetContext net;
 
@@ -49,14 +46,13 @@ final class Connector {
     if (certificates == null) {
       connect(to, null, connection, failed);
     } else {
-      certificates.fresh(
-          current -> net.execute(() -> connect(to, current.client(), connection, failed)));
+      certificates.fresh(current -> net.execute(() -> connect(to, current, connection, failed)));
     }
   }
 
   private void connect(
       InetSocketAddress to,
-      @Nullable SslContext tls,
+      @Nullable CurrentCertificates tls,
       Connection connection,
       Consumer<String> failed) {
     if (connection.isClosing() || net.isClosed()) {
@@ -78,9 +74,7 @@ final class Connector {
                     if (tls != null) {
                       channel
                           .pipeline()
-                          .addLast(
-                              tls.newHandler(
-                                  channel.alloc(), to.getHostString(), NO_SESSION_CACHE));
+                          .addLast(tls.newClientHandler(to.getHostString(), to.getPort()));
                     }
                     channel.pipeline().addLast(connection);
                   }

@@ -1,9 +1,5 @@
 package dev.balsa.net.tls;
 
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,24 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
-import java.security.cert.CertPathBuilder;
-import java.security.cert.CertStore;
-import java.security.cert.CollectionCertStoreParameters;
-import java.security.cert.PKIXBuilderParameters;
-import java.security.cert.PKIXRevocationChecker;
-import java.security.cert.TrustAnchor;
-import java.security.cert.X509CRL;
-import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
-import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import javax.net.ssl.CertPathTrustManagerParameters;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -102,12 +89,13 @@ final class CertificateContents {
    * The TLS contexts for these contents.
    *
    * @param name the name that the own certificate must have, or null for any
-   * @param now the present time
+   * @param clock the time at which certificates must be valid
    */
-  CurrentCertificates use(@Nullable String name, Instant now) throws CertificateFilesException {
+  CurrentCertificates use(@Nullable String name, InstantSource clock)
+      throws CertificateFilesException {
     List<X509Certificate> chain = Pem.certificates(files.certificate(), certificate);
     X509Certificate own = chain.getFirst();
-    String untimely = untimely(own, now);
+    String untimely = untimely(own, clock.instant());
     if (!untimely.isEmpty()) {
       throw new CertificateFilesException(untimely, null);
     }
@@ -122,45 +110,35 @@ final class CertificateContents {
               + name,
           null);
     }
-    X509Certificate[] chained = chain.toArray(X509Certificate[]::new);
+    Path trustedFile = files.trusted();
+    List<X509Certificate> authorities =
+        trustedFile == null || trusted == null ? List.of() : Pem.certificates(trustedFile, trusted);
     try {
-      TrustManagerFactory trust = trust();
-      TlsRules.PeerName peerName = files.rules().peerName();
-      SslContext server =
-          common(SslContextBuilder.forServer(secret, chained), trust)
-              .clientAuth(trust == null ? ClientAuth.NONE : ClientAuth.REQUIRE)
-              .build();
-      SslContext client =
-          common(
-                  SslContextBuilder.forClient().keyManager(secret, chained),
-                  peerName == TlsRules.PeerName.UNCHECKED
-                      ? InsecureTrustManagerFactory.INSTANCE
-                      : trust)
-              .endpointIdentificationAlgorithm(peerName == TlsRules.PeerName.HOST ? "HTTPS" : null)
-              .build();
-      return new CurrentCertificates(own, server, client);
+      CurrentCertificates current =
+          new CurrentCertificates(
+              chain,
+              authorities,
+              TlsSockets.keyManager(secret, chain),
+              trust(authorities, clock),
+              files.rules());
+      // Reports unsupported protocols and cipher suites now, not in every handshake.
+      current.newSocket().close();
+      return current;
+    } catch (CertificateFilesException e) {
+      throw e;
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       throw new CertificateFilesException("the certificates cannot be used: " + e, e);
     }
   }
 
-  /**
-   * A session that is resumed is not checked again, so it must not outlive its certificate for
-   * long.
-   */
-  private SslContextBuilder common(SslContextBuilder builder, @Nullable TrustManagerFactory trust) {
-    TlsRules rules = files.rules();
-    SslContextBuilder common =
-        builder
-            .sslProvider(SslProvider.JDK)
-            .protocols(rules.protocols())
-            .ciphers(rules.enabledSuites())
-            .sessionTimeout(1);
-    if (trust != null && rules.restrictsNames()) {
-      return common.trustManager(
-          new AllowedNames((X509TrustManager) trust.getTrustManagers()[0], rules));
+  /** Returns whether the revocation list file, if any, still has these contents. */
+  boolean hasCurrentRevocationList() {
+    Path lists = files.revoked();
+    try {
+      return lists == null || Arrays.equals(revoked, bytes(lists));
+    } catch (CertificateFilesException unreadable) {
+      return false;
     }
-    return trust == null ? common : common.trustManager(trust);
   }
 
   /** Why this side's certificate does not count at a time; empty if it does. */
@@ -211,41 +189,25 @@ final class CertificateContents {
     }
   }
 
-  private @Nullable TrustManagerFactory trust()
+  private TrustManager trust(List<X509Certificate> authorities, InstantSource clock)
       throws GeneralSecurityException, CertificateFilesException {
-    Path authorities = files.trusted();
-    if (authorities == null || trusted == null) {
-      return null;
+    TlsRules rules = files.rules();
+    if (authorities.isEmpty() && rules.peerName() == TlsRules.PeerName.UNCHECKED) {
+      return InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0];
     }
-    Set<TrustAnchor> anchors = new HashSet<>();
-    for (X509Certificate authority : Pem.certificates(authorities, trusted)) {
-      anchors.add(new TrustAnchor(authority, null));
-    }
-    PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, new X509CertSelector());
-    parameters.setRevocationEnabled(false);
     Path lists = files.revoked();
-    if (lists != null && revoked != null) {
-      checkRevocation(parameters, Pem.revoked(lists, revoked));
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(new CertPathTrustManagerParameters(parameters));
-    return trust;
+    ChainVerifier verifier =
+        new ChainVerifier(
+            authorities.isEmpty() ? systemAuthorities() : authorities,
+            lists == null || revoked == null ? null : Pem.revoked(lists, revoked),
+            rules.revocation(),
+            clock);
+    return rules.restrictsNames() ? new AllowedNames(verifier, rules) : verifier;
   }
 
-  private void checkRevocation(PKIXBuilderParameters parameters, List<X509CRL> lists)
-      throws GeneralSecurityException {
-    if (files.rules().revocation() == TlsRules.Revocation.NOT_LISTED) {
-      parameters.addCertPathChecker(new RevocationListChecker(lists));
-      return;
-    }
-    PKIXRevocationChecker checker =
-        (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
-    // The lists are in the file: a handshake needs no network.
-    checker.setOptions(
-        EnumSet.of(
-            PKIXRevocationChecker.Option.PREFER_CRLS, PKIXRevocationChecker.Option.NO_FALLBACK));
-    parameters.addCertStore(
-        CertStore.getInstance("Collection", new CollectionCertStoreParameters(lists)));
-    parameters.addCertPathChecker(checker);
+  private static List<X509Certificate> systemAuthorities() throws GeneralSecurityException {
+    TrustManagerFactory system = TrustManagerFactory.getInstance("PKIX");
+    system.init((KeyStore) null);
+    return List.of(((X509TrustManager) system.getTrustManagers()[0]).getAcceptedIssuers());
   }
 }

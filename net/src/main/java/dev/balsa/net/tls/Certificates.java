@@ -46,6 +46,9 @@ public final class Certificates implements AutoCloseable {
   private final AtomicBoolean hangs = new AtomicBoolean();
   private volatile CurrentCertificates current;
 
+  /** Whether the revocation list file differs from the list in use, which may lack revocations. */
+  private volatile boolean revocationListStale;
+
   /** A look at the files that has not begun, or null. */
   private @Nullable CompletableFuture<@Nullable Void> next;
 
@@ -102,7 +105,7 @@ public final class Certificates implements AutoCloseable {
       InstantSource clock)
       throws CertificateFilesException {
     CertificateContents contents = CertificateContents.read(files);
-    CurrentCertificates current = contents.use(name, clock.instant());
+    CurrentCertificates current = contents.use(name, clock);
     return new Certificates(files, name, watcher, readTimeoutMillis, clock, contents, current);
   }
 
@@ -113,13 +116,14 @@ public final class Certificates implements AutoCloseable {
 
   /**
    * Reads the files again, then hands over the certificates in use. If the files cannot be read
-   * within the read timeout, hands over the old ones.
+   * within the read timeout, hands over the old ones. If there is a revocation list and its latest
+   * version cannot be used, the certificates that are handed over reject every handshake.
    *
    * @param then called once, by any thread; it must not block
    */
   public void fresh(Consumer<CurrentCertificates> then) {
     if (hangs.get()) {
-      then.accept(current);
+      then.accept(forHandshake(true));
       return;
     }
     try {
@@ -131,13 +135,26 @@ public final class Certificates implements AutoCloseable {
               watcher.kept(
                   "the files of the certificates could not be read within "
                       + readTimeoutMillis
-                      + " ms; the former certificates stay in use until they can");
+                      + " ms; "
+                      + (files.revoked() == null
+                          ? "the former certificates stay in use"
+                          : "new connections are rejected")
+                      + " until they can");
             }
-            then.accept(current);
+            then.accept(forHandshake(late != null));
           });
     } catch (RejectedExecutionException closed) {
       // The connection that waits for this handshake is closed as well.
     }
+  }
+
+  private CurrentCertificates forHandshake(boolean timedOut) {
+    return files.revoked() != null && (timedOut || revocationListStale)
+        ? current.rejecting(
+            "the revocation list "
+                + files.revoked()
+                + " could not be loaded; see the earlier error")
+        : current;
   }
 
   /** The next look at the files; connections that come before it begins share it. */
@@ -168,15 +185,21 @@ public final class Certificates implements AutoCloseable {
     try {
       CertificateContents now = CertificateContents.read(files);
       if (!now.isSameAs(contents)) {
-        current = now.use(name, clock.instant());
+        current = now.use(name, clock);
         contents = now;
         watcher.loaded(
             "new certificates are in use; this side's is valid to "
                 + current.own().getNotAfter().toInstant());
       }
+      revocationListStale = false;
       complain(contents.untimely(current.own(), clock.instant()));
     } catch (CertificateFilesException e) {
-      complain(e.getMessage() + "; the former certificates stay in use");
+      revocationListStale = !contents.hasCurrentRevocationList();
+      complain(
+          e.getMessage()
+              + (revocationListStale
+                  ? "; new connections are rejected until the revocation list can be loaded"
+                  : "; the former certificates stay in use"));
     }
   }
 
@@ -185,6 +208,15 @@ public final class Certificates implements AutoCloseable {
       watcher.kept(text);
     }
     complaint = text;
+  }
+
+  /**
+   * Returns the certificates in use and starts reading the files in the background, so that a
+   * caller that polls sees renewed certificates even if there is no handshake.
+   */
+  public CurrentCertificates poll() {
+    fresh(unused -> {});
+    return current;
   }
 
   /** Reads no more. */

@@ -1,14 +1,155 @@
 package dev.balsa.net.tls;
 
-import io.netty.handler.ssl.SslContext;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
- * The certificates for handshakes until the files change.
+ * The certificates that handshakes use until the files change. Thread-safe.
  *
- * @param own this side's certificate
- * @param server for connections that others make
- * @param client for connections that this side makes; it looks at host names only under {@link
- *     TlsRules.PeerName#HOST}
+ * <p>Every connection has its own {@link SSLContext}, so no session can be resumed. A resumed
+ * session skips certificate verification, and the JDK accepts a session ticket long after the
+ * session timeout.
  */
-public record CurrentCertificates(X509Certificate own, SslContext server, SslContext client) {}
+public final class CurrentCertificates {
+  private final List<X509Certificate> chain;
+  private final List<X509Certificate> authorities;
+  private final KeyManager keys;
+  private final TrustManager trust;
+  private final TlsRules rules;
+
+  /** Clients must present a certificate if there are {@code authorities}. */
+  CurrentCertificates(
+      List<X509Certificate> chain,
+      List<X509Certificate> authorities,
+      KeyManager keys,
+      TrustManager trust,
+      TlsRules rules) {
+    this.chain = List.copyOf(chain);
+    this.authorities = List.copyOf(authorities);
+    this.keys = keys;
+    this.trust = trust;
+    this.rules = rules;
+  }
+
+  /** Returns this side's certificate. */
+  public X509Certificate own() {
+    return chain.getFirst();
+  }
+
+  /** Returns this side's certificate, followed by the issuers in its file. */
+  public List<X509Certificate> chain() {
+    return chain;
+  }
+
+  /** Returns the certificates in the trusted CA file, or an empty list if there is no such file. */
+  public List<X509Certificate> authorities() {
+    return authorities;
+  }
+
+  /** Returns a handler for an accepted connection. The handler rejects renegotiation. */
+  public SslHandler newServerHandler() {
+    SSLContext context = newContext();
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setSSLParameters(parameters(context, false));
+    SslHandler handler = new SslHandler(engine);
+    // With no protocol enabled, another handshake cannot start. The JDK's own switch is a system
+    // property, which a library must not set. TLS 1.3 has no renegotiation.
+    handler
+        .handshakeFuture()
+        .addListener(done -> {
+          if (done.isSuccess() && engine.getSession().getProtocol().equals(TlsRules.TLS_1_2)) {
+            engine.setEnabledProtocols(new String[0]);
+          }
+        });
+    return handler;
+  }
+
+  /**
+   * Returns a handler for an outgoing connection. It verifies the host name only under {@link
+   * TlsRules.PeerName#HOST}.
+   */
+  public SslHandler newClientHandler(String host, int port) {
+    SSLContext context = newContext();
+    SSLEngine engine = context.createSSLEngine(host, port);
+    engine.setUseClientMode(true);
+    engine.setSSLParameters(parameters(context, true));
+    return new SslHandler(engine);
+  }
+
+  /** Returns an unconnected socket with the rules of {@link #newClientHandler}. */
+  SSLSocket newSocket() throws IOException {
+    SSLContext context = newContext();
+    SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
+    socket.setSSLParameters(parameters(context, true));
+    return socket;
+  }
+
+  /** Returns a copy that rejects every certificate of the other side with this reason. */
+  CurrentCertificates rejecting(String reason) {
+    return new CurrentCertificates(chain, authorities, keys, new RejectAll(reason), rules);
+  }
+
+  private SSLContext newContext() {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java runtime supports TLS", e);
+    }
+  }
+
+  /** Netty supplies the default cipher suites, which are fewer than the JDK's. */
+  private SSLParameters parameters(SSLContext context, boolean client) {
+    SSLParameters parameters =
+        new JdkSslContext(
+                context,
+                client,
+                rules.enabledSuites(),
+                IdentityCipherSuiteFilter.INSTANCE,
+                null,
+                client || authorities.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE,
+                rules.protocols().toArray(String[]::new),
+                false)
+            .newEngine(ByteBufAllocator.DEFAULT)
+            .getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm(
+        client && rules.peerName() == TlsRules.PeerName.HOST ? "HTTPS" : null);
+    return parameters;
+  }
+
+  private record RejectAll(String reason) implements X509TrustManager {
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
+        throws CertificateException {
+      throw new CertificateException(reason);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
+        throws CertificateException {
+      throw new CertificateException(reason);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
+    }
+  }
+}

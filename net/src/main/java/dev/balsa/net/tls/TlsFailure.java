@@ -53,7 +53,7 @@ public final class TlsFailure {
   private static @Nullable String reason(Throwable cause) {
     return switch (cause) {
       case NotSslRecordException plain ->
-          "the other side does not speak TLS; all members must, or none";
+          "the other side does not speak TLS; use TLS on both sides, or on neither";
       case CertificateExpiredException expired ->
           "the other side's certificate has expired (" + expired.getMessage() + "); renew it";
       case CertificateNotYetValidException early ->

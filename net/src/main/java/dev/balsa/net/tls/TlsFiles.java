@@ -1,6 +1,10 @@
 package dev.balsa.net.tls;
 
 import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +54,23 @@ public record TlsFiles(
       @Nullable Path revoked,
       boolean allowTls12) {
     this(certificate, key, trusted, revoked, TlsRules.standard(allowTls12));
+  }
+
+  /**
+   * Returns whether a CA is trusted by both these files and the other ones.
+   *
+   * @throws CertificateFilesException if a trusted CA file cannot be read
+   */
+  public boolean sharesAuthorityWith(TlsFiles other) throws CertificateFilesException {
+    return !Collections.disjoint(authorityKeys(), other.authorityKeys());
+  }
+
+  private List<PublicKey> authorityKeys() throws CertificateFilesException {
+    return trusted == null
+        ? List.of()
+        : Pem.certificates(trusted, CertificateContents.bytes(trusted)).stream()
+            .map(X509Certificate::getPublicKey)
+            .toList();
   }
 
   /** The files of a side that demands a certificate of the other, too; TLS 1.3 alone. */

@@ -1,20 +1,19 @@
 package dev.balsa.net.tls;
 
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Plain Java sockets with TLS, for clients. */
@@ -36,26 +35,22 @@ public final class TlsSockets {
   public static SSLContext context(Path trusted, @Nullable Path certificate, @Nullable Path key)
       throws CertificateFilesException {
     try {
-      KeyStore authorities = empty();
-      for (X509Certificate each : Pem.certificates(trusted, CertificateContents.bytes(trusted))) {
-        authorities.setCertificateEntry("authority" + authorities.size(), each);
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(authorities);
+      TrustManager trust =
+          new ChainVerifier(
+              Pem.certificates(trusted, CertificateContents.bytes(trusted)),
+              null,
+              TlsRules.Revocation.NOT_LISTED,
+              InstantSource.system());
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys(certificate, key), trust.getTrustManagers(), null);
+      context.init(keys(certificate, key), new TrustManager[] {trust}, null);
+      // A resumed session skips certificate verification. This is the shortest possible timeout.
+      context.getClientSessionContext().setSessionTimeout(1);
       return context;
     } catch (CertificateFilesException e) {
       throw e;
     } catch (GeneralSecurityException | IOException e) {
       throw new CertificateFilesException("the certificates cannot be used: " + e, e);
     }
-  }
-
-  private static KeyStore empty() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    return store;
   }
 
   private static KeyManager @Nullable [] keys(@Nullable Path certificate, @Nullable Path key)
@@ -68,16 +63,21 @@ public final class TlsSockets {
     }
     List<X509Certificate> chain =
         Pem.certificates(certificate, CertificateContents.bytes(certificate));
-    KeyStore own = empty();
+    PrivateKey secret =
+        Pem.key(key, CertificateContents.bytes(key), chain.getFirst().getPublicKey());
+    return new KeyManager[] {keyManager(secret, chain)};
+  }
+
+  /** SunX509 decrypts the key once; the PKIX key manager would do so in every handshake. */
+  static KeyManager keyManager(PrivateKey key, List<X509Certificate> chain)
+      throws GeneralSecurityException, IOException {
+    KeyStore own = KeyStore.getInstance("PKCS12");
+    own.load(null, null);
     char[] none = new char[0];
-    own.setKeyEntry(
-        "own",
-        Pem.key(key, CertificateContents.bytes(key), chain.getFirst().getPublicKey()),
-        none,
-        chain.toArray(X509Certificate[]::new));
-    KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
+    own.setKeyEntry("own", key, none, chain.toArray(X509Certificate[]::new));
+    KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
     factory.init(own, none);
-    return factory.getKeyManagers();
+    return factory.getKeyManagers()[0];
   }
 
   /**
@@ -87,10 +87,6 @@ public final class TlsSockets {
    * @throws CertificateFilesException if the files cannot be used
    */
   public static SSLSocket forMember(TlsFiles files) throws IOException {
-    JdkSslContext tls =
-        (JdkSslContext) CertificateContents.read(files).use(null, Instant.now()).client();
-    SSLSocket socket = (SSLSocket) tls.context().getSocketFactory().createSocket();
-    socket.setSSLParameters(tls.newEngine(ByteBufAllocator.DEFAULT).getSSLParameters());
-    return socket;
+    return CertificateContents.read(files).use(null, InstantSource.system()).newSocket();
   }
 }

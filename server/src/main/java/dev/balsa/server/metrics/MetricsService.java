@@ -6,6 +6,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.FollowerStatus;
 import dev.balsa.kv.StoreView;
 import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.tls.Certificates;
+import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.ServedMember;
@@ -14,8 +16,11 @@ import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
 import dev.balsa.telemetry.MemberGauge;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The metrics of a member, in the text format of Prometheus. */
 public final class MetricsService {
@@ -24,8 +29,15 @@ public final class MetricsService {
   private final ServedMember member;
   private final ClientLimits clientLimits;
   private final EtcdMetrics etcd;
+  private final List<Certificates> clientCertificates;
 
-  public MetricsService(ServedMember member, ClientLimits clientLimits, EtcdMetrics etcd) {
+  /** Takes a live view of the certificates of the client listeners. */
+  public MetricsService(
+      ServedMember member,
+      ClientLimits clientLimits,
+      EtcdMetrics etcd,
+      List<Certificates> clientCertificates) {
+    this.clientCertificates = clientCertificates;
     this.etcd = etcd;
     this.member = member;
     this.clientLimits = clientLimits;
@@ -44,6 +56,7 @@ public final class MetricsService {
     }
     links(out);
     clients(out);
+    certificates(out);
     etcd.writeTo(out);
     return out.toString();
   }
@@ -105,6 +118,32 @@ public final class MetricsService {
         "balsa_client_over_share_total",
         "Requests refused because their client held more than was left for others.",
         clientLimits.overShare());
+  }
+
+  private void certificates(PrometheusText out) {
+    // Listeners share their files, and Prometheus rejects duplicate series.
+    Map<String, Long> expiries = new TreeMap<>();
+    clientCertificates.forEach(each -> addExpiries(expiries, "client", each.poll()));
+    member.peerCertificates().get().ifPresent(peer -> addExpiries(expiries, "peer", peer));
+    String name = "balsa_certificate_expiry_timestamp_seconds";
+    out.family(name, "gauge", "When a certificate in use expires, in seconds since the epoch.");
+    expiries.forEach((labels, seconds) -> out.sample(name, labels, seconds));
+  }
+
+  private static void addExpiries(
+      Map<String, Long> expiries, String port, CurrentCertificates current) {
+    Map.of("cert", current.chain(), "trusted_ca", current.authorities())
+        .forEach((file, certificates) -> {
+          for (X509Certificate each : certificates) {
+            String labels =
+                String.join(
+                    ",",
+                    PrometheusText.label("port", port),
+                    PrometheusText.label("file", file),
+                    PrometheusText.label("serial", each.getSerialNumber().toString(16)));
+            expiries.merge(labels, each.getNotAfter().toInstant().getEpochSecond(), Math::min);
+          }
+        });
   }
 
   private static String label(long peer) {

@@ -84,7 +84,14 @@ final class SecuredMember implements AutoCloseable {
                 });
     ServedMember behind =
         new ServedMember(
-            real.who(), replica, lagging, real.limits(), real.links(), real.events(), real.calls());
+            real.who(),
+            replica,
+            lagging,
+            real.limits(),
+            real.links(),
+            real.events(),
+            real.calls(),
+            real.peerCertificates());
     BalsaServer server =
         BalsaServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -1,0 +1,314 @@
+package dev.balsa.net.tls;
+
+import static dev.balsa.net.tls.TestCertificate.CA;
+import static dev.balsa.net.tls.TestCertificate.CA_WITHOUT_INTERMEDIATES;
+import static dev.balsa.net.tls.TestCertificate.CODE_SIGNING;
+import static dev.balsa.net.tls.TestCertificate.HOST;
+import static dev.balsa.net.tls.TestCertificate.KEY_ENCIPHERMENT;
+import static dev.balsa.net.tls.TestCertificate.issue;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Handshakes in memory, in each role that verifies a certificate. */
+class VerificationTest {
+  private static final String ACCEPTED = "accepted";
+  private static final Certificates.Watcher SILENT =
+      new Certificates.Watcher() {
+        @Override
+        public void loaded(String text) {}
+
+        @Override
+        public void kept(String text) {}
+      };
+
+  private final Instant start = Instant.now();
+  private final Instant tomorrow = start.plusSeconds(86_400);
+  private final Instant past = start.minusSeconds(3600);
+  private volatile Instant now = start;
+
+  @TempDir Path folder;
+  private TestCertificate root;
+  private Path trusted;
+
+  @BeforeEach
+  void createRoot() throws Exception {
+    root = issue(null, "root", tomorrow, CA);
+    trusted = Files.writeString(folder.resolve("ca.crt"), root.pem());
+  }
+
+  @Test
+  void anExpiredRootIsRejectedUntilItIsRenewed() throws Exception {
+    TestCertificate old = trust(issue(null, "old", past, CA));
+    TestCertificate leaf = issue(old, "leaf", tomorrow, HOST);
+    assertThat(verdicts(leaf)).allMatch(text -> text.contains("'CN=old' has expired"));
+
+    trust(issue(null, old.keys(), "old", tomorrow, CA));
+    assertThat(verdicts(leaf)).containsOnly(ACCEPTED);
+  }
+
+  @Test
+  void aRootThatIsNotYetValidIsRejected() throws Exception {
+    TestCertificate early = trust(issue(null, "early", start.plusSeconds(9 * 86_400), CA));
+    assertThat(verdicts(issue(early, "leaf", tomorrow, HOST)))
+        .allMatch(text -> text.contains("not yet valid"));
+  }
+
+  @Test
+  void anIntermediateMustBeValidWhetherItIsPresentedOrTrusted() throws Exception {
+    TestCertificate valid = issue(root, "valid", tomorrow, CA);
+    assertThat(verdicts(issue(valid, "leaf", tomorrow, HOST))).containsOnly(ACCEPTED);
+
+    TestCertificate old = issue(root, "old", past, CA);
+    TestCertificate leaf = issue(old, "leaf", tomorrow, HOST);
+    assertThat(verdicts(leaf)).allMatch(text -> text.contains("has expired"));
+    trust(old);
+    assertThat(verdicts(leaf)).allMatch(text -> text.contains("has expired"));
+  }
+
+  @Test
+  void aLeafInTheTrustedFileExpires() throws Exception {
+    TestCertificate leaf = trust(issue(null, "leaf", start.plusSeconds(3600), HOST));
+    assertThat(verdicts(leaf)).containsOnly(ACCEPTED);
+
+    CurrentCertificates server = load(good());
+    SSLContext client = client(leaf.write(folder, trusted, rules(TlsRules.TLS_1_3)));
+    now = start.plusSeconds(7200);
+    assertThat(handshake(handler(client), server.newServerHandler())).contains("has expired");
+  }
+
+  @Test
+  void aTrustedCertificateIssuesOnlyWhatItsConstraintsAllow() throws Exception {
+    TestCertificate notCa = trust(issue(null, "not a CA", tomorrow, HOST));
+    assertThat(verdicts(issue(notCa, "leaf", tomorrow, HOST))).doesNotContain(ACCEPTED);
+
+    TestCertificate flat = trust(issue(null, "flat", tomorrow, CA_WITHOUT_INTERMEDIATES));
+    assertThat(verdicts(issue(flat, "leaf", tomorrow, HOST))).containsOnly(ACCEPTED);
+    assertThat(verdicts(issue(issue(flat, "below", tomorrow, CA), "leaf", tomorrow, HOST)))
+        .allMatch(text -> text.contains("path length"));
+  }
+
+  @Test
+  void keyUsageIsIgnored() throws Exception {
+    assertThat(verdicts(issue(root, "leaf", tomorrow, HOST, KEY_ENCIPHERMENT)))
+        .containsOnly(ACCEPTED);
+  }
+
+  @Test
+  void extendedKeyUsageAppliesAtEveryLevel() throws Exception {
+    assertThat(verdicts(issue(root, "leaf", tomorrow, HOST, CODE_SIGNING)))
+        .doesNotContain(ACCEPTED);
+    TestCertificate signer = issue(root, "signer", tomorrow, CA, CODE_SIGNING);
+    assertThat(verdicts(issue(signer, "leaf", tomorrow, HOST)))
+        .allMatch(text -> text.contains("extended key usage of 'CN=signer'"));
+  }
+
+  @Test
+  void allowedNamesDoNotDisableHostNameVerification() throws Exception {
+    TlsRules named =
+        new TlsRules(
+            List.of(TlsRules.TLS_1_3),
+            List.of(),
+            TlsRules.PeerName.HOST,
+            List.of("good"),
+            List.of(),
+            TlsRules.Revocation.NOT_LISTED);
+    CurrentCertificates both =
+        load(issue(root, "good", tomorrow, HOST).write(folder, trusted, named));
+    assertThat(handshake(both.newClientHandler("member", 1), both.newServerHandler()))
+        .isEqualTo(ACCEPTED);
+    assertThat(handshake(both.newClientHandler("other", 1), both.newServerHandler()))
+        .contains("other");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {TlsRules.TLS_1_2, TlsRules.TLS_1_3})
+  void aClientCannotResumeASessionAfterItsRootHasExpired(String protocol) throws Exception {
+    TestCertificate brief = trust(issue(null, "brief", start.plusSeconds(3600), CA));
+    CurrentCertificates server =
+        load(issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(protocol)));
+    SSLContext client =
+        client(issue(brief, "leaf", tomorrow, HOST).write(folder, trusted, rules(protocol)));
+    client.getClientSessionContext().setSessionTimeout(0);
+    assertThat(handshake(handler(client), server.newServerHandler())).isEqualTo(ACCEPTED);
+
+    now = start.plusSeconds(7200);
+    assertThat(handshake(handler(client), server.newServerHandler())).contains("has expired");
+  }
+
+  @Test
+  void aClientCannotRenegotiate() throws Exception {
+    TlsFiles files =
+        issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(TlsRules.TLS_1_2));
+    SslHandler client = handler(client(files));
+    try (Link link = new Link(client, load(files).newServerHandler())) {
+      assertThat(link.exchange()).isEqualTo(ACCEPTED);
+      var again = client.renegotiate();
+      assertThat(link.exchange()).isNotEqualTo(ACCEPTED);
+      assertThat(again.isSuccess()).isFalse();
+    }
+  }
+
+  @Test
+  void noHandshakeUsesARevocationListThatHasBeenReplaced() throws Exception {
+    TlsFiles files = withRevocationList();
+    Path list = folder.resolve("crl");
+    String valid = Files.readString(list);
+    try (Certificates server =
+        Certificates.load(files, null, SILENT, (int) Await.TIMEOUT.toMillis())) {
+      assertThat(connect(server)).isEqualTo(ACCEPTED);
+      Files.writeString(list, valid.substring(0, 40));
+      assertThat(connect(server)).contains("revocation list");
+      Files.writeString(list, valid);
+      assertThat(connect(server)).isEqualTo(ACCEPTED);
+      Files.writeString(files.key(), "half written");
+      assertThat(connect(server)).isEqualTo(ACCEPTED);
+    }
+  }
+
+  /** Opening a named pipe blocks until it has a writer, like a file on a volume that hangs. */
+  @Test
+  @SystemTest
+  void handshakesAreRejectedWhileReadingTheRevocationListHangs() throws Exception {
+    TlsFiles files = withRevocationList();
+    Path list = folder.resolve("crl");
+    byte[] valid = Files.readAllBytes(list);
+    try (Certificates server = Certificates.load(files, null, SILENT, 50)) {
+      Files.delete(list);
+      String mkfifo = Prerequisites.program("mkfifo").toString();
+      assertThat(new ProcessBuilder(mkfifo, list.toString()).start().waitFor()).isZero();
+      assertThat(List.of(connect(server), connect(server)))
+          .allMatch(text -> text.contains("revocation list"));
+      try (OutputStream pipe = Files.newOutputStream(list)) {
+        pipe.write(valid);
+      }
+    }
+  }
+
+  private TlsFiles withRevocationList() throws Exception {
+    Path list =
+        Files.writeString(
+            folder.resolve("crl"),
+            TrialAuthority.create("other", past, tomorrow).revoke(List.of(), past, tomorrow));
+    TlsFiles good = good();
+    return new TlsFiles(good.certificate(), good.key(), trusted, list, good.rules());
+  }
+
+  private String connect(Certificates server) throws Exception {
+    CompletableFuture<CurrentCertificates> fresh = new CompletableFuture<>();
+    server.fresh(fresh::complete);
+    return handshake(handler(client(good())), Await.result(fresh).newServerHandler());
+  }
+
+  private TestCertificate trust(TestCertificate authority) throws Exception {
+    Files.writeString(trusted, Files.readString(trusted) + authority.pem());
+    return authority;
+  }
+
+  /** Presents a certificate to a listener, to a member that dials, and to Balsa's own client. */
+  private List<String> verdicts(TestCertificate leaf) throws Exception {
+    CurrentCertificates subject = load(leaf.write(folder, trusted, rules(TlsRules.TLS_1_3)));
+    TlsFiles good = good();
+    CurrentCertificates verifier = load(good);
+    return List.of(
+        handshake(subject.newClientHandler("member", 1), verifier.newServerHandler()),
+        handshake(verifier.newClientHandler("member", 1), subject.newServerHandler()),
+        handshake(handler(client(good)), subject.newServerHandler()));
+  }
+
+  private TlsFiles good() throws Exception {
+    return issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(TlsRules.TLS_1_3));
+  }
+
+  private static TlsRules rules(String protocol) {
+    return new TlsRules(
+        List.of(protocol),
+        List.of(),
+        TlsRules.PeerName.HOST,
+        List.of(),
+        List.of(),
+        TlsRules.Revocation.NOT_LISTED);
+  }
+
+  private CurrentCertificates load(TlsFiles files) throws Exception {
+    try (Certificates loaded = Certificates.load(files, null, SILENT, 1, () -> now)) {
+      return loaded.current();
+    }
+  }
+
+  private SSLContext client(TlsFiles files) throws Exception {
+    return TlsSockets.context(trusted, files.certificate(), files.key());
+  }
+
+  private static SslHandler handler(SSLContext client) {
+    SSLEngine engine = client.createSSLEngine("member", 1);
+    engine.setUseClientMode(true);
+    return new SslHandler(engine);
+  }
+
+  private static String handshake(SslHandler client, SslHandler server) {
+    try (Link link = new Link(client, server)) {
+      String verdict = link.exchange();
+      assertThat(server.handshakeFuture().isSuccess())
+          .as(verdict)
+          .isEqualTo(verdict.equals(ACCEPTED));
+      return verdict;
+    }
+  }
+
+  private record Link(EmbeddedChannel client, EmbeddedChannel server) implements AutoCloseable {
+    Link(SslHandler client, SslHandler server) {
+      this(channel(client), channel(server));
+    }
+
+    private static EmbeddedChannel channel(SslHandler handler) {
+      handler.setHandshakeTimeoutMillis(0);
+      return new EmbeddedChannel(handler);
+    }
+
+    /** Delivers all pending records; returns the first failure as the log would show it. */
+    String exchange() {
+      try {
+        while (!client.outboundMessages().isEmpty() || !server.outboundMessages().isEmpty()) {
+          deliver(client, server);
+          deliver(server, client);
+        }
+        return ACCEPTED;
+      } catch (DecoderException e) {
+        return String.valueOf(TlsFailure.text(e, null));
+      }
+    }
+
+    private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
+      for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
+        to.writeInbound(bytes);
+      }
+    }
+
+    @Override
+    public void close() {
+      for (EmbeddedChannel each : List.of(client, server)) {
+        each.pipeline().close();
+        each.releaseOutbound();
+      }
+    }
+  }
+}
