@@ -80,7 +80,7 @@
     <version.bcrypt>0.10.2</version.bcrypt>
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
-    <version.grpc>1.83.0</version.grpc>
+    <version.grpc>1.83.1</version.grpc>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <version.jackson>3.2.4</version.jackson>
     <version.jacoco>0.8.16</version.jacoco>

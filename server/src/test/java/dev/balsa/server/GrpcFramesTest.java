@@ -3,7 +3,9 @@ package dev.balsa.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.server.grpc.GrpcSettings;
 import dev.balsa.testing.SystemTest;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -14,7 +16,9 @@ import org.junit.jupiter.api.Test;
 class GrpcFramesTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
+  private static final int RST_STREAM = 3;
   private static final int SETTINGS = 4;
+  private static final int REFUSED_STREAM = 7;
   private static final int END_HEADERS = 4;
 
   @Test
@@ -65,6 +69,32 @@ class GrpcFramesTest {
         open(socket, 1, "RangeStream", "localhost");
         message(socket, 1, GrpcServed.ALL.getSerializedSize(), GrpcServed.ALL.toByteArray());
         assertThat(socket.getInputStream().readAllBytes().length).isBetween(60_000, 100_000);
+      }
+    }
+  }
+
+  /** CVE-2026-47244: this client never acknowledges the settings that announce the limit. */
+  @Test
+  void theStreamLimitHoldsWithoutAnAcknowledgment() throws IOException {
+    GrpcSettings twoStreams = new GrpcSettings(2, 0, 0, 0, 1000);
+    try (Served served = new Served(TestSettings.SERVER.with(twoStreams));
+        Socket socket = connect(served)) {
+      for (int stream : List.of(1, 3, 5)) {
+        open(socket, stream, "Put", "localhost");
+      }
+      message(socket, 5, 0, new byte[0]);
+
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      while (true) {
+        int lengthAndType = in.readInt();
+        in.readByte();
+        int stream = in.readInt();
+        byte[] payload = in.readNBytes(lengthAndType >>> 8);
+        if (stream == 5) {
+          assertThat(lengthAndType & 0xff).isEqualTo(RST_STREAM);
+          assertThat(ByteBuffer.wrap(payload).getInt()).isEqualTo(REFUSED_STREAM);
+          return;
+        }
       }
     }
   }
