@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
           + " and ask.",
       "That needs no cluster and no network. The first time, making the page takes some 15 s.",
       "With a recording it replays real nodes. With --endpoints, and only then, it asks a cluster"
-          + " and shows it live."
+          + " and shows it live. To show their messages, start the members with"
+          + " --enable-events (balsa node) or --balsa-enable-events (balsa etcd)."
     },
     footer = {
       "",
@@ -137,6 +138,9 @@ final class PageCommand implements Callable<Integer> {
                 + " is shown as the others see it.");
       }
     }
+    out.println(
+        "Messages appear only for members on this machine that run with"
+            + " --enable-events (balsa node) or --balsa-enable-events (balsa etcd).");
     ClusterEvents events =
         ClusterEvents.follow(
             Recording.head(null, found.voters()), found.voters(), kept, endpoints::impatientClient);

@@ -14,6 +14,7 @@ import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.net.Security;
 import dev.balsa.server.ServerSettings;
+import dev.balsa.server.ServiceSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberProcess;
@@ -156,7 +157,7 @@ public final class LabNode implements AutoCloseable {
             node,
             events,
             layout.client(node),
-            ServerSettings.STANDARD,
+            ServerSettings.STANDARD.with(ServiceSettings.Events.UNGATED),
             new Security.LoopbackOnly());
     Balsa member = process.member();
     balsa = member;

@@ -15,10 +15,12 @@ import dev.balsa.server.http.FairQuota;
 import dev.balsa.server.http.OpenFiles;
 import dev.balsa.server.http.WorkerPool;
 import dev.balsa.server.rpc.RequestFields;
+import dev.balsa.server.rpc.RpcMethod;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>POST /v3/…: the same methods as JSON, in the shapes of etcd's gateway
  *   <li>GET /health, /version, /balsa/status
- *   <li>GET /events, for this machine only: the events of the node, one JSON object to a line;
- *       {@code ?after=} a sequence number, {@code ?heartbeats=true}
+ *   <li>GET /events, if enabled, for this machine only: the events of the node, one JSON object to
+ *       a line; {@code ?after=} a sequence number, {@code ?heartbeats=true}
  * </ul>
  *
  * <p>Requests are linearizable unless they ask for {@code serializable}; such an answer says in
@@ -52,9 +54,12 @@ public final class BalsaServer implements AutoCloseable {
   private final List<HttpPort> metricsPorts = new CopyOnWriteArrayList<>();
   private final List<Certificates> certificates = new CopyOnWriteArrayList<>();
   private final EtcdServices services;
+  private final JsonLimits json;
   private final Router router;
+
   private final FairQuota bodies;
   private final GrpcServer grpc;
+  private volatile boolean requiresCertificates;
 
   private BalsaServer(ServedMember member, ServerSettings settings, LongSupplier nanoClock) {
     long id = member.identity().memberId();
@@ -69,9 +74,8 @@ public final class BalsaServer implements AutoCloseable {
     this.services = new EtcdServices(member, settings, workers, clientLimits, certificates);
     this.bodies = bodies(settings);
     RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());
-    JsonLimits json =
-        new JsonLimits(settings.requests().jsonDepthMax(), fields, bodies, clientLimits);
-    this.router = new Router(member, settings, workers, services, json);
+    this.json = new JsonLimits(settings.requests().jsonDepthMax(), fields, bodies, clientLimits);
+    this.router = router(Router.Scope.ALL);
     this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
     this.port =
         new HttpPort(settings.threads(), "balsa-" + id + "-client", connections(id, settings));
@@ -129,13 +133,60 @@ public final class BalsaServer implements AutoCloseable {
    * @return where it listens
    */
   public InetSocketAddress listen(InetSocketAddress address, Security security) {
+    requiresCertificates |= requiresCertificate(security);
+    return listen(address, security, router, grpc);
+  }
+
+  /**
+   * Listens on an address that serves only etcd's HTTP paths: health checks, metrics, the version
+   * and the JSON gateway. The gateway is omitted if it would bypass the client certificates that an
+   * earlier listener requires. Arguments and errors are those of {@link #listen}.
+   *
+   * @return the bound address
+   */
+  public InetSocketAddress listenForHttp(InetSocketAddress address, Security security) {
+    boolean bypasses = requiresCertificates && !requiresCertificate(security);
+    InetSocketAddress bound =
+        listen(
+            address, security, router(bypasses ? Router.Scope.PROBES : Router.Scope.GATEWAY), null);
+    if (bypasses && settings.services().gateway()) {
+      LOG.log(
+          Level.WARNING,
+          "port "
+              + bound.getPort()
+              + " does not serve the JSON gateway, because clients must present a certificate;"
+              + " use an https URL for it");
+    }
+    return bound;
+  }
+
+  private InetSocketAddress listen(
+      InetSocketAddress address, Security security, Router paths, @Nullable GrpcServer rpc) {
     security.check(address, "clients");
     Certificates loaded = certificates(security);
     AllowedHosts hosts = AllowedHosts.of(address, security, settings.services().hosts());
     return port.listen(
         address,
         new HttpPipeline(
-            settings, port.connections(), router, clientLimits, hosts, loaded, bodies, grpc));
+            settings, port.connections(), paths, clientLimits, hosts, loaded, bodies, rpc));
+  }
+
+  private static boolean requiresCertificate(Security security) {
+    return security instanceof Security.Tls tls && tls.files().trusted() != null;
+  }
+
+  private Router router(Router.Scope scope) {
+    return new Router(scope, member, settings, workers, services, json);
+  }
+
+  /** Returns the gRPC methods. */
+  List<RpcMethod> methods() {
+    return services.methods().methods();
+  }
+
+  /** Returns the HTTP paths of the client port, each with its method. */
+  Map<String, String> paths() {
+    return router.routes();
   }
 
   private static FairQuota bodies(ServerSettings settings) {
@@ -215,7 +266,7 @@ public final class BalsaServer implements AutoCloseable {
     HttpPort opened =
         new HttpPort(1, "balsa-" + member.identity().memberId() + "-metrics", connections);
     metricsPorts.add(opened);
-    Router pages = new Router(member, small, services.metrics());
+    Router pages = router(Router.Scope.METRICS);
     return opened.listen(
         address,
         new HttpPipeline(
@@ -239,6 +290,11 @@ public final class BalsaServer implements AutoCloseable {
     return port.connections().count();
   }
 
+  /** Rejects new requests and ends streams, but keeps the connections. Idempotent. */
+  void stopServing() {
+    services.close();
+  }
+
   /**
    * Stops listening, ends streams with "server stopped", lets other gRPC calls finish and closes
    * every connection; waits for that, a few seconds at most.
@@ -246,7 +302,7 @@ public final class BalsaServer implements AutoCloseable {
   @Override
   public void close() {
     port.stopListening();
-    services.close();
+    stopServing();
     grpc.close();
     port.close();
     metricsPorts.forEach(HttpPort::close);

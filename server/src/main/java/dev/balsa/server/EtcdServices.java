@@ -29,6 +29,7 @@ final class EtcdServices implements AutoCloseable {
   private final MethodTable methods = new MethodTable();
   private final List<Runnable> closers = new ArrayList<>();
   private final MetricsService metrics;
+  final CallGate gate;
   final AuthGate authGate;
   final WatchService watches;
 
@@ -39,7 +40,7 @@ final class EtcdServices implements AutoCloseable {
       ClientLimits clientLimits,
       List<Certificates> certificates) {
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().timesCalls());
-    CallGate gate = new CallGate(member);
+    gate = new CallGate(member);
     methods.intercept(gate);
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.replica());
@@ -64,6 +65,7 @@ final class EtcdServices implements AutoCloseable {
             member.identity().memberId(), store, settings.services().auth(), clientLimits);
     auth.addTo(methods);
     closers.add(auth::close);
+    gate.awaitLoaded();
   }
 
   MetricsService metrics() {

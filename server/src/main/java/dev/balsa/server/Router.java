@@ -1,15 +1,14 @@
 package dev.balsa.server;
 
 import dev.balsa.kv.auth.Access;
-import dev.balsa.server.auth.AuthGate;
-import dev.balsa.server.events.EventHub;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.server.gateway.GatewayPaths;
 import dev.balsa.server.gateway.JsonCall;
 import dev.balsa.server.gateway.JsonLimits;
 import dev.balsa.server.http.HttpExchange;
 import dev.balsa.server.http.Reply;
 import dev.balsa.server.http.WorkerPool;
-import dev.balsa.server.metrics.MetricsService;
+import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.services.EventStream;
@@ -22,95 +21,152 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
-/** Chooses the handler for a path. */
+/**
+ * Chooses the handler for a path. Every path is behind the {@link CallGate} and names its {@link
+ * Guard}.
+ */
 public final class Router {
+
+  /** The paths that a listener serves. Each value includes those of the values before it. */
+  enum Scope {
+    /** Health checks and metrics. */
+    METRICS,
+    /** Also the version. */
+    PROBES,
+    /** Also the JSON gateway, if it is enabled. */
+    GATEWAY,
+    /** Also Balsa's own paths. */
+    ALL
+  }
+
+  /** Who may request a path while authentication is enabled. */
+  private enum Guard {
+    ANYONE,
+    /** Also anyone on this machine: a login needs a leader, and operators ask why there is none. */
+    USER,
+    ROOT,
+    /** Checked against the cluster's latest state, because the store does not check the change. */
+    LATEST_ROOT
+  }
+
   /**
    * The handler of a path.
    *
    * @param methods the methods, as in the header {@code Allow}
    */
-  private record Page(String methods, Answering answering) {
+  private record Page(String methods, Consumer<HttpExchange> handler) {
     boolean takes(String method) {
       return List.of(methods.split(", ")).contains(method);
     }
   }
 
-  private interface Answering {
-    void answer(HttpExchange exchange);
-  }
+  private static final String GET = "GET, HEAD";
+  private static final String POST = "POST";
+  private static final ApiError EVENTS_DISABLED =
+      ApiError.of(
+          ApiError.NOT_FOUND,
+          "balsa: /events is disabled; start 'balsa node' with --enable-events,"
+              + " or 'balsa etcd' with --balsa-enable-events");
 
   private final Map<String, Page> pages = new HashMap<>();
-  private final EventHub events;
-  private final int eventStreamsMax;
+  private final ServedMember member;
+  private final ServerSettings settings;
+  private final EtcdServices services;
   private final AtomicInteger eventStreams = new AtomicInteger();
 
-  /** Answers health checks and shows metrics, and nothing else. */
-  Router(ServedMember member, ServerSettings settings, MetricsService metrics) {
-    this.events = member.events();
-    this.eventStreamsMax = settings.connections().eventStreamsMax();
-    new HealthService(member, settings)
-        .pages()
-        .forEach((path, page) -> pages.put(path, new Page("GET, HEAD", page::accept)));
-    pages.put("/metrics", new Page("GET, HEAD", metrics::metrics));
-  }
-
-  /** Answers everything. */
   Router(
+      Scope scope,
       ServedMember member,
       ServerSettings settings,
       WorkerPool workers,
       EtcdServices services,
       JsonLimits json) {
-    this(member, settings, services.metrics());
-    MethodTable methods = services.methods();
-    AuthGate auth = services.authGate;
-
+    this.member = member;
+    this.settings = settings;
+    this.services = services;
+    new HealthService(member, settings)
+        .pages()
+        .forEach((path, page) -> add(path, GET, Guard.ANYONE, page));
+    add("/metrics", GET, Guard.ANYONE, services.metrics()::metrics);
     StatusService status = new StatusService(member, services.watches);
-
-    for (RpcMethod method :
-        settings.services().gateway() ? methods.methods() : List.<RpcMethod>of()) {
-      Page page =
-          new Page(
-              "POST", exchange -> new JsonCall(method, exchange, workers, json).start(methods));
-      GatewayPaths.of(method.name()).forEach(path -> pages.put(path, page));
+    if (scope.compareTo(Scope.PROBES) >= 0) {
+      add("/version", GET, Guard.ANYONE, status::version);
     }
-    MemberService members = new MemberService(member);
-    pages.put("/balsa/members", new Page("GET, HEAD", members::list));
-    pages.put("/balsa/members/add", new Page("POST", members::add));
-    pages.put("/balsa/members/promote", new Page("POST", members::promote));
-    pages.put("/balsa/members/remove", new Page("POST", members::remove));
-    pages.put("/balsa/members/replace", new Page("POST", members::replace));
-    pages.put("/balsa/members/move", new Page("POST", members::move));
-    pages.put("/balsa/snapshot", new Page("POST", members::snapshot));
-    pages.put("/balsa/transfer", new Page("POST", members::transfer));
-    pages.put("/balsa/explain", new Page("GET, HEAD", status::explain));
-    pages.put("/version", new Page("GET, HEAD", status::version));
-    pages.put("/balsa/status", new Page("GET, HEAD", status::balsa));
-    pages.put("/events", new Page("GET", this::stream));
-    pages.replaceAll((path, page) ->
-        path.startsWith("/balsa/") || path.equals("/events") ? guarded(path, page, auth) : page);
+    if (scope.compareTo(Scope.GATEWAY) >= 0 && settings.services().gateway()) {
+      addGateway(workers, json);
+    }
+    if (scope == Scope.ALL) {
+      addBalsaPaths(status);
+    }
   }
 
-  /** Balsa's own paths need the role root, except those that describe the member. */
-  private static Page guarded(String path, Page page, AuthGate auth) {
-    boolean describes = List.of("/balsa/status", "/balsa/explain", "/balsa/members").contains(path);
-    boolean changesCluster = path.startsWith("/balsa/members/") || path.equals("/balsa/transfer");
-    return new Page(
-        page.methods(),
-        exchange -> {
-          // A login needs a leader, and an operator must be able to ask why there is none.
-          if (describes && isLocal(exchange)) {
-            page.answering().answer(exchange);
-          } else {
-            auth.guard(
-                exchange,
-                describes ? Access::checkLogin : Access::checkRoot,
-                changesCluster,
-                () -> page.answering().answer(exchange));
-          }
-        });
+  /** The method table applies both gates to these calls, as it does for gRPC. */
+  private void addGateway(WorkerPool workers, JsonLimits json) {
+    MethodTable methods = services.methods();
+    for (RpcMethod method : methods.methods()) {
+      Page page =
+          new Page(POST, exchange -> new JsonCall(method, exchange, workers, json).start(methods));
+      GatewayPaths.of(method.name()).forEach(path -> pages.put(path, page));
+    }
+  }
+
+  private void addBalsaPaths(StatusService status) {
+    MemberService members = new MemberService(member);
+    add("/balsa/status", GET, Guard.USER, status::balsa);
+    add("/balsa/explain", GET, Guard.USER, status::explain);
+    add("/balsa/members", GET, Guard.USER, members::list);
+    add("/balsa/members/add", POST, Guard.LATEST_ROOT, members::add);
+    add("/balsa/members/promote", POST, Guard.LATEST_ROOT, members::promote);
+    add("/balsa/members/remove", POST, Guard.LATEST_ROOT, members::remove);
+    add("/balsa/members/replace", POST, Guard.LATEST_ROOT, members::replace);
+    add("/balsa/members/move", POST, Guard.LATEST_ROOT, members::move);
+    add("/balsa/transfer", POST, Guard.LATEST_ROOT, members::transfer);
+    add("/balsa/snapshot", POST, Guard.ROOT, members::snapshot);
+    Consumer<HttpExchange> events =
+        exchange ->
+            services.authGate.guard(
+                exchange, Access::checkRoot, false, admitted -> stream(exchange, admitted));
+    pages.put(
+        "/events",
+        new Page(
+            "GET",
+            switch (settings.services().events()) {
+              case DISABLED -> exchange -> exchange.answer(EVENTS_DISABLED);
+              case ENABLED -> gated("/events", events);
+              case UNGATED -> events;
+            }));
+  }
+
+  private void add(String path, String methods, Guard guard, Consumer<HttpExchange> handler) {
+    pages.put(
+        path, new Page(methods, gated(path, exchange -> authorize(exchange, guard, handler))));
+  }
+
+  private Consumer<HttpExchange> gated(String path, Consumer<HttpExchange> handler) {
+    return exchange -> services.gate.admit(path, exchange, () -> handler.accept(exchange));
+  }
+
+  private void authorize(HttpExchange exchange, Guard guard, Consumer<HttpExchange> handler) {
+    if (guard == Guard.ANYONE || (guard == Guard.USER && isLocal(exchange))) {
+      handler.accept(exchange);
+    } else {
+      services.authGate.guard(
+          exchange,
+          guard == Guard.USER ? Access::checkLogin : Access::checkRoot,
+          guard == Guard.LATEST_ROOT,
+          admitted -> handler.accept(exchange));
+    }
+  }
+
+  /** Returns every path, with the first HTTP method that it accepts. */
+  Map<String, String> routes() {
+    Map<String, String> routes = new TreeMap<>();
+    pages.forEach((path, page) -> routes.put(path, page.methods().split(", ", -1)[0]));
+    return routes;
   }
 
   /**
@@ -139,11 +195,11 @@ public final class Router {
               .with(HttpResponseStatus.METHOD_NOT_ALLOWED)
               .with("Allow", page.methods()));
     } else {
-      page.answering().answer(exchange);
+      page.handler().accept(exchange);
     }
   }
 
-  private void stream(HttpExchange exchange) {
+  private void stream(HttpExchange exchange, Caller reader) {
     String after = exchange.asked().query().getOrDefault("after", "0");
     if (!after.matches("\\d{1,18}")) {
       exchange.answer(
@@ -155,6 +211,7 @@ public final class Router {
           ApiError.of(ApiError.PERMISSION_DENIED, "balsa: /events is for this machine only"));
       return;
     }
+    int eventStreamsMax = settings.connections().eventStreamsMax();
     if (eventStreams.incrementAndGet() > eventStreamsMax) {
       eventStreams.decrementAndGet();
       exchange.answer(
@@ -166,7 +223,12 @@ public final class Router {
     boolean withHeartbeats = "true".equals(exchange.asked().query().get("heartbeats"));
     ChannelHandlerContext context = exchange.takeOver();
     EventStream.start(
-        context, events, Long.parseLong(after), withHeartbeats, eventStreams::decrementAndGet);
+        context,
+        member.events(),
+        Long.parseLong(after),
+        withHeartbeats,
+        () -> new Access(member.store().view(), reader).refusal(Access::checkRoot) == null,
+        eventStreams::decrementAndGet);
   }
 
   private static boolean isLocal(HttpExchange exchange) {

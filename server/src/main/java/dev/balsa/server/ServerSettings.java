@@ -153,7 +153,8 @@ public record ServerSettings(
             false,
             WatchSettings.forHeap(heapBytes),
             AuthSettings.STANDARD,
-            Set.of()));
+            Set.of(),
+            ServiceSettings.Events.DISABLED));
   }
 
   /** The same settings with other limits on requests. */
@@ -187,6 +188,11 @@ public record ServerSettings(
   /** The same settings with names under which clients may ask. */
   public ServerSettings withHosts(Set<String> newHosts) {
     return with(services.with(services.watches(), services.auth(), newHosts));
+  }
+
+  /** Returns a copy that serves {@code /events} as given. */
+  public ServerSettings with(ServiceSettings.Events newEvents) {
+    return with(services.with(newEvents));
   }
 
   /** The same settings with another offer. */

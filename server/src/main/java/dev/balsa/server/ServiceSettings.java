@@ -19,6 +19,7 @@ import java.util.Set;
  * @param hosts names under which clients may ask this port, besides {@code localhost} and
  *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
  *     speaks TLS, and none where it is not; see docs/security.md
+ * @param events whether {@code /events} is served; disabled by default
  */
 public record ServiceSettings(
     int learnersMax,
@@ -27,7 +28,21 @@ public record ServiceSettings(
     boolean timesCalls,
     WatchSettings watches,
     AuthSettings auth,
-    Set<String> hosts) {
+    Set<String> hosts,
+    Events events) {
+
+  /** Whether {@code GET /events}, which shows log entries, is served to the local machine. */
+  public enum Events {
+    /** The path is not served. */
+    DISABLED,
+    /** The path is served once the member has loaded its state. */
+    ENABLED,
+    /**
+     * The path is also served before the member knows whether authentication is enabled. For the
+     * lab, which shows members without a leader and copies their logs to text files anyway.
+     */
+    UNGATED
+  }
 
   /** Checks the range. */
   public ServiceSettings {
@@ -43,6 +58,11 @@ public record ServiceSettings(
 
   ServiceSettings with(WatchSettings newWatches, AuthSettings newAuth, Set<String> newHosts) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, timesCalls, newWatches, newAuth, newHosts);
+        learnersMax, gateway, origins, timesCalls, newWatches, newAuth, newHosts, events);
+  }
+
+  ServiceSettings with(Events newEvents) {
+    return new ServiceSettings(
+        learnersMax, gateway, origins, timesCalls, watches, auth, hosts, newEvents);
   }
 }

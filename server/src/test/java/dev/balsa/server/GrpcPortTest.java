@@ -263,6 +263,9 @@ class GrpcPortTest {
         assertThatThrownBy(read::get).hasMessageStartingWith("UNAVAILABLE");
 
         port.put("late", 1);
+        assertThatThrownBy(read::get).hasMessageStartingWith("UNAVAILABLE");
+
+        port.replica.newcomer = false;
         assertThat(read.get().getCount()).isEqualTo(2);
       }
     }

@@ -45,6 +45,7 @@ public final class TestSettings {
             base.rates(),
             new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0, HEAP_BYTES / 8192),
             base.services())
+        .with(ServiceSettings.Events.ENABLED)
         .with(
             new WatchSettings(
                 watches.progressIntervalMillis(),

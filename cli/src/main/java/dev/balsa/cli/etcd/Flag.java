@@ -9,7 +9,8 @@ enum Flag {
   DATA_DIR("DIR", "", "Where it keeps its data (default: NAME.etcd)."),
   CONFIG_FILE("FILE", "", "YAML or JSON, in the place of all flags and variables."),
   LISTEN_CLIENT_URLS("URLS", "http://localhost:2379", "Where it listens for clients."),
-  LISTEN_CLIENT_HTTP_URLS("URLS", "", "Further such URLs."),
+  LISTEN_CLIENT_HTTP_URLS(
+      "URLS", "", "Where it serves only HTTP: health, metrics and the gateway."),
   ADVERTISE_CLIENT_URLS("URLS", "", "Where clients reach it (default: where it listens)."),
   LISTEN_PEER_URLS("URLS", "http://localhost:2380", "Where it listens for other members."),
   INITIAL_ADVERTISE_PEER_URLS("URLS", "http://localhost:2380", "Where they reach it."),
@@ -31,6 +32,7 @@ enum Flag {
   AUTO_COMPACTION_RETENTION(
       "AMOUNT", "0", "History to keep: a time, hours, or revisions; 0 for all."),
   BALSA_KEEP_HISTORY("", "", "At the quota, refuse writes and do not compact old revisions."),
+  BALSA_ENABLE_EVENTS("", "", "Serve /events, which shows log entries, to this machine."),
   WATCH_PROGRESS_NOTIFY_INTERVAL("TIME", "10m", "Time between progress notices of idle watches."),
   CERT_FILE("FILE", "", "The certificate shown to clients."),
   KEY_FILE("FILE", "", "Its key."),

@@ -126,6 +126,9 @@ final class FlagSettings {
         flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"),
         watches(flags),
         AuthFlags.settings(flags),
-        Set.copyOf(flags.list(Flag.HOST_WHITELIST)));
+        Set.copyOf(flags.list(Flag.HOST_WHITELIST)),
+        flags.isOn(Flag.BALSA_ENABLE_EVENTS)
+            ? ServiceSettings.Events.ENABLED
+            : ServiceSettings.Events.DISABLED);
   }
 }

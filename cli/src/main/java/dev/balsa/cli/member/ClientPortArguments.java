@@ -1,6 +1,7 @@
 package dev.balsa.cli.member;
 
 import dev.balsa.Member;
+import dev.balsa.server.ServiceSettings;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,15 @@ final class ClientPortArguments {
           "Where to answer /livez, /readyz, /health and /metrics, too, without a certificate"
               + " (default: nowhere).")
   private List<String> metrics = List.of();
+
+  @Option(
+      names = "--enable-events",
+      description = "Serve /events, which shows log entries, to this machine; for 'balsa page'.")
+  private boolean events;
+
+  ServiceSettings.Events events() {
+    return events ? ServiceSettings.Events.ENABLED : ServiceSettings.Events.DISABLED;
+  }
 
   Set<String> hosts() {
     return hosts;

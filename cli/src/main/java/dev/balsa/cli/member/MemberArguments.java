@@ -156,6 +156,7 @@ public final class MemberArguments {
             memberSettings.store().commandBytesMax(),
             memberSettings.node().timeouts().requestTimeoutMillis())
         .with(rates.limits())
+        .with(clientPort.events())
         .withHosts(clientPort.hosts());
   }
 

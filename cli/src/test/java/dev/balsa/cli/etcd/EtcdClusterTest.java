@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.Run;
+import dev.balsa.etcd.health.HealthCheckRequest;
+import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.rpc.Member;
 import dev.balsa.etcd.rpc.MemberPromoteRequest;
 import dev.balsa.etcd.rpc.MemberPromoteResponse;
@@ -203,7 +205,13 @@ class EtcdClusterTest {
           WatchRequest.newBuilder()
               .setCreateRequest(WatchCreateRequest.getDefaultInstance())
               .build());
-      assertThat(a.status().getLeader()).isZero();
+      // Health checks pass the gate, and this one follows both calls on their connection.
+      a.grpc()
+          .call(
+              "grpc.health.v1.Health/Check",
+              HealthCheckRequest.getDefaultInstance(),
+              HealthCheckResponse.getDefaultInstance(),
+              TIMEOUT);
       b.start();
       StringBuilder file = new StringBuilder();
       for (var piece = snapshot.next(TIMEOUT); piece != null; piece = snapshot.next(TIMEOUT)) {

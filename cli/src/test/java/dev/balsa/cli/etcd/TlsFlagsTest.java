@@ -11,8 +11,11 @@ import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.server.cluster.ClusterDescription;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -66,6 +69,24 @@ class TlsFlagsTest {
         .contains("same CA", "--peer-cert-allowed-cn");
     assertThat(warnings(bundle, ca, List.of("peer"))).isEmpty();
     assertThat(warnings(other, ca, List.of())).isEmpty();
+  }
+
+  @Test
+  void anHttpUrlServesNoneOfBalsasOwnPaths() throws Exception {
+    int port = Ports.reserve();
+    a.start("--listen-client-http-urls=http://127.0.0.1:" + port);
+    assertThat(status(port, "/version")).isEqualTo(200);
+    assertThat(status(port, "/balsa/members")).isEqualTo(404);
+  }
+
+  private static int status(int port, String path) throws IOException {
+    HttpURLConnection http =
+        (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    try {
+      return http.getResponseCode();
+    } finally {
+      http.disconnect();
+    }
   }
 
   private static List<String> warnings(Path clientCa, Path peerCa, List<String> peerNames)

@@ -54,7 +54,8 @@ public final class AuthGate implements Interceptor {
         settings.commonNameIsUser() ? call.commonName() : null,
         caller -> {
           call.identified(caller, rule);
-          admit(call, caller.get(), rule, MethodRules.bypassesStore(method), proceed);
+          admit(
+              call, caller.get(), rule, MethodRules.bypassesStore(method), access -> proceed.run());
         });
   }
 
@@ -62,21 +63,28 @@ public final class AuthGate implements Interceptor {
    * Lets a request for one of Balsa's own paths pass, or ends it.
    *
    * @param rule throws a {@link KvException} to refuse
-   * @param latest whether the rule must hold in the cluster's latest state. This member may be
-   *     behind; after a restart it may not even know yet that authentication is on.
+   * @param latest whether the rule must hold in the cluster's latest state; this member may be
+   *     behind
+   * @param proceed receives the caller for later checks, as by {@link Access#admitted}
    */
   public void guard(
-      HttpExchange exchange, Consumer<Access> rule, boolean latest, Runnable proceed) {
+      HttpExchange exchange, Consumer<Access> rule, boolean latest, Consumer<Caller> proceed) {
     identify(
         exchange,
         Call.withoutScheme(exchange.header("authorization")),
         null,
-        caller -> admit(exchange, caller.get(), rule, latest, proceed));
+        caller ->
+            admit(
+                exchange, caller.get(), rule, latest, access -> proceed.accept(access.admitted())));
   }
 
   private void admit(
-      Exchange exchange, Caller caller, Consumer<Access> rule, boolean latest, Runnable proceed) {
-    Consumer<Access> decide = rule.andThen(permitted -> proceed.run());
+      Exchange exchange,
+      Caller caller,
+      Consumer<Access> rule,
+      boolean latest,
+      Consumer<Access> proceed) {
+    Consumer<Access> decide = rule.andThen(proceed);
     if (latest) {
       store.latestAccess(exchange, caller, decide);
     } else {

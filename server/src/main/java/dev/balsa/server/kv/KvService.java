@@ -188,7 +188,8 @@ public final class KvService {
   private void stream(Call call, RangeRequest request, StoreView view) {
     RevisionView pairs = view.at(request.revision() > 0 ? request.revision() : view.revision());
     RangeStream stream =
-        new RangeStream(call, request, pairs, store.header(view.revision()), idleTimeoutMillis);
+        new RangeStream(
+            call, store, request, pairs, store.header(view.revision()), idleTimeoutMillis);
     call.executor().execute(() -> call.run(stream::start));
   }
 

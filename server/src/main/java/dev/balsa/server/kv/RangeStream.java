@@ -12,6 +12,7 @@ import dev.balsa.server.ApiError;
 import dev.balsa.server.ApiException;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.StoreAccess;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class RangeStream {
   static final int PIECE_BYTES = 256 << 10;
 
   private final Call call;
+  private final StoreAccess store;
   private final RangeRequest request;
   private final ResponseHeader header;
   private final long count;
@@ -41,8 +43,14 @@ final class RangeStream {
    * replaced pairs in memory.
    */
   RangeStream(
-      Call call, RangeRequest request, RevisionView view, ResponseHeader header, int stallMillis) {
+      Call call,
+      StoreAccess store,
+      RangeRequest request,
+      RevisionView view,
+      ResponseHeader header,
+      int stallMillis) {
     this.call = call;
+    this.store = store;
     this.request = request;
     this.view = view;
     this.header = header;
@@ -84,6 +92,7 @@ final class RangeStream {
     if (view == null || !call.isReady()) {
       return;
     }
+    store.checkAccess(call);
     dev.balsa.etcd.rpc.RangeResponse.Builder piece = dev.balsa.etcd.rpc.RangeResponse.newBuilder();
     pieceBytes = 0;
     view.scan(new KeyRange(next, request.keys().to()), pair -> add(pair, piece));

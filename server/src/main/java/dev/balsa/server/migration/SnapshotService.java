@@ -100,7 +100,7 @@ public final class SnapshotService {
   }
 
   /** Sends one snapshot as fast as its client reads. For the event loop of the call. */
-  private static final class Transfer {
+  private final class Transfer {
     private final Call call;
     private Iterator<SnapshotResponse> pieces;
     private boolean hasMoved;
@@ -121,6 +121,7 @@ public final class SnapshotService {
     }
 
     private void send() {
+      store.checkAccess(call);
       for (int sent = 0; sent < PIECES_PER_TURN && call.isReady() && pieces.hasNext(); sent++) {
         call.send(pieces.next());
         hasMoved = true;

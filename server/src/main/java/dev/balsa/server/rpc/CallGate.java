@@ -1,21 +1,27 @@
 package dev.balsa.server.rpc;
 
 import com.google.protobuf.Message;
-import dev.balsa.core.ConfigurationAt;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.server.ApiError;
 import dev.balsa.server.Replica;
 import dev.balsa.server.ServedMember;
+import dev.balsa.server.http.Exchange;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Refuses the calls that this member cannot serve now, and ends long calls when it no longer can:
- * it has stopped, it is a learner, or it has no leader and the client asked for one with {@code
- * hasleader}. Clients then go to another member. Safe for use by many threads.
+ * The gate in front of every gRPC method and HTTP path. Except for the routes in {@link #UNGATED},
+ * it lets no request pass before this member has loaded its state, or after the server has begun to
+ * stop. It also rejects calls that a learner does not serve and, without a leader, calls with the
+ * metadata {@code hasleader}, and it ends long calls for the same reasons. Thread-safe.
+ *
+ * <p>The state is loaded once a linearizable read has succeeded. Until then the store may lack any
+ * write, including the one that enabled authentication (decision 0047).
  */
 public final class CallGate implements Interceptor, AutoCloseable {
   private static final ApiError LEARNER =
@@ -23,33 +29,85 @@ public final class CallGate implements Interceptor, AutoCloseable {
   private static final Set<String> FOR_LEARNERS =
       Set.of("Maintenance/Status", "Maintenance/Snapshot", "Health/Check", "Health/Watch");
   private static final Set<String> WAITING = Set.of("Lock/Lock", "Election/Campaign");
-  private static final Set<String> READING_LOCALLY =
+
+  /** Routes that reveal no keys and are needed to diagnose a member that cannot load its state. */
+  private static final Set<String> UNGATED =
       Set.of(
-          "KV/Range",
-          "KV/RangeStream",
-          "KV/Txn",
-          "Watch/Watch",
-          "Maintenance/Snapshot",
-          "Maintenance/Hash",
-          "Maintenance/HashKV");
+          "Health/Check",
+          "Health/Watch",
+          "/livez",
+          "/readyz",
+          "/health",
+          "/metrics",
+          "/version",
+          "/balsa/status",
+          "/balsa/explain",
+          "/balsa/members");
 
   /** Streams end after so many election timeouts without a leader, as in etcd. */
   private static final int LEADERLESS_TIMEOUTS = 3;
 
+  private static final int RETRY_MILLIS = 100;
+
   private final Replica replica;
   private final long self;
-  private final long lastIndexAtStart;
+
   private final Set<Call> longCalls = ConcurrentHashMap.newKeySet();
   private final Set<Call> needingLeader = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean watching = new AtomicBoolean();
   private volatile boolean closed;
-  private volatile boolean replayed;
+  private volatile boolean loaded;
   private int leaderless;
 
   public CallGate(ServedMember member) {
     this.replica = member.replica();
     this.self = member.identity().memberId();
-    this.lastIndexAtStart = replica.coreStatus().lastIndex();
+  }
+
+  /**
+   * Reads in the background until a read succeeds. Otherwise a member that loses its quorum before
+   * its first request could not serve serializable reads.
+   */
+  public void awaitLoaded() {
+    if (closed || loaded || replica.status().witness()) {
+      return;
+    }
+    Executor later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    if (replica.coreStatus().leader() == HardState.NONE) {
+      later.execute(this::awaitLoaded);
+    } else {
+      read()
+          .exceptionally(failure -> {
+            later.execute(this::awaitLoaded);
+            return false;
+          });
+    }
+  }
+
+  private CompletableFuture<Boolean> read() {
+    return replica.read(() -> true).thenApply(done -> loaded = true);
+  }
+
+  /**
+   * Runs {@code proceed} once the route may be served, or ends the request with an error.
+   *
+   * @param route a method such as {@code KV/Put}, or an HTTP path
+   */
+  public void admit(String route, Exchange exchange, Runnable proceed) {
+    if (isUngated(route)) {
+      proceed.run();
+    } else if (closed) {
+      exchange.answer(ApiError.STOPPED);
+    } else if (loaded || replica.status().witness()) {
+      // A witness has no state to load, and its node rejects all reads and writes.
+      proceed.run();
+    } else {
+      exchange.when(read(), done -> admit(route, exchange, proceed));
+    }
+  }
+
+  private static boolean isUngated(String route) {
+    return UNGATED.contains(route) || route.startsWith("/livez/") || route.startsWith("/readyz/");
   }
 
   @Override
@@ -75,32 +133,9 @@ public final class CallGate implements Interceptor, AutoCloseable {
       call.answer(LEARNER);
     } else if (needsLeader && status.leader() == HardState.NONE) {
       call.answer(ApiError.NO_LEADER);
-    } else if (!hasReplayed() && READING_LOCALLY.contains(call.method().name())) {
-      call.when(
-          replica.read(() -> true),
-          read -> {
-            replayed = true;
-            proceed.run();
-          });
     } else {
-      proceed.run();
+      admit(call.method().name(), call, proceed);
     }
-  }
-
-  /**
-   * A restarted member applies its log only when a leader tells it the commit index. Until then its
-   * store lacks writes that it has acknowledged, perhaps also the one that enabled authentication.
-   * A new member passes through such states until it has applied the entry that added it.
-   */
-  private boolean hasReplayed() {
-    if (!replayed) {
-      ConfigurationAt members = replica.coreStatus().configuration();
-      if (members.configuration().isMember(self)
-          && replica.status().appliedIndex() >= Math.max(lastIndexAtStart, members.index())) {
-        replayed = true;
-      }
-    }
-    return replayed;
   }
 
   /**

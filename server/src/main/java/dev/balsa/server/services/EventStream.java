@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /** One reader of the events: lines of JSON in a chunked answer that ends when a side closes. */
 public final class EventStream {
@@ -29,18 +30,27 @@ public final class EventStream {
 
   private final Channel channel;
   private final EventCursor cursor;
+  private final BooleanSupplier permitted;
   private final AtomicBoolean rung = new AtomicBoolean();
 
-  private EventStream(Channel channel, EventHub hub, long after, boolean withHeartbeats) {
+  private EventStream(
+      Channel channel,
+      EventHub hub,
+      long after,
+      boolean withHeartbeats,
+      BooleanSupplier permitted) {
+    this.permitted = permitted;
     this.channel = channel;
     this.cursor = hub.read(after, withHeartbeats, this::ring);
   }
 
+  /** Starts a stream, which closes its connection as soon as {@code permitted} returns false. */
   public static void start(
       ChannelHandlerContext context,
       EventHub hub,
       long after,
       boolean withHeartbeats,
+      BooleanSupplier permitted,
       Runnable ended) {
     HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     head.headers()
@@ -50,7 +60,7 @@ public final class EventStream {
         .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     context.writeAndFlush(head);
     Channel channel = context.channel();
-    EventStream stream = new EventStream(channel, hub, after, withHeartbeats);
+    EventStream stream = new EventStream(channel, hub, after, withHeartbeats, permitted);
     channel
         .closeFuture()
         .addListener(closed -> {
@@ -73,6 +83,11 @@ public final class EventStream {
     rung.set(false);
     while (channel.isActive() && channel.isWritable()) {
       List<String> lines = cursor.fetch(LINES_AT_ONCE);
+      // Checked after the fetch, so that the permission is at least as recent as the lines.
+      if (!permitted.getAsBoolean()) {
+        channel.close();
+        return;
+      }
       if (lines.isEmpty()) {
         return;
       }

@@ -1,13 +1,19 @@
 package dev.balsa.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.gateway.GatewayPaths;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -173,6 +179,36 @@ final class PermissionsTest {
       root.done("KV/Put", "key:'a/1'");
       assertEquals(DENIED, text(TextClient.next(watch)));
       assertEquals(DENIED, text(TextClient.next(observer)));
+    }
+  }
+
+  @Test
+  void aRangeStreamAndASnapshotEndWhenTheirPermissionIsRevoked() throws Exception {
+    // Far more than flow control lets the server send to a client that does not read.
+    for (int i = 0; i < 24; i++) {
+      Await.result(
+          member
+              .running
+              .member
+              .raftNode()
+              .propose(
+                  Commands.encode(
+                      PutRequest.of(Bytes.utf8("a" + i), Bytes.wrap(new byte[1 << 20])),
+                      StoreLimits.STANDARD)));
+    }
+    root.done("Auth/UserGrantRole", "user:'ann' role:'root'");
+    try (var range = open(member.login("ann"), "KV/RangeStream", "key:'a' range_end:'c'");
+        var snapshot = open(member.login("ann"), "Maintenance/Snapshot", "")) {
+      root.done("Auth/UserRevokeRole", "name:'ann' role:'root'");
+      for (var stream : List.of(range, snapshot)) {
+        assertThatThrownBy(
+                () -> {
+                  while (stream.next(Await.TIMEOUT) != null) {
+                    // Skips the messages that were sent before the revocation.
+                  }
+                })
+            .hasMessageContaining(DENIED);
+      }
     }
   }
 

@@ -1,0 +1,319 @@
+package dev.balsa.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.server.auth.AuthSettings;
+import dev.balsa.server.client.GrpcClient;
+import dev.balsa.server.client.GrpcStream;
+import dev.balsa.server.gateway.GatewayPaths;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.testing.Await;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Requests every route on every kind of listener, with and without credentials, while a member
+ * starts, runs and stops. The routes come from the server's own tables, and the expectations name
+ * only the exceptions, so a new route fails here unless it is gated and requires root.
+ */
+class RoutesTest {
+  private enum Verdict {
+    /** The handler ran, although it may have rejected the arguments. */
+    SERVED,
+    ABSENT,
+    NOT_LOADED,
+    DENIED,
+    STOPPED
+  }
+
+  /** A path, or with {@code grpc} a method; a gateway path has the name of its method. */
+  private record Route(String name, @Nullable RpcMethod grpc, String verb, String path) {}
+
+  private record Listener(
+      String name, InetSocketAddress address, boolean grpc, Predicate<Route> serves) {}
+
+  private static final Set<String> DIAGNOSTICS =
+      Set.of("/balsa/status", "/balsa/explain", "/balsa/members");
+  private static final Set<String> WITHOUT_LOGIN = Set.of("Auth/Authenticate", "Auth/AuthStatus");
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final Metadata.Key<String> OUTCOME =
+      Metadata.Key.of("x-balsa-outcome", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Security PLAIN = new Security.LoopbackOnly();
+  private static final ServerSettings SETTINGS =
+      TestSettings.SERVER
+          .with(new AuthSettings(null, 300, 4, false))
+          .with(TestSettings.SERVER.rates().withRequests(0, 1))
+          .withHosts(Set.of("h"));
+
+  @TempDir Path folder;
+  private final Served served = new Served(SETTINGS);
+  private final TextClient setup = new TextClient(served.address(), null, null);
+  private final List<Route> routes = new ArrayList<>();
+  private final List<BalsaServer> servers = new ArrayList<>();
+
+  @BeforeEach
+  void listRoutes() {
+    Map<String, String> methodsByPath = new HashMap<>();
+    for (RpcMethod method : served.server().methods()) {
+      routes.add(new Route(method.name(), method, "", ""));
+      GatewayPaths.of(method.name()).forEach(path -> methodsByPath.put(path, method.name()));
+    }
+    served
+        .server()
+        .paths()
+        .forEach((path, verb) ->
+            routes.add(new Route(methodsByPath.getOrDefault(path, path), null, verb, path)));
+    routes.sort(Comparator.comparing(Route::name));
+    assertThat(routes).extracting(Route::name).contains("KV/Put", "/events", "/livez");
+    setup.done("KV/Put", "key:'election/1' value:'secret'");
+  }
+
+  @AfterEach
+  void stop() {
+    setup.close();
+    servers.forEach(BalsaServer::close);
+    served.close();
+  }
+
+  @Test
+  void everyRouteOnEveryListenerWhileAMemberStartsRunsAndStops() throws IOException {
+    // The store is from before authentication was enabled, and the member cannot catch up yet.
+    served.replica.newcomer = true;
+    BalsaServer server = start(SETTINGS, PLAIN);
+    List<Listener> listeners =
+        List.of(
+            new Listener("client", server.boundAddress(), true, route -> true),
+            new Listener(
+                "http",
+                server.listenForHttp(ANY_PORT, PLAIN),
+                false,
+                route -> isProbe(route) || route.path().startsWith("/v3")),
+            new Listener(
+                "metrics",
+                server.listenForMetrics(ANY_PORT),
+                false,
+                route -> isProbe(route) && !route.name().equals("/version")));
+    for (String token : List.of("", "forged")) {
+      expect(listeners, token, route -> isUngated(route) ? Verdict.SERVED : Verdict.NOT_LOADED);
+    }
+
+    served.replica.newcomer = false;
+    expect(listeners, "", route -> Verdict.SERVED);
+
+    String root = enableAuthentication();
+    for (String token : List.of("", "forged")) {
+      expect(
+          listeners,
+          token,
+          route ->
+              isUngated(route) || WITHOUT_LOGIN.contains(route.name())
+                  ? Verdict.SERVED
+                  : Verdict.DENIED);
+    }
+    expect(listeners, root, route -> Verdict.SERVED);
+
+    // Connections stay open for a while after this first step of close().
+    server.stopServing();
+    for (String token : List.of("", root)) {
+      expect(
+          listeners,
+          token,
+          route -> isUngated(route) && route.grpc() == null ? Verdict.SERVED : Verdict.STOPPED);
+    }
+  }
+
+  @Test
+  void aPlainHttpListenerBesideMutualTlsServesOnlyProbes() throws IOException {
+    TrialAuthority authority =
+        TrialAuthority.create(
+            "ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
+    Path ca = folder.resolve("ca.crt");
+    authority.write(ca);
+    authority.issue("server", "", List.of("127.0.0.1")).write(folder, "server");
+    BalsaServer server =
+        start(
+            SETTINGS,
+            new Security.Tls(
+                TlsFiles.of(folder.resolve("server.crt"), folder.resolve("server.key"), ca)));
+
+    expect(
+        List.of(
+            new Listener(
+                "probes", server.listenForHttp(ANY_PORT, PLAIN), false, RoutesTest::isProbe)),
+        "",
+        route -> Verdict.SERVED);
+  }
+
+  @Test
+  void eventsAreDisabledByDefault() {
+    BalsaServer server = start(ServerSettings.STANDARD.withHosts(Set.of("h")), PLAIN);
+    assertThat(http(server.boundAddress(), "", "GET", "/events", ""))
+        .startsWith("404")
+        .contains("--enable-events");
+  }
+
+  @Test
+  void anEventStreamEndsWhenAuthenticationIsEnabled() {
+    try (RawHttp stream = served.connect()) {
+      stream.send(RawHttp.request("GET", "/events", ""));
+      assertThat(stream.receive().status()).isEqualTo(200);
+      enableAuthentication();
+      Served.lead(served.events, 4);
+      assertThat(stream.isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void aMemberLoadsItsStateWithoutARequestAndThenServesLocalReadsAlone() {
+    BalsaServer server = start(SETTINGS, PLAIN);
+    served.replica.newcomer = true;
+    try (TextClient client = new TextClient(server.boundAddress(), null, null)) {
+      client.done("KV/Range", "key:'a' serializable:true");
+    }
+  }
+
+  private BalsaServer start(ServerSettings settings, Security security) {
+    servers.add(BalsaServer.start(ANY_PORT, served.member(), settings, security));
+    return servers.getLast();
+  }
+
+  private String enableAuthentication() {
+    setup.done("Auth/UserAdd", "name:'root' password:'p'");
+    setup.done("Auth/RoleAdd", "name:'root'");
+    setup.done("Auth/UserGrantRole", "user:'root' role:'root'");
+    setup.done("Auth/AuthEnable", "");
+    return setup.done("Auth/Authenticate", "name:'root' password:'p'").get("token");
+  }
+
+  private static boolean isProbe(Route route) {
+    return route.name().matches("/(health|metrics|version|(livez|readyz)(/[a-z_]+)?)");
+  }
+
+  /** The diagnostic paths need no login because the test runs on the member's machine. */
+  private static boolean isUngated(Route route) {
+    return isProbe(route)
+        || route.name().startsWith("Health/")
+        || DIAGNOSTICS.contains(route.name());
+  }
+
+  private void expect(List<Listener> listeners, String token, Function<Route, Verdict> ifServed)
+      throws IOException {
+    Map<String, String> wrong = new TreeMap<>();
+    for (Listener listener : listeners) {
+      try (GrpcClient client = new GrpcClient(listener.address(), null)) {
+        client.header("token", token);
+        for (Route route : routes) {
+          boolean present = route.grpc() == null ? listener.serves().test(route) : listener.grpc();
+          Verdict expected = present ? ifServed.apply(route) : Verdict.ABSENT;
+          if (expected == Verdict.SERVED
+              && route.name().equals("Auth/AuthDisable")
+              && !token.isEmpty()) {
+            // Success would change the verdicts of the remaining routes.
+            continue;
+          }
+          String response =
+              route.grpc() == null
+                  ? http(listener.address(), token, route.verb(), route.path(), json(route))
+                  : grpc(client, route.grpc());
+          if (verdict(route, response) != expected) {
+            wrong.put(
+                listener.name() + " " + route.name() + " " + route.path(),
+                "not " + expected + ": " + response);
+          }
+        }
+      }
+    }
+    assertThat(wrong).as("with token '%s'", token).isEmpty();
+  }
+
+  private static Verdict verdict(Route route, String response) {
+    if (response.contains("nothing is at") || response.startsWith("no gRPC")) {
+      return Verdict.ABSENT;
+    } else if (response.matches("(?s).*etcdserver: (no leader|request timed out).*")
+        && !isProbe(route)) {
+      return Verdict.NOT_LOADED;
+    } else if (response.contains("etcdserver: server stopped")) {
+      return Verdict.STOPPED;
+    }
+    return response.matches("(?s).*(user name is empty|invalid auth token|permission denied).*")
+        ? Verdict.DENIED
+        : Verdict.SERVED;
+  }
+
+  /** Returns a request that reaches the permission check and gets a response immediately. */
+  private static String request(String method) {
+    return switch (method) {
+      case "KV/Range", "KV/RangeStream", "KV/Put", "KV/DeleteRange", "Lock/Unlock" -> "key:'a'";
+      case "Watch/Watch" -> "create_request{key:'a'}";
+      case "Lock/Lock", "Election/Campaign" -> "name:'a' lease:404";
+      case "Auth/UserAdd" -> "name:'a'";
+      case "Election/Observe" -> "name:'election'";
+      default -> "";
+    };
+  }
+
+  private static String json(Route route) throws IOException {
+    String text = request(route.name());
+    return text.isEmpty()
+        ? "{}"
+        : JsonFormat.printer().print(TextClient.request(route.name(), text));
+  }
+
+  private static String grpc(GrpcClient client, RpcMethod method) {
+    var descriptor = method.descriptor();
+    String text = request(method.name());
+    try (GrpcStream<Message> stream =
+        client.open(
+            descriptor.getService().getFullName() + "/" + descriptor.getName(),
+            DynamicMessage.getDefaultInstance(descriptor.getOutputType()))) {
+      stream.send(text.isEmpty() ? method.prototype() : TextClient.request(method.name(), text));
+      if (!descriptor.isClientStreaming()) {
+        stream.halfClose();
+      }
+      return String.valueOf(stream.next(Await.TIMEOUT));
+    } catch (StatusRuntimeException e) {
+      // Every error of the server has this trailer; errors of the transport do not.
+      boolean fromServer = e.getTrailers() != null && e.getTrailers().containsKey(OUTCOME);
+      return (fromServer ? "" : "no gRPC: ") + e.getMessage();
+    }
+  }
+
+  /** Returns the status, and the body or the first chunk of a gateway stream. */
+  private static String http(
+      InetSocketAddress address, String token, String verb, String path, String json) {
+    try (RawHttp http = new RawHttp(address)) {
+      http.send(
+          RawHttp.request(verb, path, verb.equals("POST") ? json : "")
+              .replaceFirst("\r\n", "\r\nAuthorization: " + token + "\r\n"));
+      RawHttp.Reply reply = http.receive();
+      boolean stream = reply.headers().containsKey("transfer-encoding") && verb.equals("POST");
+      return reply.status() + " " + (stream ? http.line() + http.line() : reply.body());
+    }
+  }
+}
