@@ -512,6 +512,8 @@
       <properties>
         <tier.quick>off</tier.quick>
         <tier.system>system</tier.system>
+        <!-- These tests mostly wait for timers. -->
+        <forkCount>4</forkCount>
         <balsa.effort>ci</balsa.effort>
       </properties>
     </profile>
