@@ -30,6 +30,8 @@ public final class BalsaStartException extends RuntimeException {
     RETIRED,
     /** The data in the directory are damaged. */
     DAMAGED,
+    /** Another version of Balsa wrote the data directory. No file was changed. */
+    UNSUPPORTED_FORMAT,
     /** The data directory cannot be made, read or written. */
     DIRECTORY_UNUSABLE,
     /** Refuses to open a port to other machines without authentication. */

@@ -1,5 +1,6 @@
 package dev.balsa;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.BalsaStartException.Kind;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
@@ -44,6 +45,8 @@ public final class QuorumRecovery {
       return DirectoryLook.at(directory, Cluster.id(cluster), member);
     } catch (DataDirectoryException e) {
       throw new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
+    } catch (UnsupportedFormatException e) {
+      throw new BalsaStartException(Kind.UNSUPPORTED_FORMAT, String.valueOf(e.getMessage()), e);
     } catch (DamagedLogException e) {
       throw new BalsaStartException(Kind.DAMAGED, e.getMessage() + " (in " + directory + ")", e);
     } catch (IOException e) {

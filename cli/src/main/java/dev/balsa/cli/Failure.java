@@ -1,5 +1,6 @@
 package dev.balsa.cli;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.BalsaStartException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.backup.DamagedBackupException;
@@ -129,6 +130,8 @@ public final class Failure extends RuntimeException {
   private static Failure io(IOException io) {
     return switch (io) {
       case DamagedBackupException damaged -> make(ExitCode.DAMAGED, damaged, sentence(damaged));
+      case UnsupportedFormatException format ->
+          make(ExitCode.UNSUPPORTED_FORMAT, format, sentence(format));
       case BindException busy -> make(ExitCode.ADDRESS_BUSY, busy, sentence(busy));
       case CertificateFilesException unusable ->
           new Failure(ExitCode.USAGE, Faq.CERTIFICATES, sentence(unusable), unusable);

@@ -21,6 +21,7 @@ public enum Faq {
   ADDRESS_BUSY("a-port-is-in-use"),
   ADDRESS_UNUSABLE("an-address-cannot-be-used"),
   DAMAGED("a-log-is-damaged"),
+  UNSUPPORTED_FORMAT("the-data-has-an-unsupported-format"),
   WRONG_IDENTITY("a-data-directory-belongs-to-another-node"),
   INSECURE("a-port-would-be-open-to-strangers"),
   CERTIFICATES("certificates-cannot-be-used"),

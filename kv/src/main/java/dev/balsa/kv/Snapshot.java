@@ -1,5 +1,6 @@
 package dev.balsa.kv;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
@@ -166,12 +167,7 @@ public final class Snapshot {
     }
     int format = in.octet();
     if (format != FORMAT) {
-      throw new IOException(
-          "the snapshot of the key-value store is of format "
-              + format
-              + ", and this version reads format "
-              + FORMAT
-              + " only; nothing of it was taken over: use the version that wrote it");
+      throw new UnsupportedFormatException("the snapshot of the key-value store", format, FORMAT);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.kv;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
@@ -80,6 +81,9 @@ public final class Store implements StateMachine {
       view = after;
     } catch (MalformedBytesException malformed) {
       if (Commands.isOfAnotherFormat(entry.payload())) {
+        malformed.initCause(
+            new UnsupportedFormatException(
+                "the command", entry.payload().at(0) & 0xff, Commands.FORMAT));
         throw malformed;
       }
       // Members of this format find the same, so they go on alike.

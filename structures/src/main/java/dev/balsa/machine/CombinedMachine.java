@@ -1,5 +1,6 @@
 package dev.balsa.machine;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.Machine;
 import dev.balsa.MachineType;
 import dev.balsa.core.Bytes;
@@ -171,12 +172,8 @@ public final class CombinedMachine implements StateMachine {
       throws IOException {
     int format = in.readInt();
     if (format != FORMAT) {
-      throw new IOException(
-          "the states of the program's state machines are of format "
-              + format
-              + ", and this version reads format "
-              + FORMAT
-              + " only: use the version that wrote them");
+      throw new UnsupportedFormatException(
+          "the snapshot of the program's state machines", format, FORMAT);
     }
     for (int left = in.readInt(); left > 0; left--) {
       String name = in.readUTF();

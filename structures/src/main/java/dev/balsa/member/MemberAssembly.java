@@ -196,7 +196,7 @@ public record MemberAssembly(
       case Problem.Retired retired -> Kind.RETIRED;
       case Problem.Damaged damaged -> Kind.DAMAGED;
       case Problem.IdentityMissing missing -> Kind.DAMAGED;
-      case Problem.OtherVersion other -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
       case Problem.LogMissing missing -> Kind.DAMAGED;
       case Problem.Unfinished unfinished -> Kind.DIRECTORY_UNUSABLE;
       case Problem.Empty empty -> Kind.DIRECTORY_UNUSABLE;

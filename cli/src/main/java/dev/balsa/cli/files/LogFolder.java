@@ -1,5 +1,6 @@
 package dev.balsa.cli.files;
 
+import dev.balsa.log.directory.FileFormats;
 import dev.balsa.cli.Failure;
 import dev.balsa.cli.Faq;
 import dev.balsa.lab.LabNodeArguments;
@@ -61,6 +62,7 @@ final class LogFolder {
           "There is no folder " + directory + ". Name the data directory of a node, or --node K.",
           null);
     }
+    FileFormats.check(directory);
     LogScanner scanner = LogScanner.of(directory);
     if (scanner.verify().segments() == 0) {
       throw new Failure(

@@ -1,5 +1,7 @@
 package dev.balsa.log.backup;
 
+import dev.balsa.log.directory.FileFormats;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.directory.DataDirectory;
@@ -40,7 +42,7 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
    * so that it is at least as new as the start of the copied log.
    */
   private static final String MANIFEST = "backup.properties";
-  private static final String FORMAT = "1";
+  private static final int FORMAT = 1;
   private static final int ATTEMPTS_MAX = 10;
 
   /**
@@ -53,6 +55,7 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
    * @throws IOException if a disk fails; no backup is left then
    */
   public static LogBackup create(Path directory, Path folder, Instant now) throws IOException {
+    FileFormats.check(directory);
     if (segments(directory).isEmpty()) {
       throw new IllegalArgumentException(
           "there is no log in "
@@ -79,7 +82,8 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
   /**
    * Opens a backup and checks all its bytes.
    *
-   * @throws DamagedBackupException if it is damaged, incomplete, of another format, or no backup
+   * @throws DamagedBackupException if it is damaged, incomplete, or not a backup
+   * @throws UnsupportedFormatException if this release cannot read its format
    */
   public static LogBackup open(Path folder) throws IOException {
     if (!FileDisk.at(folder).list().contains(MANIFEST)
@@ -89,11 +93,11 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
     try (InputStream in = Files.newInputStream(folder.resolve(MANIFEST))) {
       Properties manifest = new Properties();
       manifest.load(in);
-      String format = manifest.getProperty("format", "none");
-      if (!format.equals(FORMAT)) {
-        throw new DamagedBackupException(
-            folder, "it has format " + format + ", and this version reads format " + FORMAT);
+      int format = Integer.parseInt(manifest.getProperty("format", ""));
+      if (format != FORMAT) {
+        throw new UnsupportedFormatException("the backup " + folder, format, FORMAT);
       }
+      FileFormats.check(folder);
       long id = Long.parseLong(manifest.getProperty("id", ""));
       long lastIndex = Long.parseLong(manifest.getProperty("lastIndex", ""));
       LogBackup found =

@@ -85,6 +85,7 @@ public final class DataDirectory implements AutoCloseable {
       throws DataDirectoryException {
     try {
       make(directory.toAbsolutePath());
+      FileFormats.check(directory);
       DirectoryLock lock = DirectoryLock.acquire(directory);
       boolean opened = false;
       try {

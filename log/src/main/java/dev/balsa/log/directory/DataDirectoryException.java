@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.log.UnsupportedFormatException;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -33,7 +34,7 @@ public final class DataDirectoryException extends IOException {
     record Damaged(String file, String why) implements Problem {}
 
     /** It was written by a version of the program with another format. */
-    record OtherVersion(String file, int found, int expected) implements Problem {}
+    record OtherVersion(String why) implements Problem {}
 
     /** It contains a log, but no identity. */
     record IdentityMissing(String logFile) implements Problem {}
@@ -58,11 +59,12 @@ public final class DataDirectoryException extends IOException {
   }
 
   DataDirectoryException(Path directory, IOException cause) {
-    super(
-        "Data directory " + directory + " " + text(new Problem.NotWritable(String.valueOf(cause))),
-        cause);
-    this.directory = directory;
-    this.problem = new Problem.NotWritable(String.valueOf(cause));
+    this(
+        directory,
+        cause instanceof UnsupportedFormatException
+            ? new Problem.OtherVersion(String.valueOf(cause.getMessage()))
+            : new Problem.NotWritable(String.valueOf(cause)));
+    initCause(cause);
   }
 
   /** The directory. */
@@ -105,17 +107,7 @@ public final class DataDirectoryException extends IOException {
               + damaged.why()
               + ". This member cannot prove who it was: set the directory aside and let the member"
               + " join as a new one.";
-      case Problem.OtherVersion other ->
-          "was written by "
-              + (other.found() < other.expected() ? "an older" : "a newer")
-              + " version of Balsa: "
-              + other.file()
-              + " has format "
-              + other.found()
-              + ", and this version reads format "
-              + other.expected()
-              + ". Start the member with the version that it ran with before, or let it join as a"
-              + " new one with an empty directory.";
+      case Problem.OtherVersion other -> "was not changed: " + other.why() + ".";
       case Problem.IdentityMissing missing ->
           "holds a log ("
               + missing.logFile()

@@ -61,6 +61,7 @@ public record DirectoryLook(
     if (!Files.isDirectory(directory)) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
+    FileFormats.check(directory);
     DirectoryLock.refuseIfHeld(directory);
     FileDisk disk = FileDisk.at(directory.toRealPath());
     IdentitySlot slot = IdentityFile.look(disk, directory, clusterId, memberId);

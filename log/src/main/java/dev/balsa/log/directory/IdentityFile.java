@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.Disk;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
@@ -324,7 +325,7 @@ final class IdentityFile {
     }
     if (version != IdentitySlot.VERSION) {
       throw new DataDirectoryException(
-          directory, new Problem.OtherVersion(name, version, IdentitySlot.VERSION));
+          directory, new UnsupportedFormatException(name, version, IdentitySlot.VERSION));
     }
     return IdentitySlot.decode(bytes);
   }

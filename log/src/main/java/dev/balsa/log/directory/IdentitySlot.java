@@ -38,7 +38,7 @@ record IdentitySlot(
   static final int BYTES = 4096;
   static final int VERSION = 3;
   private static final int HEADER_BYTES = 16;
-  private static final long MAGIC = 0x42414c5341494454L;
+  static final long MAGIC = 0x42414c5341494454L;
 
   IdentitySlot {
     initialVoters = List.copyOf(initialVoters);

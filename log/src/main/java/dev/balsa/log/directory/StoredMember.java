@@ -29,6 +29,7 @@ public record StoredMember(
       return null;
     }
     try {
+      FileFormats.check(directory);
       IdentitySlot slot = IdentityFile.look(FileDisk.at(directory.toRealPath()), directory);
       return slot == null
           ? null

@@ -43,8 +43,12 @@ public record SegmentHeader(
    */
   public static final int BYTES = Sectors.CONTENT_BYTES;
 
-  private static final long MAGIC = 0x42414c53414c4f47L;
-  private static final int VERSION = 3;
+  /** The first 8 bytes of a segment, in every format version. */
+  public static final long MAGIC = 0x42414c53414c4f47L;
+
+  /** The format version that this release reads and writes. */
+  public static final int VERSION = 3;
+
   private static final String SUFFIX = ".segment";
   private static final String NEW = ".new";
   private static final String SPARE = ".spare";

@@ -27,11 +27,14 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
    */
   public static final int BYTES_MIN = Sectors.SECTOR_BYTES;
 
-  private static final long MAGIC = 0x42414c5341534e50L;
-  private static final int VERSION = 3;
+  /** The first 8 bytes of a snapshot file, in every format version. */
+  public static final long MAGIC = 0x42414c5341534e50L;
+
+  /** The format version that this release writes. */
+  public static final int VERSION = 3;
 
   /** In this version all chunks but the last have the same length, and there is no table. */
-  private static final int VERSION_WITHOUT_TABLE = 2;
+  public static final int VERSION_WITHOUT_TABLE = 2;
 
   private static final int CONFIGURATION = 52;
   private static final String PREFIX = "snapshot-";

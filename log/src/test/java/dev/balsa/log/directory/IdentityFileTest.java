@@ -276,7 +276,8 @@ class IdentityFileTest {
       }
     }
     DataDirectoryException refused = (DataDirectoryException) catchThrowable(() -> open(disk));
-    assertThat(refused.problem()).isEqualTo(new Problem.OtherVersion("identity.a", version, 3));
+    assertThat(refused.problem()).isInstanceOf(Problem.OtherVersion.class);
+    assertThat(refused).hasMessageContaining("identity.a is of format " + version);
     assertThat(refused).hasMessageContaining("was written by " + which + " version of Balsa");
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.node.sessions;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.Bytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -80,12 +81,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     try {
       long format = in.readLong();
       if (format != FORMAT) {
-        throw new IOException(
-            "the snapshot of the sessions is of format "
-                + format
-                + ", and this version reads format "
-                + FORMAT
-                + " only; nothing of it was taken over: use the version that wrote it");
+        throw new UnsupportedFormatException("the snapshot of the sessions", format, FORMAT);
       }
       long nowMillis = in.readLong();
       List<Session> sessions = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.balsa.server.process;
 
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.BalsaStartException;
 import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.log.DamagedLogException;
@@ -43,6 +44,8 @@ public enum ExitCode {
   OTHER_MEMBERS(14),
   /** The data directory of a running node is not where it was any more. */
   DIRECTORY_GONE(15),
+  /** The data has a format version that this release cannot read. */
+  UNSUPPORTED_FORMAT(16),
   /** Ctrl-C. */
   INTERRUPTED(130),
   /** A member used up its memory, and Java or the system ended it. */
@@ -64,6 +67,7 @@ public enum ExitCode {
       case DIRECTORY_LOCKED -> SECOND_COPY;
       case ADDRESS_BUSY -> ADDRESS_BUSY;
       case DAMAGED -> DAMAGED;
+      case UNSUPPORTED_FORMAT -> UNSUPPORTED_FORMAT;
       case WRONG_IDENTITY -> WRONG_IDENTITY;
       case RETIRED -> RETIRED;
       case OTHER_MEMBERS -> OTHER_MEMBERS;
@@ -76,6 +80,11 @@ public enum ExitCode {
 
   /** The code for a member that ran and has stopped by itself. */
   public static ExitCode stopped(Throwable cause) {
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each instanceof UnsupportedFormatException) {
+        return UNSUPPORTED_FORMAT;
+      }
+    }
     return switch (cause) {
       case DivergedException other -> DIVERGED;
       case UncheckedIOException io when io.getCause() instanceof DamagedLogException -> DAMAGED;

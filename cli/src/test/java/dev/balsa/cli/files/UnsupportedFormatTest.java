@@ -1,0 +1,131 @@
+package dev.balsa.cli.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.balsa.Balsa;
+import dev.balsa.Cluster;
+import dev.balsa.cli.Failure;
+import dev.balsa.cli.Run;
+import dev.balsa.cli.member.InProcessMember;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.HardState;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.kv.Store;
+import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Ports;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Data that another version wrote is never treated as damaged. */
+class UnsupportedFormatTest {
+  private static final int EXIT_CODE = 16;
+
+  @TempDir Path folder;
+  private Path data;
+  private Cluster cluster;
+
+  @BeforeEach
+  void createDirectory() throws IOException {
+    data = folder.resolve("data");
+    cluster =
+        Balsa.cluster("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
+            .settings(InProcessMember.SETTINGS)
+            .directory(data)
+            .rejoining();
+    try (DataDirectory directory =
+            DataDirectory.open(data, cluster.clusterId(), 1, cluster.bootstrap());
+        SegmentedLog log = directory.openLog(cluster.memberSettings().log())) {
+      log.append(new HardState(1, 1), List.of(new Entry(1, 1, EntryKind.NO_OP, Bytes.EMPTY)));
+      log.sync();
+      try (SnapshotWriter writer =
+          log.snapshots().create(new SnapshotMeta(1, 1, new Configuration(List.of(1L, 2L))))) {
+        writer.commit();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"identity.a", "identity.b", ".segment", ".snap"})
+  void everyCommandRejectsANewerFileAndChangesNothing(String suffix) throws IOException {
+    setNewerVersion(data, suffix);
+    Map<Path, Integer> before = hashes();
+
+    Throwable thrown = catchThrowable(() -> cluster.start(1).close());
+    assertThat(thrown).hasMessageContaining(suffix + " is of format 99");
+    assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
+    assertRejected("log", "verify", data.toString());
+    assertRejected("log", "cat", data.toString());
+    assertRejected("backup", folder.resolve("backup").toString(), "--data-dir=" + data);
+    assertRejected("recover", "--id=1", "--as=other", "--yes", "--data-dir=" + data);
+    assertThat(hashes()).isEqualTo(before);
+  }
+
+  @Test
+  void aNewerBackupIsNotRestored() throws IOException {
+    Path backup = folder.resolve("backup");
+    assertThat(Run.of("backup", backup.toString(), "--data-dir=" + data).code()).isZero();
+    Path manifest = backup.resolve("backup.properties");
+    String text = Files.readString(manifest);
+    Files.writeString(manifest, text.replace("format=1", "format=99"));
+    assertRejected("restore", backup.toString(), "--data-dir=" + folder.resolve("new"));
+    Files.writeString(manifest, text);
+    setNewerVersion(backup, ".segment");
+    assertRejected("restore", backup.toString(), "--data-dir=" + folder.resolve("new"));
+  }
+
+  @Test
+  void aNewerCommandOrStoreSnapshotStopsAMemberWithTheSameExitCode() {
+    Entry command = new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("c"));
+    ByteArrayInputStream snapshot = new ByteArrayInputStream(Bytes.utf8("balsakvc").toArray());
+    assertThat(
+            List.of(
+                catchThrowable(() -> new Store().apply(command)),
+                catchThrowable(() -> new Store().restore(snapshot))))
+        .extracting(thrown -> ExitCode.stopped(new IllegalStateException(thrown)).number())
+        .containsOnly(EXIT_CODE);
+  }
+
+  private static void assertRejected(String... line) {
+    Run run = Run.of(line);
+    assertThat(run.err()).as(line[0]).contains("is of format 99", "a newer version");
+    assertThat(run.code()).isEqualTo(EXIT_CODE);
+  }
+
+  /** Leaves the checksum as it is, because another version may compute it differently. */
+  private static void setNewerVersion(Path directory, String suffix) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      Path file = files.filter(each -> each.toString().endsWith(suffix)).findFirst().orElseThrow();
+      Files.write(file, ByteBuffer.wrap(Files.readAllBytes(file)).putInt(12, 99).array());
+    }
+  }
+
+  private Map<Path, Integer> hashes() throws IOException {
+    Map<Path, Integer> hashes = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+      }
+    }
+    return hashes;
+  }
+}

@@ -1,0 +1,25 @@
+package dev.balsa.log;
+
+import java.io.IOException;
+
+/**
+ * Thrown if stored data has a format version that this release cannot read. The data is not
+ * damaged, so it must not be repaired, replaced, or moved.
+ */
+public final class UnsupportedFormatException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /**
+   * Creates an exception.
+   *
+   * @param what names the data, such as the path of a file
+   * @param found the format version of the data
+   * @param supported the format version that this release writes
+   */
+  public UnsupportedFormatException(String what, long found, long supported) {
+    super(
+        ("%s is of format %d, and this version reads format %d. It was written by %s version of"
+                + " Balsa: use the version that wrote it")
+            .formatted(what, found, supported, found < supported ? "an older" : "a newer"));
+  }
+}

@@ -1,0 +1,82 @@
+package dev.balsa.log.directory;
+
+import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.segments.SegmentHeader;
+import dev.balsa.log.snapshots.SnapshotHeader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Checks the format versions of the files in a data directory or a backup. */
+public final class FileFormats {
+  /*
+   * Every version of every file starts with 8 magic bytes and has its version at offset 12. Nothing
+   * else is read, because another version may compute its checksum differently. As a result, a
+   * corrupted version field is reported as an unsupported format. That is the safe mistake: the
+   * member stops and keeps its files.
+   */
+  private static final int VERSION_OFFSET = 12;
+  private static final int PREFIX_BYTES = VERSION_OFFSET + Integer.BYTES;
+
+  private FileFormats() {}
+
+  /**
+   * Checks the identity files, segments, and snapshots, including those of the journal and of all
+   * groups. Changes no file and takes no lock. Does nothing if the directory does not exist.
+   *
+   * @throws UnsupportedFormatException if this release cannot read one of the files
+   */
+  public static void check(Path directory) throws IOException {
+    checkFiles(directory);
+    checkFiles(directory.resolve(DataDirectory.JOURNAL));
+    Path groups = directory.resolve(DataDirectory.GROUPS);
+    if (Files.isDirectory(groups)) {
+      try (Stream<Path> folders = Files.list(groups)) {
+        for (Path folder : folders.toList()) {
+          checkFiles(folder);
+        }
+      }
+    }
+  }
+
+  private static void checkFiles(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return;
+    }
+    for (String name : FileDisk.at(folder).list()) {
+      Path file = folder.resolve(name);
+      if (IdentityFile.isSlot(name)) {
+        checkFile(file, IdentitySlot.MAGIC, IdentitySlot.VERSION, IdentitySlot.VERSION);
+      } else if (SegmentHeader.idOf(name) > 0) {
+        checkFile(file, SegmentHeader.MAGIC, SegmentHeader.VERSION, SegmentHeader.VERSION);
+      } else if (SnapshotHeader.isSnapshot(name)) {
+        checkFile(
+            file,
+            SnapshotHeader.MAGIC,
+            SnapshotHeader.VERSION_WITHOUT_TABLE,
+            SnapshotHeader.VERSION);
+      }
+    }
+  }
+
+  private static void checkFile(Path file, long magic, int oldest, int newest) throws IOException {
+    ByteBuffer prefix;
+    try (InputStream in = Files.newInputStream(file)) {
+      prefix = ByteBuffer.wrap(in.readNBytes(PREFIX_BYTES));
+    } catch (NoSuchFileException deletedByRunningMember) {
+      return;
+    }
+    if (prefix.limit() == PREFIX_BYTES && prefix.getLong(0) == magic) {
+      long version = Integer.toUnsignedLong(prefix.getInt(VERSION_OFFSET));
+      // No release writes version 0, so it is left to the checksum.
+      if (version != 0 && (version < oldest || version > newest)) {
+        throw new UnsupportedFormatException("the file " + file, version, newest);
+      }
+    }
+  }
+}
