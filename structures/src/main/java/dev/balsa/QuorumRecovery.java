@@ -1,35 +1,20 @@
 package dev.balsa;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.BalsaStartException.Kind;
-import dev.balsa.core.Configuration;
-import dev.balsa.core.Configuration.Address;
-import dev.balsa.core.Entry;
-import dev.balsa.core.HardState;
+import dev.balsa.backup.NewCluster;
 import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectoryLook;
 import dev.balsa.member.MemberAssembly;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * Another cluster, begun with one member of a cluster that has lost a majority for good. The member
  * must not run meanwhile.
  */
 public final class QuorumRecovery {
-  /*
-   * The other cluster has another name and a random bootstrap id before its only voter is written
-   * into the log. So the former members refuse it, should they be found after all, and so does any
-   * other survivor that was recovered as well. If the machine stops between the two steps, the
-   * directory belongs to the new cluster and its log may still name the old voters; then no member
-   * can lead, and the recovery is repeated.
-   *
-   * The entry has a term of its own, so no other log holds another entry at its place in that term.
-   */
   private QuorumRecovery() {}
 
   /**
@@ -62,22 +47,15 @@ public final class QuorumRecovery {
    * @param former with the directory, and this member at the address that it will have
    * @param newName a name that no cluster ever had
    * @throws BalsaStartException as {@link #look}
+   * @throws dev.balsa.backup.FormerClusterRunningException if this member and those that accept
+   *     connections are a majority
    * @throws IOException if the disk fails; then it may be done again
    */
   public static void begin(Cluster former, long member, String newName) throws IOException {
-    String address = former.member(member).address();
-    try (DataDirectory directory = MemberAssembly.openDirectory(former, member);
-        SegmentedLog log = MemberAssembly.openLog(directory, former)) {
-      long self = directory.identity().memberId();
-      long term = log.recovered().hardState().term() + 1;
-      Configuration alone =
-          new Configuration(
-              List.of(self), List.of(), List.of(), List.of(), List.of(new Address(self, address)));
-      directory.recover(Cluster.id(newName));
-      log.append(
-          new HardState(term, self),
-          List.of(Entry.of(log.recovered().lastIndex() + 1, term, alone)));
-      log.sync();
-    }
+    Cluster cluster = former.name(newName);
+    DirectoryLook data =
+        look(former.name(), NewCluster.member(cluster, member).directory(), member);
+    NewCluster.createMember(
+        new NewCluster.Survivor(former.name(), data), cluster, member, /* force= */ false);
   }
 }

@@ -1,8 +1,8 @@
 package dev.balsa.cli;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.BalsaStartException;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.DamagedBackupException;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.tls.CertificateFilesException;

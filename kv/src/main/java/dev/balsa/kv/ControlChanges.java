@@ -83,8 +83,7 @@ final class ControlChanges {
   }
 
   private RevisionResponse restore() {
-    draft.skipRevisions(RestoreRequest.REVISION_BUMP);
-    draft.control(draft.control().withAuth(before.auth().at(Long.MAX_VALUE)));
+    draft.control(draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(true));
     before.alarms().forEach(alarm -> draft.control(draft.control().withAlarm(alarm, false)));
     for (long id : before.members().keys()) {
       draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));
@@ -103,6 +102,14 @@ final class ControlChanges {
     }
     draft.control(draft.control().withQuota(request.member(), request.quotaBytes()));
     return done();
+  }
+
+  /** Completes a {@link RestoreRequest} when the first leader starts its term. */
+  void completeRestore(long term) {
+    draft.skipRevisions(RestoreRequest.revisionAfter(before.revision(), term) - before.revision());
+    long authRevision = RestoreRequest.revisionAfter(before.auth().revision(), term);
+    draft.control(
+        draft.control().withAuth(before.auth().raisedTo(authRevision)).withRestoring(false));
   }
 
   private LeaseGrantResponse grant(LeaseGrantRequest request) {

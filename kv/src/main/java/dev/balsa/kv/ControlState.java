@@ -17,14 +17,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The state of a store beside its keys and their history. Most writes leave it as it is. */
+/**
+ * The state of a store beside its keys and their history. Most writes leave it as it is.
+ *
+ * @param restoring whether a restore waits for the next term to raise the revisions
+ */
 record ControlState(
     long logTimeMillis,
     Leases leases,
     List<Alarm> alarms,
     ImmutableTreeMap<Long, MemberAttributes> members,
     AuthState auth,
-    ImmutableTreeMap<Long, Long> quotas) {
+    ImmutableTreeMap<Long, Long> quotas,
+    boolean restoring) {
   static final ControlState EMPTY =
       new ControlState(
           0,
@@ -32,14 +37,15 @@ record ControlState(
           List.of(),
           ImmutableTreeMap.empty(),
           AuthState.EMPTY,
-          ImmutableTreeMap.empty());
+          ImmutableTreeMap.empty(),
+          false);
 
   ControlState withLogTime(long millis) {
-    return new ControlState(millis, leases, alarms, members, auth, quotas);
+    return new ControlState(millis, leases, alarms, members, auth, quotas, restoring);
   }
 
   ControlState withLeases(Leases newLeases) {
-    return new ControlState(logTimeMillis, newLeases, alarms, members, auth, quotas);
+    return new ControlState(logTimeMillis, newLeases, alarms, members, auth, quotas, restoring);
   }
 
   ControlState withAlarm(Alarm alarm, boolean raised) {
@@ -50,7 +56,7 @@ record ControlState(
     if (!changed.remove(alarm)) {
       changed.add(alarm);
     }
-    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members, auth, quotas);
+    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members, auth, quotas, restoring);
   }
 
   ControlState withMember(MemberAttributes member) {
@@ -60,11 +66,12 @@ record ControlState(
         alarms,
         member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member),
         auth,
-        quotas);
+        quotas,
+        restoring);
   }
 
   ControlState withAuth(AuthState newAuth) {
-    return new ControlState(logTimeMillis, leases, alarms, members, newAuth, quotas);
+    return new ControlState(logTimeMillis, leases, alarms, members, newAuth, quotas, restoring);
   }
 
   ControlState withQuota(long member, long bytes) {
@@ -74,7 +81,12 @@ record ControlState(
         alarms,
         members,
         auth,
-        bytes == QuotaRequest.NONE ? quotas.without(member) : quotas.with(member, bytes));
+        bytes == QuotaRequest.NONE ? quotas.without(member) : quotas.with(member, bytes),
+        restoring);
+  }
+
+  ControlState withRestoring(boolean isRestoring) {
+    return new ControlState(logTimeMillis, leases, alarms, members, auth, quotas, isRestoring);
   }
 
   /** As {@link StoreView#quotaBytes()}. */
@@ -111,10 +123,9 @@ record ControlState(
     ByteWriter out = new ByteWriter(16);
     ControlCodec.writeList(alarms, out, alarm -> ControlCodec.writeAlarm(alarm, out));
     ControlCodec.writeList(members.values(), out, member -> ControlCodec.writeMember(member, out));
-    if (!quotas.isEmpty()) {
-      ControlCodec.writeList(
-          quotas.keys(), out, member -> out.varint(member).varint(quotaBytes(member)));
-    }
+    ControlCodec.writeList(
+        quotas.keys(), out, member -> out.varint(member).varint(quotaBytes(member)));
+    out.octet(restoring ? 1 : 0);
     return out.written();
   }
 
@@ -150,23 +161,17 @@ record ControlState(
             alarms,
             ImmutableTreeMap.empty(),
             auth,
-            ImmutableTreeMap.empty());
+            ImmutableTreeMap.empty(),
+            false);
     for (MemberAttributes member :
         ControlCodec.readList(rest, () -> ControlCodec.readMember(rest))) {
       state = state.withMember(member);
     }
-    Bytes quotas = rest.rest();
-    return quotas.isEmpty()
-        ? state
-        : state.withQuotas(new ByteReader("the list of quotas", quotas));
-  }
-
-  private ControlState withQuotas(ByteReader in) {
-    ControlState state = this;
-    for (int left = in.elements("quotas"); left > 0; left--) {
-      state = state.withQuota(in.varint("member"), in.varint("quotaBytes"));
+    for (int left = rest.elements("quotas"); left > 0; left--) {
+      state = state.withQuota(rest.varint("member"), rest.varint("quotaBytes"));
     }
-    in.end();
+    state = state.withRestoring(rest.bool("restoring"));
+    rest.end();
     return state;
   }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.kv;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
@@ -11,6 +10,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.tree.TreeBuilder;
+import dev.balsa.log.UnsupportedFormatException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

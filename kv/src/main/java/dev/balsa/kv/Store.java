@@ -1,6 +1,5 @@
 package dev.balsa.kv;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
@@ -12,6 +11,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,6 +92,17 @@ public final class Store implements StateMachine {
     }
     tellListeners();
     return Commands.encodeResponse(response);
+  }
+
+  /** Completes a pending {@link dev.balsa.kv.requests.RestoreRequest}. */
+  @Override
+  public void termStarted(Entry entry) {
+    if (view.control().restoring()) {
+      Draft draft = new Draft(view);
+      new ControlChanges(view, draft).completeRestore(entry.term());
+      view = draft.published(entry.index());
+      tellListeners();
+    }
   }
 
   /** Whether {@link #apply} can read a command, also if it then refuses it. For any thread. */

@@ -2,6 +2,9 @@ package dev.balsa.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -28,6 +31,26 @@ class RestoreTest {
     assertThat(Commands.decodeResponse(answer)).isNotInstanceOf(ErrorResponse.class);
   }
 
+  private static void startTerm(Store store, long term) {
+    store.termStarted(new Entry(store.appliedIndex() + 1, term, EntryKind.NO_OP, Bytes.EMPTY));
+  }
+
+  @Test
+  void aSnapshotKeepsAPendingRestore() throws IOException {
+    apply(new RestoreRequest());
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    store.view().writeTo(snapshot);
+    Store copy = new Store();
+    copy.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+    startTerm(copy, 7);
+    assertThat(copy.revision()).isEqualTo(7000);
+  }
+
+  @Test
+  void aRevisionAheadOfTheClockStillRises() {
+    assertThat(RestoreRequest.revisionAfter(9000, 7)).isEqualTo(1_000_009_000);
+  }
+
   @Test
   void aRestoreKeepsKeysAndLeasesAndForgetsTheFormerCluster() {
     Bytes key = Bytes.utf8("k");
@@ -37,9 +60,11 @@ class RestoreTest {
     apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.CORRUPT));
     apply(new MemberAttributesRequest(new MemberAttributes(3, "former", List.of(), List.of())));
     apply(new RestoreRequest());
+    startTerm(store, 1_000_000);
+    startTerm(store, 1_000_001);
 
     StoreView view = store.view();
-    assertThat(view.revision()).isEqualTo(1_000_000_002).isEqualTo(view.compactRevision());
+    assertThat(view.revision()).isEqualTo(1_000_000_000).isEqualTo(view.compactRevision());
     assertThat(view.get(key)).isEqualTo(new KeyValue(key, key, 2, 2, 1, 0));
     assertThat(view.leases().all().getFirst().remainingSeconds(view.logTimeMillis())).isEqualTo(10);
     assertThat(view.alarms()).isEmpty();
@@ -47,6 +72,6 @@ class RestoreTest {
     apply(PutRequest.of(key, key));
     assertThat(store.view().history().from(0))
         .extracting(Change::revision)
-        .containsExactly(1_000_000_003L);
+        .containsExactly(1_000_000_001L);
   }
 }

@@ -65,7 +65,8 @@ public sealed interface NetEvent {
   record Known(List<KnownPeer> members) implements NetEvent {}
 
   /**
-   * This member has joined a cluster; to be stored durably.
+   * This member has joined a cluster. The listener must store the id durably before it returns. If
+   * it throws an exception, the connection is rejected, and the next handshake repeats the event.
    *
    * @param bootstrapId the beginning of that cluster
    */

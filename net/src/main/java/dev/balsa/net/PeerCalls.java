@@ -32,6 +32,9 @@ public record PeerCalls(Security security, long caller) {
   /** How long a member keeps the connection of a call open, in milliseconds. */
   public static final int ANSWER_MILLIS_MAX = 30_000;
 
+  /** A request that every transport answers itself, with its bootstrap id as 8 bytes. */
+  public static final Bytes BOOTSTRAP_ID = Bytes.utf8("id?");
+
   private static final int REPLY_BYTES_MAX = 64 << 10;
 
   /** Answers calls. */

@@ -64,4 +64,10 @@ public interface StateMachine {
     throw new UnsupportedOperationException(
         getClass().getName() + " takes no snapshots, so it cannot be restored from one");
   }
+
+  /**
+   * Called for the empty entry with which a leader starts its term, in log order with {@link
+   * #apply} and on the same thread. It must be deterministic, too. The default does nothing.
+   */
+  default void termStarted(Entry entry) {}
 }

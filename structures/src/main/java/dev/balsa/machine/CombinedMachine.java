@@ -1,6 +1,5 @@
 package dev.balsa.machine;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.Machine;
 import dev.balsa.MachineType;
 import dev.balsa.core.Bytes;
@@ -9,6 +8,7 @@ import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -153,6 +153,11 @@ public final class CombinedMachine implements StateMachine {
           head.flush();
           view.writeTo(out);
         };
+  }
+
+  @Override
+  public void termStarted(Entry entry) {
+    store.termStarted(entry);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Refused;
 import dev.balsa.net.NetListener;
+import dev.balsa.node.admission.RefusalReason;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -87,6 +88,10 @@ final class ConnectionLog implements NetListener {
   }
 
   private void log(Refused refused) {
+    if (refused.reason() == RefusalReason.NOT_FORMED && refused.direction() == Direction.INBOUND) {
+      // It is part of every restore, and must not use up the rate limit of real rejections.
+      return;
+    }
     String key = refused.direction() + " " + refused.member();
     if (refused.text().equals(refusals.get(key))) {
       return;

@@ -10,6 +10,7 @@ import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetListener;
 import dev.balsa.node.EntriesLostException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -81,12 +82,26 @@ public final class PeerStore implements NetListener, AutoCloseable {
   public void on(NetEvent event) {
     switch (event) {
       case NetEvent.Known known -> write(() -> directory.remember(known.members()));
-      case NetEvent.Joined joined -> write(() -> directory.joined(joined.bootstrapId()));
+      case NetEvent.Joined joined -> join(joined.bootstrapId());
       case NetEvent.Refused refused -> refused(refused);
       case NetEvent.Retired retired ->
           write(() -> retire(retired.fencedDirectory(), retired.text()));
       default -> {}
     }
+  }
+
+  /** Waits for the disk. It happens once, while the member has no connection to its cluster. */
+  private void join(long bootstrapId) {
+    CompletableFuture.runAsync(
+            () -> {
+              try {
+                directory.joined(bootstrapId);
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            },
+            writer)
+        .join();
   }
 
   private void refused(NetEvent.Refused refused) {

@@ -1,14 +1,13 @@
 package dev.balsa.cli.backup;
 
+import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.Failure;
 import dev.balsa.cli.client.ClientTlsArguments;
 import dev.balsa.cli.client.Endpoints;
-import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.backup.NewMember;
-import dev.balsa.node.SnapshotContent;
 import dev.balsa.server.client.GrpcFailure;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.EtcdMirror;
@@ -38,9 +37,9 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Makes a member of a new cluster from the data of etcd.",
-      "Keeps keys, revisions, history, leases, users and roles, so watchers go on"
-          + " where they were. Run it for each member, with the same data and the same list"
-          + " of members."
+      "Keeps keys, leases, users and roles. The revision rises and the history is compacted"
+          + " there, as in a restore. Run it for each member, with the same data and the same"
+          + " list of members."
     },
     footer = {
       "",
@@ -70,6 +69,13 @@ public final class ImportCommand implements Callable<Integer> {
       names = "--skip-hash-check",
       description = "FILE is member/snap/db of a stopped etcd, which has no SHA-256.")
   private boolean skipsDigest;
+
+  @Option(
+      names = "--keep-revisions",
+      description =
+          "Keep the history and continue at etcd's revision. Only for the member/snap/db of an"
+              + " etcd that has stopped for good; otherwise watchers can miss writes.")
+  private boolean keepsRevisions;
 
   @Option(
       names = "--from",
@@ -107,6 +113,10 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "name either a snapshot file, or a cluster with --from; --follow needs --from");
     }
+    if (keepsRevisions && file == null) {
+      throw new IllegalArgumentException(
+          "--keep-revisions needs the file of a stopped etcd; a running one can use more revisions");
+    }
     if (file != null && Files.isDirectory(file)) {
       throw new IllegalArgumentException(
           "name a file from 'etcdctl snapshot save'; " + file + " is a folder");
@@ -116,7 +126,7 @@ public final class ImportCommand implements Callable<Integer> {
     EtcdImport.Result result = withinMemory(this::read);
     StoreView view = result.view();
     tell("Writing " + member.directory() + ".");
-    write(view, member, List.of());
+    target.create(new NewCluster.Imported(view, keepsRevisions), /* force= */ false);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(
@@ -186,10 +196,5 @@ public final class ImportCommand implements Callable<Integer> {
                   + " too. Compact the history first, or use more memory.")
               .formatted(Runtime.getRuntime().maxMemory() >> 20));
     }
-  }
-
-  /** Writes the directory of a member that begins with a store, and then applies some commands. */
-  static void write(StoreView view, NewMember member, List<Bytes> commands) throws IOException {
-    member.beginWith(SnapshotContent.of(view)::writeTo, view.stateHash(), commands);
   }
 }

@@ -2,7 +2,7 @@ package dev.balsa.cli.backup;
 
 import dev.balsa.Cluster;
 import dev.balsa.Member;
-import dev.balsa.backup.Backups;
+import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.etcd.InitialCluster;
 import dev.balsa.log.backup.NewMember;
 import java.io.IOException;
@@ -62,27 +62,39 @@ final class NewMemberArguments {
 
   /** The member. Its directory is still empty. */
   NewMember member() throws IOException {
+    NewMember member = NewCluster.member(cluster(), number());
+    member.requireEmpty();
+    return member;
+  }
+
+  /** Creates the member's directory; see {@link NewCluster#createMember}. */
+  void create(NewCluster.Source source, boolean force) throws IOException {
+    NewCluster.createMember(source, cluster(), number(), force);
+  }
+
+  private Cluster cluster() {
+    List<Member> all = new ArrayList<>();
     if (id == null && members.isEmpty()) {
-      String own = Objects.requireNonNullElse(name, "default");
-      InitialCluster initial =
-          InitialCluster.parse(
-              Objects.requireNonNullElse(initialCluster, own + "=http://localhost:2380"));
-      return member(initial.members(), initial.number(own));
-    }
-    if (id == null || members.isEmpty() || name != null || initialCluster != null) {
+      all.addAll(initialCluster().members());
+    } else if (id == null || members.isEmpty() || name != null || initialCluster != null) {
       throw new IllegalArgumentException(
           "name the member with --name and --initial-cluster, or with --id and --members");
     }
-    List<Member> all = new ArrayList<>();
     members.forEach((each, address) -> all.add(Member.of(each, address)));
-    return member(all, id);
+    return Cluster.of(all).name(clusterName).directory(directory);
   }
 
-  private NewMember member(List<Member> all, long number) throws IOException {
-    NewMember member =
-        Backups.member(Cluster.of(all).name(clusterName).directory(directory), number);
-    member.requireEmpty();
-    return member;
+  private long number() {
+    return id != null ? id : initialCluster().number(name());
+  }
+
+  private String name() {
+    return Objects.requireNonNullElse(name, "default");
+  }
+
+  private InitialCluster initialCluster() {
+    return InitialCluster.parse(
+        Objects.requireNonNullElse(initialCluster, name() + "=http://localhost:2380"));
   }
 
   /** Tells the operator the next step. */

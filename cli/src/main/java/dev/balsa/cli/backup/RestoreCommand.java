@@ -1,6 +1,7 @@
 package dev.balsa.cli.backup;
 
-import dev.balsa.backup.Backups;
+import dev.balsa.backup.FormerClusterRunningException;
+import dev.balsa.backup.NewCluster;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.backup.LogBackup;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Makes a member of a new cluster from a backup.",
       "Run it for each member, with the same backup and the same list of members. The"
-          + " revision rises by a billion and the history is compacted there, so that every"
+          + " revision rises beyond all earlier ones and the history is compacted there, so that every"
           + " watcher lists anew."
     },
     footer = {
@@ -38,7 +39,8 @@ import picocli.CommandLine.Spec;
       "  balsa restore monday --data-dir new",
       "  balsa restore monday --data-dir new --id 1 --members 1=10.0.0.1:2380",
       "",
-      "Ends with 5 if the backup is damaged. See docs/backup.md."
+      "Ends with 1 if the former cluster is running, and with 5 if the backup is damaged. See"
+          + " docs/backup.md."
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -57,6 +59,11 @@ public final class RestoreCommand implements Callable<Integer> {
           "The last entry to restore from a folder (default: all). 'balsa log cat BACKUP' lists them.")
   private @Nullable Long toIndex;
 
+  @Option(
+      names = "--although-majority-answers",
+      description = "Restore even if the cluster that was backed up is still running.")
+  private boolean force;
+
   @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
@@ -68,13 +75,18 @@ public final class RestoreCommand implements Callable<Integer> {
     if (Files.isDirectory(source)) {
       LogBackup backup = LogBackup.open(source);
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());
-      member.restore(backup, last, Backups.RESTORE_COMMANDS);
+      try {
+        target.create(new NewCluster.Backup(backup, last), force);
+      } catch (FormerClusterRunningException e) {
+        throw new IOException(
+            e.getMessage() + ". To run a copy beside it, add --although-majority-answers", e);
+      }
       result.number("lastIndex", last);
       restored = "the backup of " + backup.time() + " up to entry " + last;
     } else if (toIndex == null) {
       StoreView view =
           ImportCommand.withinMemory(() -> EtcdImport.read(source, true).finish()).view();
-      ImportCommand.write(view, member, Backups.RESTORE_COMMANDS);
+      target.create(new NewCluster.Imported(view, /* keepsRevisions= */ false), force);
       result.number("revision", view.revision());
       restored = view.keyCount() + " keys as of revision " + view.revision();
     } else {

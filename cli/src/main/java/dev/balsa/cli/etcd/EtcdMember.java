@@ -107,7 +107,7 @@ final class EtcdMember {
         Configuration members = status.members().configuration();
         boolean hasPlace =
             members.votes(status.member()) || members.learners().contains(status.member());
-        if (hasPlace && process.member().identity().bootstrapId() != 0) {
+        if (hasPlace && process.member().identity().bootstrapId() > 0) {
           return true;
         }
       } catch (ExecutionException failed) {
@@ -135,7 +135,7 @@ final class EtcdMember {
         new MemberAttributes(
             id,
             flags.text(Flag.NAME),
-            old == null ? flags.list(Flag.INITIAL_ADVERTISE_PEER_URLS) : old.peerUrls(),
+            old == null ? peerUrls(member, flags) : old.peerUrls(),
             flags.list(clients));
     // The limit on the requests of clients may be too small for these.
     StoreLimits limits =
@@ -148,5 +148,16 @@ final class EtcdMember {
     if (!own.equals(old)) {
       member.raftNode().propose(Commands.encode(new MemberAttributesRequest(own), limits)).get();
     }
+  }
+
+  /** A restore drops the published URLs, and the flag's default must not replace the address. */
+  private static List<String> peerUrls(Balsa member, Flags flags) {
+    String address =
+        member.raftNode().status().members().configuration().address(member.identity().memberId());
+    if (address.isEmpty() || flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)) {
+      return flags.list(Flag.INITIAL_ADVERTISE_PEER_URLS);
+    }
+    boolean isTls = flags.urls(Flag.LISTEN_PEER_URLS).getFirst().isTls();
+    return List.of((isTls ? "https://" : "http://") + address);
   }
 }

@@ -4,8 +4,10 @@ import dev.balsa.BalsaStartException;
 import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.QuorumRecovery;
+import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.Failure;
 import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.log.directory.DirectoryLook;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
 import dev.balsa.member.MemberAssembly;
@@ -52,11 +54,18 @@ record MemberIdentity(long clusterId, long number, List<Member> members, boolean
             .map(each -> Member.of(each.member(), each.address()))
             .toList();
     if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
+      String name = Cluster.nameOf(clusterId);
+      DirectoryLook data = QuorumRecovery.look(name, flags.dataDirectory(), number);
+      String address = data.address(stored.identity().memberId());
+      if (!address.isEmpty() && !flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)) {
+        alone = List.of(Member.of(number, address));
+      }
       MemberIdentity survivor = new MemberIdentity(clusterId, number, alone, false);
-      QuorumRecovery.begin(
+      NewCluster.createMember(
+          new NewCluster.Survivor(name, data),
           survivor.cluster(flags, security).settings(FlagSettings.member(flags)),
           number,
-          Cluster.nameOf(clusterId));
+          /* force= */ false);
       EtcdLog.warn(
           Flag.FORCE_NEW_CLUSTER
               + " has made this member the only one; leave the flag out at the next start");

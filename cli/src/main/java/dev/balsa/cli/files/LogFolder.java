@@ -1,11 +1,11 @@
 package dev.balsa.cli.files;
 
-import dev.balsa.log.directory.FileFormats;
 import dev.balsa.cli.Failure;
 import dev.balsa.cli.Faq;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.server.process.ExitCode;

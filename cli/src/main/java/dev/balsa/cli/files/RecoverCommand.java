@@ -3,6 +3,7 @@ package dev.balsa.cli.files;
 import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.QuorumRecovery;
+import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.json.JsonWriter;
@@ -13,7 +14,6 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -54,8 +54,6 @@ import picocli.CommandLine.Spec;
           + " directory belongs to another."
     })
 public final class RecoverCommand implements Callable<Integer> {
-  private static final int CONNECT_MILLIS = 1000;
-
   @Spec private CommandSpec spec;
 
   @Option(names = "--id", required = true, paramLabel = "ID", description = "Which member it is.")
@@ -113,25 +111,17 @@ public final class RecoverCommand implements Callable<Integer> {
           ExitCode.USAGE, "Member " + id + " was never let into a cluster, so it holds nothing.");
     }
     Member self = self(look);
-    List<Long> answering = answering(look);
+    List<Long> answering = NewCluster.listeningVoters(look);
     out.println(json ? json(look, answering) : text(look, answering));
     String chosen = newName;
     if (chosen == null) {
       return ExitCode.DONE.number();
     }
-    long own = look.identity().memberId();
-    if (!force && look.members().isQuorum(each -> each == own || answering.contains(each))) {
-      throw new Failure(
-          ExitCode.FAILED,
-          "Nothing was changed: with this member a majority can be brought back, which loses"
-              + " nothing. Start this one as before. (Of the others, "
-              + texts(answering)
-              + " listen on their addresses.)");
-    }
     if (!yes && !agreed(System.console(), chosen, out)) {
       throw new Failure(ExitCode.FAILED, "Nothing was changed: the name was not repeated.");
     }
-    QuorumRecovery.begin(Cluster.of(List.of(self)).name(name).directory(directory), id, chosen);
+    Cluster cluster = Cluster.of(List.of(self)).name(chosen).directory(directory);
+    NewCluster.createMember(new NewCluster.Survivor(name, look), cluster, id, force);
     if (!json) {
       out.println(
           "Member "
@@ -165,26 +155,6 @@ public final class RecoverCommand implements Callable<Integer> {
           "--address is " + chosen + ", and there is no host " + self.host());
     }
     return self;
-  }
-
-  /** The other voters with an address that accepts connections. */
-  private List<Long> answering(DirectoryLook look) {
-    return look.members().electorate().parallelStream()
-        .filter(each -> !MemberId.isSameNumber(each, id) && listens(look.address(each)))
-        .toList();
-  }
-
-  private static boolean listens(String address) {
-    if (address.isEmpty()) {
-      return false;
-    }
-    Member member = Member.of(1, address);
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_MILLIS);
-      return true;
-    } catch (IOException silent) {
-      return false;
-    }
   }
 
   private static String texts(List<Long> members) {

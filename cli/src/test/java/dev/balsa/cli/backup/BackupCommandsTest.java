@@ -9,7 +9,6 @@ import dev.balsa.backup.Backups;
 import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.member.InProcessMember;
-import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Ports;
@@ -97,13 +96,13 @@ class BackupCommandsTest {
       assertThat(one.machine(Sum.class).apply(1000L)).isEqualTo(1011);
       assertThat(two.map("names", String.class).get("k")).isEqualTo("saved");
       assertThat(two.store().view().compactRevision())
-          .isEqualTo(revision + RestoreRequest.REVISION_BUMP);
+          .isGreaterThan(revision + 1_000_000_000);
     }
   }
 
   @Test
   @SystemTest
-  void aMistakeIsUndoneAndAnImportKeepsIt() throws IOException {
+  void aMistakeIsUndoneAndAnImportKeepsItAtAHigherRevision() throws IOException {
     long last;
     try (Fixture member = Fixture.start(folder.resolve("data"))) {
       member.run("set", "k", "right");
@@ -132,6 +131,8 @@ class BackupCommandsTest {
         Fixture imported = Fixture.start(folder.resolve("imported"))) {
       assertThat(restored.run("get", "k").out()).isEqualTo("right\n");
       assertThat(imported.run("get", "k").out()).isEqualTo("wrong\n");
+      JsonValue status = JsonValue.parse(imported.run("get", "k", "--json").out());
+      assertThat(status.get("revision").number()).isGreaterThan(1_000_000_000);
     }
   }
 
@@ -145,6 +146,7 @@ class BackupCommandsTest {
     refused(ExitCode.USAGE, "There is no " + path("absent"), "import", path("absent"), target);
     refused(ExitCode.USAGE, "new or empty folder", "import", text, "--data-dir", path(""));
     refused(ExitCode.USAGE, "--follow needs --from", "import", text, "--follow", target);
+    refused(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
     refused(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
     refused(ExitCode.USAGE, "There is no log", "backup", path("new"), "--data-dir", path(""));
     refused(

@@ -139,9 +139,16 @@ class EtcdClusterTest {
     assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
     assertThat(c.directory).doesNotExist();
 
-    b.close();
     a.close();
-    a.start(all, "--force-new-cluster").ready();
+    List<String> force =
+        a.arguments("--force-new-cluster").stream()
+            .filter(flag -> !flag.startsWith("--initial-advertise-peer-urls"))
+            .toList();
+    assertThatThrownBy(() -> a.start(force)).hasMessageContaining("still has a majority");
+    b.close();
+    a.start(force).ready();
+    assertThat(a.members().getFirst().getPeerURLsList()).containsExactly(a.peerUrl());
+    assertThat(a.status().getHeader().getRevision()).isGreaterThan(1_000_000_000);
     a.close();
     a.start(all).ready();
     assertThat(a.members()).extracting(Member::getName).containsExactly("m0");

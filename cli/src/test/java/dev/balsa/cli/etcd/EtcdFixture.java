@@ -86,7 +86,11 @@ final class EtcdFixture implements AutoCloseable {
   }
 
   EtcdFixture start(String... more) throws Exception {
-    Flags flags = Flags.of(arguments(more), Map.of());
+    return start(arguments(more));
+  }
+
+  EtcdFixture start(List<String> arguments) throws Exception {
+    Flags flags = Flags.of(arguments, Map.of());
     running =
         new Running(
             flags,

@@ -177,7 +177,7 @@ class RecoverCommandTest {
     try (MemberProcess _ = start(3, all, ports, third)) {
       Run alive = recover(second, null, "--as", "two-2", "--yes");
       assertThat(alive.code()).as(alive.out()).isEqualTo(1);
-      assertThat(alive.err()).contains("a majority can be brought back", "3 listen");
+      assertThat(alive.err()).contains("still has a majority", "127.0.0.1:" + ports.get(2));
     }
     assertThat(recover(second, "no-such-host.invalid:1", "--as", "two-2", "--yes").code())
         .isEqualTo(2);

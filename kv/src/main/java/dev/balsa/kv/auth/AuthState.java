@@ -147,6 +147,18 @@ public final class AuthState {
     return with(tokens.at(logTimeMillis));
   }
 
+  /** Returns this state at a higher revision, in which every JWT issued before is invalid. */
+  public AuthState raisedTo(long newRevision) {
+    AuthState state = new AuthState(enabled, newRevision, users, roles, tokens, sums);
+    for (User user : users()) {
+      state =
+          state.with(
+              new User(
+                  user.name(), user.passwordHash(), user.noPassword(), newRevision, user.roles()));
+    }
+    return state;
+  }
+
   /** Equal for equal states on all members; takes constant time. */
   public long hash() {
     return ((sums.hash() * 31 + tokens.hash()) * 31 + revision) * 2 + (enabled ? 1 : 0);

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
  * A user of etcd's API.
  *
  * @param passwordHash by bcrypt; empty with {@code noPassword}
- * @param passwordRevision the auth revision that set the password; 0 for an imported user
+ * @param passwordRevision the auth revision that set the password or restored the user; 0 for a
+ *     user that was imported with its revisions
  * @param roles names, which the constructor sorts
  */
 public record User(

@@ -1,12 +1,28 @@
 package dev.balsa.kv.requests;
 
 /**
- * The first command of a cluster that was restored from a backup. It raises the revision and
- * compacts the history there, so that every watcher lists anew and no revision comes twice. It
- * drops the alarms, tokens and member attributes of the former cluster, and gives leases their full
- * time again. The answer is a {@link dev.balsa.kv.responses.RevisionResponse}.
+ * The last command in the log of a member that was restored, recovered, or imported. It drops the
+ * alarms, tokens, and member attributes of the former cluster, and gives leases their full time
+ * again. When the first leader starts its term, the store raises the revision and the auth revision
+ * to {@link #revisionAfter} and compacts the history there. The response is a {@link
+ * dev.balsa.kv.responses.RevisionResponse}.
  */
 public record RestoreRequest() implements ControlRequest {
-  /** How much the revision rises: more than a day of 10,000 writes a second after the backup. */
-  public static final long REVISION_BUMP = 1_000_000_000;
+  /** The increase of a revision that is already ahead of the clock. */
+  private static final long REVISION_BUMP = 1_000_000_000;
+
+  private static final long REVISIONS_PER_TERM = 1000;
+
+  /**
+   * Returns the first revision of a restored cluster. Its first term is the wall clock in
+   * milliseconds, so the result is the clock in microseconds. No earlier cluster has reached that
+   * revision unless it averaged a million writes per second.
+   *
+   * @param revision the last revision in the restored data
+   * @param term the term of the first leader
+   */
+  public static long revisionAfter(long revision, long term) {
+    long clock = term * REVISIONS_PER_TERM;
+    return clock > revision ? clock : revision + REVISION_BUMP;
+  }
 }

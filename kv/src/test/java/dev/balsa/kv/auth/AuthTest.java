@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -147,6 +148,21 @@ final class AuthTest {
     assertEquals(KvError.INVALID_AUTH_TOKEN, ask(bearer, new AuthRequest.Disable()));
     assertEquals(KvError.AUTH_OLD_REVISION, ask(signed, new AuthRequest.Disable()));
     assertEquals(KvError.AUTH_FAILED, ask(Caller.TRUSTED, underWay));
+  }
+
+  @Test
+  void aRestoreInvalidatesJwtsIssuedBeforeAndAfterTheBackup() {
+    List<Caller> issued =
+        List.of(
+            new Caller.Signed("root", auth().revision()),
+            new Caller.Signed("root", auth().revision() + 50));
+    done(new RestoreRequest());
+    store.termStarted(new Entry(store.appliedIndex() + 1, 9, EntryKind.NO_OP, Bytes.EMPTY));
+    for (Caller caller : issued) {
+      assertEquals(KvError.AUTH_OLD_REVISION, ask(caller, put("k", 0)));
+      assertEquals(KvError.AUTH_OLD_REVISION, ask(caller, new AuthRequest.Disable()));
+    }
+    assertNull(ask(new Caller.Signed("root", auth().revision()), new AuthRequest.Disable()));
   }
 
   @Test

@@ -1,10 +1,11 @@
 package dev.balsa.log.backup;
 
-import dev.balsa.log.directory.FileFormats;
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DirectoryLook;
+import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
@@ -33,8 +34,15 @@ import java.util.Properties;
  * @param time when it was made, by the clock of that machine
  * @param snapshotIndex the last entry in its snapshot, 0 if it has none; the earliest state in it
  * @param lastIndex its last entry. The last entries may not have been committed
+ * @param voterAddresses the peer addresses of the cluster's voters at that time, as host:port
  */
-public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, long lastIndex) {
+public record LogBackup(
+    Path folder,
+    long id,
+    Instant time,
+    long snapshotIndex,
+    long lastIndex,
+    List<String> voterAddresses) {
   /*
    * A snapshot's file never changes, so a hard link is enough. The log writes new segments into the
    * files of old ones, so segments are copied. A running member changes its files meanwhile: the
@@ -44,6 +52,11 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
   private static final String MANIFEST = "backup.properties";
   private static final int FORMAT = 1;
   private static final int ATTEMPTS_MAX = 10;
+
+  /** Copies the list. */
+  public LogBackup {
+    voterAddresses = List.copyOf(voterAddresses);
+  }
 
   /**
    * Makes a backup of a data directory and checks it. The member may run. The backup has every
@@ -66,7 +79,9 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
       try (StagedFolder staged = new StagedFolder(folder)) {
         copySegments(directory, staged.path());
         linkSnapshots(directory, staged.path());
-        LogBackup backup = verified(staged.path(), folder, new SecureRandom().nextLong(), now);
+        List<String> voters = DirectoryLook.voterAddresses(directory, staged.path());
+        LogBackup backup =
+            verified(staged.path(), folder, new SecureRandom().nextLong(), now, voters);
         Files.writeString(staged.path().resolve(MANIFEST), backup.manifest());
         sync(staged.path());
         staged.publish();
@@ -100,8 +115,9 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
       FileFormats.check(folder);
       long id = Long.parseLong(manifest.getProperty("id", ""));
       long lastIndex = Long.parseLong(manifest.getProperty("lastIndex", ""));
-      LogBackup found =
-          verified(folder, folder, id, Instant.parse(manifest.getProperty("time", "")));
+      Instant time = Instant.parse(manifest.getProperty("time", ""));
+      List<String> voters = manifest.getProperty("voters", "").lines().toList();
+      LogBackup found = verified(folder, folder, id, time, voters);
       // A log alone cannot tell a lost end from a torn write.
       if (found.lastIndex != lastIndex) {
         throw new DamagedBackupException(
@@ -117,11 +133,12 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
   }
 
   private String manifest() {
-    return "format=%s%nid=%s%ntime=%s%nlastIndex=%s%n".formatted(FORMAT, id, time, lastIndex);
+    return "format=%s%nvoters=%s%nid=%s%ntime=%s%nlastIndex=%s%n"
+        .formatted(FORMAT, String.join("\\n", voterAddresses), id, time, lastIndex);
   }
 
-  private static LogBackup verified(Path files, Path folder, long id, Instant time)
-      throws IOException {
+  private static LogBackup verified(
+      Path files, Path folder, long id, Instant time, List<String> voters) throws IOException {
     LogScanner.Verdict verdict = LogScanner.of(files).verify();
     for (LogItem finding : verdict.findings()) {
       if (finding instanceof LogItem.Damage damage) {
@@ -130,7 +147,7 @@ public record LogBackup(Path folder, long id, Instant time, long snapshotIndex, 
     }
     long snapshotIndex = verdict.snapshot() == null ? 0 : verdict.snapshot().index();
     return new LogBackup(
-        folder, id, time, snapshotIndex, Math.max(snapshotIndex, verdict.lastIndex()));
+        folder, id, time, snapshotIndex, Math.max(snapshotIndex, verdict.lastIndex()), voters);
   }
 
   private static List<Long> segments(Path directory) throws IOException {

@@ -26,7 +26,7 @@ import java.util.List;
 /**
  * A first member of a new cluster that begins with data. Each member makes its own directory from
  * the same data. Members that began with other data, or with none, refuse each other, as do the
- * members of the cluster that the data come from.
+ * members of the cluster that the data come from, and those of another restore of the same data.
  *
  * @param directory its data directory, which must be missing or empty
  * @param clusterId the id of the new cluster; it may be that of the former one
@@ -40,12 +40,6 @@ public record NewMember(
     long member,
     List<Configuration.Address> voters,
     LogSettings settings) {
-  /**
-   * How much a restore raises the term. Programs use terms as fencing tokens, and the former
-   * cluster may have held elections after the backup.
-   */
-  public static final long TERM_BUMP = 1_000_000;
-
   private static final int UNSYNCED_BYTES_MAX = 4 << 20;
 
   /** Writes the content of a snapshot. */
@@ -87,13 +81,13 @@ public record NewMember(
               .formatted(backup.snapshotIndex(), backup.lastIndex(), toIndex));
     }
     create(
-        List.of(backup.id(), toIndex),
+        origin(backup, toIndex),
         log -> {
           LogScanner scanner = LogScanner.of(backup.folder());
           LogScanner.Verdict found = scanner.verify();
           SnapshotMeta snapshot = found.snapshot();
           LogId start = snapshot == null ? LogId.ORIGIN : snapshot.logStart();
-          long term = Math.max(found.hardState().term(), start.term()) + TERM_BUMP;
+          long term = Math.max(found.hardState().term(), start.term()) + 1;
           log.append(new HardState(term, HardState.NONE), List.of());
           if (snapshot != null) {
             String name = SnapshotHeader.fileName(snapshot);
@@ -127,8 +121,21 @@ public record NewMember(
         });
   }
 
+  /** Returns the {@link Bootstrap#unformed} id that {@link #restore} gives the directory. */
+  public long unformedId(LogBackup backup, long toIndex) {
+    return bootstrap(origin(backup, toIndex)).id();
+  }
+
+  private static List<Long> origin(LogBackup backup, long toIndex) {
+    return List.of(backup.id(), toIndex);
+  }
+
+  private Bootstrap bootstrap(List<Long> origin) {
+    return Bootstrap.unformed(clusterId, configuration().voters(), origin);
+  }
+
   private void create(List<Long> origin, Filling filling) throws IOException {
-    Bootstrap bootstrap = Bootstrap.of(clusterId, configuration().voters(), origin);
+    Bootstrap bootstrap = bootstrap(origin);
     try (StagedFolder staged = new StagedFolder(directory)) {
       try (DataDirectory data = DataDirectory.open(staged.path(), clusterId, member, bootstrap);
           SegmentedLog log = data.openLog(settings)) {

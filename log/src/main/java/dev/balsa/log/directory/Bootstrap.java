@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * The beginning of a cluster. The first start of a member stores it, and later lists of members do
@@ -13,13 +12,17 @@ import java.util.function.LongSupplier;
  *
  * @param id tells clusters with a different beginning apart, even if they have the same name. All
  *     members of a cluster have the same id; two members with different ids must refuse each other.
- *     0 while a member waits to join a cluster, see {@link #JOINING}
+ *     0 while a member waits to join a cluster, see {@link #JOINING}; negative while a restored
+ *     cluster has not formed, see {@link #unformed}
  * @param voters the first voters, ascending; empty if this member joined later, so that only the
  *     log names the voters
  */
 public record Bootstrap(long id, List<Long> voters) {
   /** The value for a member that joins an existing cluster. */
   public static final Bootstrap JOINING = new Bootstrap(0, List.of());
+
+  /** The bits of a restored cluster's id that identify its data. The lower 32 bits are random. */
+  private static final long ORIGIN_BITS = 0x7fff_ffff_0000_0000L;
 
   /**
    * Checks the values.
@@ -41,33 +44,46 @@ public record Bootstrap(long id, List<Long> voters) {
    * @param voters ascending
    */
   public static Bootstrap of(long clusterId, List<Long> voters) {
-    return of(clusterId, voters, List.of());
+    return new Bootstrap(hash(clusterId, voters, List.of()), voters);
   }
 
   /**
-   * As {@link #of(long, List)}, for a cluster that begins with data.
+   * Returns the value for a member of a cluster that starts with existing data. The id is a
+   * placeholder that depends only on the arguments. The members replace it with a random id when
+   * the cluster forms, and exchange no Raft messages before that.
    *
    * @param origin numbers that identify the data
    */
-  public static Bootstrap of(long clusterId, List<Long> voters, List<Long> origin) {
+  public static Bootstrap unformed(long clusterId, List<Long> voters, List<Long> origin) {
+    return new Bootstrap(Long.MIN_VALUE | (hash(clusterId, voters, origin) & ORIGIN_BITS), voters);
+  }
+
+  /** Returns whether an id is the placeholder of a cluster that has not formed. */
+  public static boolean isUnformed(long id) {
+    return id < 0;
+  }
+
+  /** Returns the id of a cluster that forms now, from its placeholder and a random number. */
+  public static long formed(long placeholder, long random) {
+    return positive((placeholder & ORIGIN_BITS) | (random & ~ORIGIN_BITS));
+  }
+
+  /** Returns whether two ids, formed or not, stand for the same data and the same first voters. */
+  public static boolean haveSameOrigin(long id, long other) {
+    return (id & ORIGIN_BITS) == (other & ORIGIN_BITS);
+  }
+
+  private static long hash(long clusterId, List<Long> voters, List<Long> origin) {
     ByteBuffer bytes = ByteBuffer.allocate((1 + voters.size() + origin.size()) * Long.BYTES);
     bytes.putLong(clusterId);
     voters.forEach(bytes::putLong);
     origin.forEach(bytes::putLong);
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes.array());
-      return new Bootstrap(positive(ByteBuffer.wrap(hash).getLong()), voters);
+      return positive(ByteBuffer.wrap(hash).getLong());
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }
-  }
-
-  /**
-   * The beginning of a cluster that was recovered from one member of a lost one. The id is random,
-   * so that two of them never have the same.
-   */
-  static Bootstrap recovered(long voter, LongSupplier random) {
-    return new Bootstrap(positive(random.getAsLong()), List.of(voter));
   }
 
   private static long positive(long value) {

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory with all durable data of one member. Only one process can have it open. For one
  * thread, except {@link #disk} and {@link #identity}.
+ *
+ * <p>One idea: everything that a member stores is opened under one lock and one identity.
  */
 public final class DataDirectory implements AutoCloseable {
   /** The folder for the groups' folders. */
@@ -138,8 +140,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Stores durably that a member with {@link Bootstrap#JOINING} has joined a cluster. No effect if
-   * it had joined this one before. For any thread.
+   * Stores durably that a member with {@link Bootstrap#JOINING} or {@link Bootstrap#unformed} has
+   * joined a cluster. No effect if it had joined this one before. For any thread.
    *
    * @param bootstrapId {@link Bootstrap#id} of the member that accepted it
    * @throws IllegalStateException if this member belongs to another cluster
@@ -189,8 +191,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Makes this member the only one of a new cluster, with a new {@link Bootstrap#id}. For any
-   * thread.
+   * Makes this member the only one of a new cluster, which draws its {@link Bootstrap#id} at the
+   * next start. For any thread.
    *
    * @throws IOException if the disk fails; the member then belongs to one of the two clusters
    */
@@ -232,14 +234,17 @@ public final class DataDirectory implements AutoCloseable {
 
   /**
    * Opens the log in this directory, and stores that it exists: a later start without it is
-   * refused.
+   * refused. If the member was restored and its cluster has not formed, this also raises the term
+   * to the wall clock in milliseconds, and a single voter draws the id of its cluster.
    *
    * @param settings this directory's id replaces the owner in them
    * @throws DamagedLogException as {@link SegmentedLog#open}
    * @throws IOException as {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(LogSettings settings) throws IOException {
-    SegmentedLog log = SegmentedLog.open(disk, settings.withOwner(identity().directoryId()));
+    LogSettings own = settings.withOwner(identity().directoryId());
+    RestoredStart.prepare(identityFile, disk, own, System.currentTimeMillis());
+    SegmentedLog log = SegmentedLog.open(disk, own);
     boolean remembered = false;
     try {
       identityFile.logMade();

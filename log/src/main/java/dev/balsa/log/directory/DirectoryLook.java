@@ -69,13 +69,38 @@ public record DirectoryLook(
     if (slot == null || segments.isEmpty()) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
+    return read(directory, slot, segments.getLast());
+  }
+
+  /**
+   * Returns the addresses of the voters according to a copy of a member's log, or an empty list if
+   * the member's identity is lost.
+   *
+   * @param directory the member's data directory; the member may be running
+   */
+  public static List<String> voterAddresses(Path directory, Path copy) throws IOException {
+    IdentitySlot slot;
+    try {
+      slot = IdentityFile.look(FileDisk.at(directory), directory);
+    } catch (DataDirectoryException lost) {
+      return List.of();
+    }
+    if (slot == null) {
+      return List.of();
+    }
+    DirectoryLook look = read(copy, slot, LogWalk.ids(FileDisk.at(copy).list()).getLast());
+    return look.members().voters().stream().map(look::address).filter(a -> !a.isEmpty()).toList();
+  }
+
+  private static DirectoryLook read(Path directory, IdentitySlot slot, long lastSegment)
+      throws IOException {
     Listing log = new Listing(slot.initialVoters());
-    LogScanner.of(disk).cat(log::add);
+    LogScanner.of(directory).cat(log::add);
     LogItem.Damage damage = log.damage;
     if (damage != null) {
       throw new DamagedLogException(damage.file(), damage.offset(), damage.index(), damage.why());
     }
-    Path newest = directory.resolve(SegmentHeader.fileName(segments.getLast()));
+    Path newest = directory.resolve(SegmentHeader.fileName(lastSegment));
     return new DirectoryLook(
         slot.identity(),
         log.configurations.getLast().configuration(),

@@ -1,8 +1,8 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.Disk;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.segments.SegmentHeader;
 import java.io.IOException;
@@ -140,7 +140,7 @@ final class IdentityFile {
     if (own == bootstrapId) {
       return;
     }
-    if (own != 0) {
+    if (own > 0) {
       throw new IllegalStateException(
           String.format(
               "this member is in the cluster that began as %016x, not %016x", own, bootstrapId));
@@ -163,6 +163,11 @@ final class IdentityFile {
   /** The peers that this member has met, the earliest first. */
   synchronized List<KnownPeer> knownPeers() {
     return newest.peers();
+  }
+
+  /** Returns whether a log was created in this directory. */
+  boolean hasLog() {
+    return newest.logMade();
   }
 
   /** Stores that there is a log, which later starts must find. */
@@ -195,7 +200,8 @@ final class IdentityFile {
   /** Makes this member the only one of a new cluster. */
   synchronized void recover(long clusterId, LongSupplier random) throws IOException {
     Identity last = newest.identity();
-    Bootstrap bootstrap = Bootstrap.recovered(last.memberId(), random);
+    Bootstrap bootstrap =
+        Bootstrap.unformed(clusterId, List.of(last.memberId()), List.of(random.getAsLong()));
     writeBoth(
         newest
             .with(in(last, clusterId, bootstrap.id()))

@@ -114,11 +114,12 @@ class LogBackupTest {
     log.append(null, List.of(Entry.of(4, 2, FORMER)));
     append(5, 3, "e");
     snapshot(2, 2);
+    long before = System.currentTimeMillis();
     Restored restored = restore(backup(), 5);
     assertThat(restored.snapshot()).isEqualTo("state 2");
     assertThat(restored.commands()).containsExactly("c", "", "e", "end");
     assertThat(restored.recovered().configurations()).isEmpty();
-    assertThat(restored.recovered().hardState().term()).isEqualTo(5 + NewMember.TERM_BUMP);
+    assertThat(restored.recovered().hardState().term()).isGreaterThanOrEqualTo(before);
   }
 
   @Test
@@ -129,17 +130,20 @@ class LogBackupTest {
   }
 
   @Test
-  void onlyMembersWithTheSameDataBelongTogether() throws IOException {
+  void onlyMembersWithTheSameDataCanFormACluster() throws IOException {
     append(1, 1, "a", "b");
     LogBackup backup = backup();
     Restored earlier = restore(backup, 1);
     assertThat(earlier.commands()).containsExactly("a", "end");
-    assertThat(earlier.bootstrapId())
-        .isEqualTo(restore(backup, 1).bootstrapId())
-        .isNotIn(
-            restore(backup, 2).bootstrapId(),
-            restore(backup(), 1).bootstrapId(),
-            Bootstrap.of(1, List.of(1L)).id());
+    long again = restore(backup, 1).bootstrapId();
+    assertThat(again).isPositive().isNotEqualTo(earlier.bootstrapId());
+    assertThat(Bootstrap.haveSameOrigin(earlier.bootstrapId(), again)).isTrue();
+    assertThat(
+            List.of(
+                restore(backup, 2).bootstrapId(),
+                restore(backup(), 1).bootstrapId(),
+                Bootstrap.of(1, List.of(1L)).id()))
+        .noneMatch(other -> Bootstrap.haveSameOrigin(earlier.bootstrapId(), other));
     assertThatThrownBy(() -> restore(backup, 3)).hasMessageContaining("from 0 to 2, not up to 3");
   }
 

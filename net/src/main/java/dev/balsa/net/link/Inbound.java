@@ -140,9 +140,14 @@ public final class Inbound implements Connection.Owner {
       return;
     }
     timer.set(PeerCalls.ANSWER_MILLIS_MAX, () -> connection.close("the call has taken too long"));
+    Bytes request = in.rest();
+    if (request.equals(PeerCalls.BOOTSTRAP_ID)) {
+      connection.send(FrameType.REPLY, out -> out.writeLong(net.bootstrapId()));
+      return;
+    }
     acceptor
         .calls()
-        .answer(caller, in.rest())
+        .answer(caller, request)
         .whenCompleteAsync(
             (reply, failure) -> {
               if (failure == null) {

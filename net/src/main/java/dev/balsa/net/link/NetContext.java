@@ -85,6 +85,11 @@ public final class NetContext {
     return peers;
   }
 
+  /** Returns the bootstrap id that this member has stored. */
+  long bootstrapId() {
+    return bootstrapId;
+  }
+
   /** The handshake of this member for another one. */
   HelloFrame hello(long member) {
     return HelloFrame.of(admission.hello(member), limits());
@@ -125,9 +130,10 @@ public final class NetContext {
 
   private Verdict.Admit carryOut(Hello theirs, Verdict verdict, long nowNanos)
       throws RefusedException {
+    keep();
+    storeBootstrapId();
     switch (verdict) {
       case Verdict.Admit admit -> {
-        keep();
         joins(admit.asksToJoin(), theirs);
         settle(member -> "another data directory came with its number");
         return admit;
@@ -152,10 +158,19 @@ public final class NetContext {
       known = now;
       tell(new NetEvent.Known(now));
     }
+  }
+
+  /** A member that crashed with entries but without the id could join a different cluster. */
+  private void storeBootstrapId() throws RefusedException {
     long joined = admission.bootstrapId();
     if (joined != bootstrapId) {
+      try {
+        listener.on(new NetEvent.Joined(joined));
+      } catch (RuntimeException e) {
+        throw new RefusedException(
+            RefusalReason.NOT_FORMED, "cannot store the id of the cluster: " + e.getMessage());
+      }
       bootstrapId = joined;
-      tell(new NetEvent.Joined(joined));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.admission.Hello;
 import dev.balsa.node.admission.RefusalReason;
@@ -45,6 +46,12 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     identity.lives().forEach(out::writeLong);
     out.writeInt(frameBytesMax);
     out.writeInt(messageBytesMax);
+    out.writeLong(hello.founder());
+    out.writeShort(hello.known().size());
+    for (KnownPeer peer : hello.known()) {
+      out.writeLong(peer.memberId()).writeLong(peer.directoryId());
+      out.writeLong(peer.bootCounter()).writeLong(peer.life());
+    }
     out.writeBoolean(hello.named());
     byte[] text = hello.address().getBytes(StandardCharsets.UTF_8);
     out.writeShort(text.length);
@@ -81,13 +88,15 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     long peerId = in.member("expected member id");
     long directoryId = in.anyLong("directory id");
     long bootCounter = in.count("boot counter");
-    long bootstrapId = in.count("bootstrap id");
+    long bootstrapId = in.anyLong("bootstrap id");
     Identity identity =
         new Identity(clusterId, memberId, directoryId, bootCounter, lives(in), bootstrapId);
     int frameBytesMax = in.size("frameBytesMax");
     int messageBytesMax = in.size("messageBytesMax");
-    Hello hello =
-        new Hello(identity, groupId, peerId, in.bool("named by a configuration"), address(in));
+    long founder = in.count("founder");
+    List<KnownPeer> known = known(in);
+    boolean named = in.bool("named by a configuration");
+    Hello hello = new Hello(identity, groupId, peerId, named, address(in), founder, known);
     in.end();
     if (frameBytesMax < NetLimits.FRAME_BYTES_LEAST
         || messageBytesMax < NetLimits.FRAME_BYTES_LEAST) {
@@ -112,6 +121,24 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
               + Configuration.ADDRESS_BYTES_MAX);
     }
     return in.bytes("address", length).utf8();
+  }
+
+  private static List<KnownPeer> known(ByteReader in) {
+    int count = in.unsignedShort("number of known peers");
+    if (count > KnownPeer.MAX) {
+      throw new MalformedBytesException(
+          "a handshake with " + count + " known peers; at most " + KnownPeer.MAX);
+    }
+    List<KnownPeer> known = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      known.add(
+          new KnownPeer(
+              in.member("known peer"),
+              in.anyLong("its directory id"),
+              in.count("its boot counter"),
+              in.anyLong("its life")));
+    }
+    return known;
   }
 
   private static List<Long> lives(ByteReader in) {

@@ -1,7 +1,6 @@
 package dev.balsa.node.admission;
 
 import static dev.balsa.node.admission.RefusalReason.ITSELF;
-import static dev.balsa.node.admission.RefusalReason.OTHER_BEGINNING;
 import static dev.balsa.node.admission.RefusalReason.PLACE_TAKEN;
 import static dev.balsa.node.admission.RefusalReason.SAME_MEMBER;
 import static dev.balsa.node.admission.RefusalReason.UNKNOWN_MEMBER;
@@ -33,11 +32,12 @@ public final class Admission {
   /** Provisional peers with new numbers at a time; further ones are refused. */
   public static final int PROVISIONAL_MAX = 32;
 
-  private Identity own;
+  private final Identity own;
   private final long groupId;
   private final ConfiguredPeers configured;
   private final KnownPeers known;
   private final ProvisionalPeers provisional;
+  private final Formation formation;
   private Map<Long, InetSocketAddress> members = Map.of();
   private Map<Long, InetSocketAddress> told = Map.of();
 
@@ -62,11 +62,19 @@ public final class Admission {
     this.known = new KnownPeers(known, places);
     this.provisional = new ProvisionalPeers();
     addresses(members);
+    this.formation = new Formation(own, this.members.size() + 1, this.known);
   }
 
   /** The first message of this member on a connection to a peer. */
   public Hello hello(long member) {
-    return new Hello(own, groupId, member, configured.include(member), configured.address(member));
+    return new Hello(
+        own.in(bootstrapId()),
+        groupId,
+        member,
+        configured.include(member),
+        configured.address(member),
+        formation.founder(),
+        known.kept());
   }
 
   /**
@@ -91,15 +99,14 @@ public final class Admission {
     if (objection != null) {
       return objection;
     }
-    refuse = checkBeginning(other);
+    // A changed data directory is checked first: an emptied one may have a newer list of members.
+    refuse = formation.check(theirs, nowNanos);
     if (refuse != null) {
       return refuse;
     }
     boolean restarted = known.hasRestarted(other);
     known.remember(other);
-    if (own.bootstrapId() == 0 && theirs.named()) {
-      own = own.in(other.bootstrapId());
-    }
+    formation.admitted(theirs);
     if (address != null) {
       provisional.admit(other, address, nowNanos);
     }
@@ -145,27 +152,6 @@ public final class Admission {
           WRONG_GROUP, "group id", groupId, theirs.groupId(), "give all members the same group");
     }
     return null;
-  }
-
-  /**
-   * Two clusters may have the same name and members with the same numbers; each would delete the
-   * other's entries as conflicts. A member that waits to join has no bootstrap id yet. A changed
-   * data directory is checked first, since an emptied one may have been started with a newer list
-   * of members.
-   */
-  private @Nullable Refuse checkBeginning(Identity other) {
-    long here = own.bootstrapId();
-    long there = other.bootstrapId();
-    return here == 0 || there == 0 || here == there
-        ? null
-        : Refuse.of(
-            OTHER_BEGINNING,
-            "a member of the cluster that began as",
-            hex(here),
-            hex(there),
-            "their first starts named other members, or one was recovered. Decide which cluster"
-                + " stays; empty the data directories of the other one, and add its members with"
-                + " 'balsa member add'");
   }
 
   private @Nullable Refuse checkMember(Hello theirs, boolean asksToJoin, boolean isProvisional) {
@@ -343,10 +329,11 @@ public final class Admission {
 
   /**
    * The bootstrap id of this member's cluster; 0 while the member waits to join one. It comes from
-   * the first peer whose configuration names both.
+   * the first peer whose configuration names both. Negative until a restored cluster has formed. A
+   * new value must be durable before the caller accepts a connection.
    */
   public long bootstrapId() {
-    return own.bootstrapId();
+    return formation.bootstrapId();
   }
 
   /**

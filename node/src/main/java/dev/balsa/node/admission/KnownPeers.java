@@ -115,6 +115,11 @@ final class KnownPeers {
     return before != null && other.bootCounter() > before.bootCounter();
   }
 
+  /** Remembers the data directory of a member that has not connected, unless it is known. */
+  void learn(KnownPeer peer) {
+    met.putIfAbsent(peer.memberId(), peer);
+  }
+
   /** Remembers the present identity of a member. */
   void remember(Identity other) {
     KnownPeer now = other.knownPeer();

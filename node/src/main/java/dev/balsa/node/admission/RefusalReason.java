@@ -49,7 +49,9 @@ public enum RefusalReason {
    */
   PLACE_TAKEN(17),
   /** The other side belongs to a cluster of the same name that began with other members. */
-  OTHER_BEGINNING(18);
+  OTHER_BEGINNING(18),
+  /** One side was restored and has not yet stored the id of its cluster. */
+  NOT_FORMED(19);
 
   private final int number;
 
@@ -82,7 +84,7 @@ public enum RefusalReason {
 
   /** Whether the same connection may succeed soon. */
   public boolean passes() {
-    return this == TIMEOUT || this == FORMER_LIFE;
+    return this == TIMEOUT || this == FORMER_LIFE || this == NOT_FORMED;
   }
 
   /** The reason with a number on the wire; {@link #OTHER} if this version does not know it. */

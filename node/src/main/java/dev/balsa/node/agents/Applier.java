@@ -275,6 +275,9 @@ public final class Applier implements Agent {
   private void apply(Entry entry) {
     Check.that(entry.index() == appliedIndex.get() + 1, "entries are applied one after the other");
     Bytes result = Bytes.EMPTY;
+    if (entry.kind() == EntryKind.NO_OP) {
+      stateMachine.termStarted(entry);
+    }
     if (entry.kind() == EntryKind.COMMAND) {
       try {
         result = stateMachine.apply(entry);

@@ -103,6 +103,11 @@ public final class HashedMachine implements StateMachine {
   }
 
   @Override
+  public void termStarted(Entry entry) {
+    machine.termStarted(entry);
+  }
+
+  @Override
   public void restore(InputStream snapshot) throws IOException {
     DataInputStream head = new DataInputStream(snapshot);
     if (head.readLong() != MAGIC) {

@@ -1,7 +1,7 @@
 package dev.balsa.node.sessions;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.core.Bytes;
+import dev.balsa.log.UnsupportedFormatException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

@@ -150,6 +150,11 @@ public final class Sessions implements StateMachine {
    * restores only the machine; no session is open then.
    */
   @Override
+  public void termStarted(Entry entry) {
+    machine.termStarted(entry);
+  }
+
+  @Override
   public void restore(InputStream snapshot) throws IOException {
     byte[] head = snapshot.readNBytes(SessionSnapshot.MARK.length());
     if (!Bytes.wrap(head).equals(SessionSnapshot.MARK)) {

@@ -1,9 +1,9 @@
 package dev.balsa.server.process;
 
-import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.BalsaStartException;
 import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.DivergedException;
 import java.io.UncheckedIOException;
 

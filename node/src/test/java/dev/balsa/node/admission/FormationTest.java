@@ -1,0 +1,123 @@
+package dev.balsa.node.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.log.directory.KnownPeer;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Members that were restored separately from one backup, with identical flags. */
+class FormationTest {
+  private static final int RUNS = 300;
+
+  private final Random random = new Random(1);
+  private long nowNanos;
+
+  private record Member(long id, Admission admission) {
+    long bootstrapId() {
+      return admission.bootstrapId();
+    }
+  }
+
+  private Member restored(long id, int size, long backup) {
+    List<Long> voters = LongStream.rangeClosed(1, size).boxed().toList();
+    Map<Long, InetSocketAddress> addresses = new TreeMap<>();
+    voters.forEach(each -> addresses.put(each, InetSocketAddress.createUnresolved("m" + each, 1)));
+    long unformed = Bootstrap.unformed(7, voters, List.of(backup)).id();
+    Identity identity =
+        new Identity(7, id, random.nextLong(), 1, List.of(random.nextLong() | 1), unformed);
+    return new Member(id, new Admission(identity, 0, addresses, List.of(), KnownPeer.MAX));
+  }
+
+  /** Returns a random majority, of any size, of a new restore. */
+  private List<Member> restore(int size) {
+    List<Member> all = new ArrayList<>();
+    LongStream.rangeClosed(1, size).forEach(id -> all.add(restored(id, size, 1)));
+    Collections.shuffle(all, random);
+    return all.subList(0, random.nextInt(size / 2 + 1, size + 1));
+  }
+
+  private boolean accepts(Member to, Member from) {
+    Hello hello = from.admission().hello(to.id());
+    boolean accepted =
+        to.admission().judge(hello, Certified.NOT_ASKED, Former.NONE, nowNanos)
+            instanceof Verdict.Admit;
+    if (accepted) {
+      assertThat(to.bootstrapId()).isPositive().isEqualTo(from.bootstrapId());
+    }
+    return accepted;
+  }
+
+  private void meetAtRandom(List<Member> members) {
+    for (int step = 0; step < 20 * members.size() * members.size(); step++) {
+      Member from = members.get(random.nextInt(members.size()));
+      Member to = members.get(random.nextInt(members.size()));
+      if (from.id() != to.id() && accepts(to, from)) {
+        accepts(from, to);
+      }
+    }
+  }
+
+  private long assertFormed(List<Member> members) {
+    long id = members.getFirst().bootstrapId();
+    assertThat(id).isPositive();
+    assertThat(members).extracting(Member::bootstrapId).containsOnly(id);
+    return id;
+  }
+
+  @Test
+  void anyMajorityAgreesOnOneIdInAnyOrderAndTwoRestoresNeverShareIt() {
+    for (int run = 0; run < RUNS; run++) {
+      int size = 2 + run % 4;
+      List<Member> first = restore(size);
+      List<Member> second = restore(size);
+      meetAtRandom(first);
+      meetAtRandom(second);
+      assertThat(assertFormed(first)).isNotEqualTo(assertFormed(second));
+      first.forEach(old -> assertThat(second).noneMatch(each -> accepts(each, old)));
+    }
+  }
+
+  @Test
+  void aLeftoverMemberNeverGivesItsIdToAMajorityOfASecondRestore() {
+    for (int run = 0; run < RUNS; run++) {
+      int size = 3 + 2 * (run % 2);
+      List<Member> first = restore(size);
+      meetAtRandom(first);
+      long firstId = assertFormed(first);
+      List<Member> second = restore(size);
+      List<Member> running = new ArrayList<>(second);
+      running.add(first.getFirst());
+      meetAtRandom(running);
+      assertThat(second.stream().filter(each -> each.bootstrapId() == firstId).count())
+          .isLessThanOrEqualTo(size / 2);
+    }
+  }
+
+  @Test
+  void aMinorityAndMembersWithOtherDataDoNotForm() {
+    List<Member> members = List.of(restored(1, 5, 1), restored(2, 5, 1), restored(3, 5, 2));
+    meetAtRandom(members);
+    assertThat(members).allMatch(each -> Bootstrap.isUnformed(each.bootstrapId()));
+  }
+
+  @Test
+  void aVoteForAMemberThatHasStoppedExpires() {
+    List<Member> members = List.of(restored(2, 3, 1), restored(3, 3, 1));
+    accepts(members.getFirst(), restored(1, 3, 1));
+    meetAtRandom(members);
+    assertThat(members).allMatch(each -> Bootstrap.isUnformed(each.bootstrapId()));
+    nowNanos += FounderElection.VOTE_TIMEOUT_NANOS + 1;
+    meetAtRandom(members);
+    assertFormed(members);
+  }
+}

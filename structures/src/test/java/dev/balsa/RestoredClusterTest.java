@@ -1,0 +1,104 @@
+package dev.balsa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.backup.Backups;
+import dev.balsa.net.NetEvent;
+import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters that are restored from one backup, with the same name and at the same addresses. */
+@SystemTest
+class RestoredClusterTest {
+  @TempDir Path folder;
+  private final Cluster cluster = Clusters.of(3).observing(new StableLeader());
+  private Path backup;
+
+  @BeforeEach
+  void backUp() throws IOException {
+    backup = folder.resolve("backup");
+    try (Balsa one = member("former", 1).start(1);
+        Balsa two = member("former", 2).start(2)) {
+      one.map("m", String.class).put("k", "saved");
+      assertThat(two.map("m", String.class).get("k")).isEqualTo("saved");
+      Backups.create(folder.resolve("former2"), backup);
+    }
+  }
+
+  private Cluster member(String restore, long id) {
+    return cluster.directory(folder.resolve(restore + id));
+  }
+
+  private Cluster restored(String restore, long id) throws IOException {
+    Backups.restore(backup, member(restore, id), id);
+    return member(restore, id);
+  }
+
+  @Test
+  void twoRestoresNeverMixAndTheLaterOneStartsBeyondTheEarlierOne() throws Exception {
+    // Prepared first and started last: what counts is the time of the start.
+    Cluster second1 = restored("second", 1);
+    Cluster second2 = restored("second", 2);
+    long id;
+    long term;
+    long revision;
+    try (Balsa two = restored("first", 2).start(2);
+        Balsa three = restored("first", 3).start(3)) {
+      two.map("m", String.class).put("k", "first");
+      assertThat(three.map("m", String.class).get("k")).isEqualTo("first");
+      id = three.identity().bootstrapId();
+      term = three.status().term();
+      revision = three.store().revision();
+    }
+    try (Balsa one = second1.start(1);
+        Balsa two = second2.start(2)) {
+      assertThat(one.map("m", String.class).get("k")).isEqualTo("saved");
+      assertThat(two.map("m", String.class).get("k")).isEqualTo("saved");
+      assertThat(one.identity().bootstrapId())
+          .isEqualTo(two.identity().bootstrapId())
+          .isNotEqualTo(id);
+      assertThat(one.status().term()).isGreaterThan(term);
+      assertThat(one.store().view().compactRevision()).isGreaterThan(revision);
+
+      CompletableFuture<NetEvent> outcome = new CompletableFuture<>();
+      Cluster leftover =
+          member("first", 3)
+              .netListener(event -> {
+                if (event instanceof NetEvent.Connected
+                    || (event instanceof NetEvent.Refused refused && refused.member() == 1)) {
+                  outcome.complete(event);
+                }
+              });
+      try (Balsa three = leftover.start(3)) {
+        assertThat(Await.result(outcome))
+            .isInstanceOfSatisfying(
+                NetEvent.Refused.class,
+                refused -> assertThat(refused.reason()).isEqualTo(RefusalReason.OTHER_BEGINNING));
+        assertThat(three.identity().bootstrapId()).isEqualTo(id);
+      }
+
+      // The running members are at the former addresses, but belong to this restore.
+      try (Balsa late = restored("second", 3).start(3)) {
+        assertThat(late.map("m", String.class).get("k")).isEqualTo("saved");
+      }
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The members only have to run.
+  void aRestoreIsRejectedWhileTheFormerClusterRuns() {
+    try (Balsa one = member("former", 1).start(1);
+        Balsa two = member("former", 2).start(2)) {
+      assertThatThrownBy(() -> restored("new", 3)).hasMessageContaining("still has a majority");
+      assertThat(folder.resolve("new3")).doesNotExist();
+    }
+  }
+}
