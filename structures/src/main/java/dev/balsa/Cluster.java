@@ -221,6 +221,10 @@ public record Cluster(
    * The cluster as a new member sees that is yet to be added: it takes part in nothing until a
    * change of the members names it, see {@link Balsa#changeMembers}. The members are the present
    * ones and this one. To say so again when it is started a second time does no harm.
+   *
+   * <p>If the others remember an earlier data directory with this number, the member stops with
+   * {@link BalsaStartException.Kind#RETIRED}. Start it again: it then joins as the replacement of
+   * that directory, as with {@link #rejoining}.
    */
   public Cluster joining() {
     return part(new Part(true, part.rejoins(), part.witness(), part.machines()));

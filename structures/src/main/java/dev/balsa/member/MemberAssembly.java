@@ -81,7 +81,8 @@ public record MemberAssembly(
       List<NodeObserver> observers = new ArrayList<>(List.of(first));
       observers.add(new MemberLog(member));
       cluster.observers().forEach(observing -> observers.add(observing.of(log)));
-      PeerStore keeper = new PeerStore(directory, cluster.part().rejoins() && opened.isBlank());
+      boolean mayStartOver = cluster.part().rejoins() || cluster.part().joins();
+      PeerStore keeper = new PeerStore(directory, mayStartOver && opened.isBlank());
       rollback.add(keeper);
       ReplacementHandler replacementHandler =
           new ReplacementHandler(cluster.memberSettings().consensus());

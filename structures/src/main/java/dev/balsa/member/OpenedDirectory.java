@@ -1,5 +1,6 @@
 package dev.balsa.member;
 
+import dev.balsa.log.directory.StoredMember;
 import dev.balsa.BalsaStartException;
 import dev.balsa.BalsaStartException.Kind;
 import dev.balsa.Cluster;
@@ -38,7 +39,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
       Path path = cluster.directory();
       // The only voter has no peer to get its data from.
       if (path == null
-          || !cluster.part().rejoins()
+          || !(cluster.part().rejoins() || reusesNumber(cluster, path, lost))
           || cluster.members().size() == 1
           || !hasLostItsPast(lost)) {
         throw lost;
@@ -107,6 +108,20 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
       if (log == null) {
         MemberAssembly.closeQuietly(directory);
       }
+    }
+  }
+
+  /** Whether a new member was rejected, before it ever joined, because its number was once used. */
+  private static boolean reusesNumber(Cluster cluster, Path path, BalsaStartException failure) {
+    if (!cluster.part().joins() || failure.kind() != Kind.RETIRED) {
+      return false;
+    }
+    try {
+      StoredMember stored = StoredMember.at(path);
+      return stored != null && stored.identity().bootstrapId() == 0;
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+      return false;
     }
   }
 

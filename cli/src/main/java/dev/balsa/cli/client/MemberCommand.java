@@ -90,7 +90,7 @@ public final class MemberCommand {
       description = "Adds a member that has been started with 'balsa node --join'.")
   int add(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "Its number, never used before.") long id,
+      @Parameters(paramLabel = "ID", description = "Its number, which no member has now.") long id,
       @Parameters(paramLabel = "HOST:PORT", description = "Where it listens to the others.")
           String address,
       @Option(names = "--learner", description = "It gets the log and does not vote.")

@@ -166,6 +166,10 @@ public final class MemberArguments {
   }
 
   /** Whether the member begins anew when its data are damaged, old or gone. */
+  boolean joins() {
+    return join;
+  }
+
   boolean rejoins() {
     return rejoin;
   }

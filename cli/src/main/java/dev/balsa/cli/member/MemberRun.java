@@ -61,11 +61,16 @@ public final class MemberRun {
       try {
         return await(running.get());
       } catch (BalsaStartException lost) {
-        if (!arguments.rejoins() || lost.kind() != BalsaStartException.Kind.RETIRED) {
+        boolean neverJoined = running.get().member().identity().bootstrapId() == 0;
+        if (!(arguments.rejoins() || (arguments.joins() && neverJoined)) || lost.kind() != BalsaStartException.Kind.RETIRED) {
           throw lost;
         }
-        err.println(lost.getMessage());
-        err.println("Member " + arguments.id + " begins anew, as --rejoin says.");
+        if (arguments.rejoins()) {
+          err.println(lost.getMessage());
+          err.println("Member " + arguments.id + " begins anew, as --rejoin says.");
+        } else {
+          err.println("Number " + arguments.id + " was used before; joining as its replacement.");
+        }
         running.set(start(arguments));
       }
     }

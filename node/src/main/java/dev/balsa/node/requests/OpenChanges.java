@@ -1,5 +1,6 @@
 package dev.balsa.node.requests;
 
+import dev.balsa.node.Transport;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.core.Effect;
@@ -41,6 +42,7 @@ final class OpenChanges {
       implements OpenRequests.Open {}
 
   private final long self;
+  private final Transport transport;
   private final List<ApplierMail> toApplier;
   private final NavigableMap<Long, RequestedChange> byIndex = new TreeMap<>();
   private MembershipView members;
@@ -50,7 +52,8 @@ final class OpenChanges {
    *
    * @param members the members at the start of the node
    */
-  OpenChanges(long self, MembershipView members, List<ApplierMail> toApplier) {
+  OpenChanges(long self, MembershipView members, Transport transport, List<ApplierMail> toApplier) {
+    this.transport = transport;
     this.self = self;
     this.members = members;
     this.toApplier = toApplier;
@@ -77,9 +80,34 @@ final class OpenChanges {
     try {
       MembershipTarget change = request.change().apply(before);
       checkAddresses(change);
+      checkCopies(change);
       return new RequestedChange(request, before, change);
     } catch (RuntimeException wrong) {
       throw RefusalText.refused(String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  /**
+   * Added members make a cluster look larger than it is, so an operator may remove a voter without
+   * noticing that one copy of the data remains. A replacement needs no check: the old voter stays
+   * until the new one has caught up.
+   */
+  private void checkCopies(MembershipTarget change) {
+    Configuration now = members.configuration();
+    long remaining = now.voters().stream().filter(change.voters()::contains).count();
+    boolean onlyRemoves =
+        now.targetVoters().containsAll(change.voters())
+            && now.voters().stream()
+                .anyMatch(id ->
+                    now.targetVoters().contains(id)
+                        && !change.voters().contains(id)
+                        && !change.learners().contains(id));
+    boolean hasAddedMembers = change.voters().size() + change.learners().size() > remaining;
+    if (onlyRemoves
+        && remaining == 1
+        && hasAddedMembers
+        && change.learners().stream().noneMatch(transport::isConnected)) {
+      throw new IllegalArgumentException(RefusalText.SINGLE_COPY);
     }
   }
 

@@ -126,7 +126,7 @@ public final class OpenRequests {
     this.stateMachine = stateMachine;
     this.toApplier = toApplier;
     this.waiting = new WaitingRequests(settings, transport, this::enter);
-    this.changes = new OpenChanges(settings.member(), members, toApplier);
+    this.changes = new OpenChanges(settings.member(), members, transport, toApplier);
   }
 
   /** Adds a request of a client of this member. Commands and reads wait for {@link #dispatch}. */

@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The texts that clients get when their request was not done or its outcome is unknown. */
 public final class RefusalText {
+  /** Why a removal that would leave a single copy of the data is rejected. */
+  public static final String SINGLE_COPY =
+      "this removal would leave a single copy of the data, because the added members are not"
+          + " running or have not caught up; start them and wait, or remove them first";
+
   private RefusalText() {}
 
   /** For a command or a read; null if it is sent again instead. */

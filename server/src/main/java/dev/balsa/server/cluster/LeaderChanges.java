@@ -66,15 +66,20 @@ final class LeaderChanges {
       }
       return switch (notDone.reason()) {
         case NOT_LEADER, NO_LEADER, LOST, STOPPED -> new ChangeOutcome.Retry();
-        default ->
-            new ChangeOutcome.Refused(
-                WOULD_LOSE_QUORUM.equals(notDone.getMessage())
-                    ? ClusterChange.UNHEALTHY
-                    : ApiError.of(notDone));
+        default -> new ChangeOutcome.Refused(error(notDone));
       };
     } finally {
       turn.unlock();
     }
+  }
+
+  private static ApiError error(NotDone notDone) {
+    if (RefusalText.SINGLE_COPY.equals(notDone.getMessage())) {
+      return ClusterChange.NOT_ENOUGH_STARTED;
+    }
+    return WOULD_LOSE_QUORUM.equals(notDone.getMessage())
+        ? ClusterChange.UNHEALTHY
+        : ApiError.of(notDone);
   }
 
   private @Nullable ChangeOutcome obstacle(ClusterChange change)

@@ -1,0 +1,58 @@
+package dev.balsa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.RoleName;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Member 1 starts alone and keeps leading; member 2 is added to it and removed. */
+@SystemTest
+class RemovalTest {
+  @TempDir Path folder;
+  private final List<String> addresses = Clusters.addresses(2);
+  private final StableLeader stableLeader = new StableLeader();
+
+  private Balsa startFirst() {
+    Balsa one = cluster(1, "1").start(1);
+    one.map("m", String.class).put("k", "v");
+    assertThat(one.status().role()).isEqualTo(RoleName.LEADER);
+    return one;
+  }
+
+  private Balsa startSecond(String directory) {
+    return cluster(2, directory).joining().start(2);
+  }
+
+  private Cluster cluster(int size, String directory) {
+    return Clusters.at(addresses.subList(0, size))
+        .observing(stableLeader)
+        .directory(folder.resolve(directory));
+  }
+
+  @Test
+  void aRemovedMemberJoinsAgainUnderItsNumberWithAnEmptyDirectory() throws Exception {
+    try (Balsa one = startFirst()) {
+      try (Balsa two = startSecond("old")) {
+        Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));
+        assertThat(two.map("m", String.class).get("k")).isEqualTo("v");
+        Await.result(one.changeMembers(now -> now.without(2)));
+      }
+      try (Balsa empty = startSecond("new")) {
+        assertThatThrownBy(() -> Await.result(empty.terminated()))
+            .hasMessageContaining("another data directory had this member id before");
+      }
+      try (Balsa two = startSecond("new")) {
+        Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));
+        assertThat(two.map("m", String.class).get("k")).isEqualTo("v");
+        assertThat(MemberId.isSuccessor(two.identity().memberId())).isTrue();
+      }
+    }
+  }
+}
