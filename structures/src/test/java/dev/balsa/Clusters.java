@@ -41,16 +41,16 @@ public final class Clusters {
   }
 
   /** Returns a cluster on reserved ports. */
-  static Cluster of(int members) {
+  public static Cluster of(int members) {
     return at(addresses(members));
   }
 
-  static Cluster at(List<String> addresses) {
+  public static Cluster at(List<String> addresses) {
     return Cluster.at(addresses).settings(SETTINGS);
   }
 
   /** Reserves loopback addresses. */
-  static List<String> addresses(int count) {
+  public static List<String> addresses(int count) {
     return Ports.reserve(count).stream().map(port -> "127.0.0.1:" + port).toList();
   }
 }

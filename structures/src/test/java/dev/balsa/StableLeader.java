@@ -18,9 +18,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * pre-votes while the leader that it follows still leads. Other elections and leadership transfers
  * are not affected. All members of a cluster share one instance.
  */
-final class StableLeader implements Cluster.Observing {
+public final class StableLeader implements Cluster.Observing {
   /** The terms whose leader has neither stepped down nor stopped. */
   private final Set<Long> activeTerms = ConcurrentHashMap.newKeySet();
+
+  public StableLeader() {}
 
   @Override
   public NodeObserver of(SegmentedLog log) {

@@ -46,7 +46,8 @@ class MalformedSnapshotTest {
       for (int change : new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255}) {
         byte[] changed = whole.clone();
         changed[at] ^= (byte) change;
-        expectRefused(changed, "the snapshot of the key-value store", "nothing of it was taken");
+        String why = at == 7 ? "is of format" : "nothing of it was taken";
+        expectRefused(changed, "the snapshot of the key-value store", why);
       }
     }
   }
@@ -62,7 +63,7 @@ class MalformedSnapshotTest {
   void anotherFormatIsRefusedByItsNumber() throws IOException {
     byte[] whole = some();
     whole[7] = 1;
-    expectRefused(whole, "is of format 1", "reads format 2 only", "use the version that wrote it");
+    expectRefused(whole, "is of format 1", "reads format 2", "use the version that wrote it");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.balsa.member;
 
-import dev.balsa.log.directory.StoredMember;
 import dev.balsa.BalsaStartException;
 import dev.balsa.BalsaStartException.Kind;
 import dev.balsa.Cluster;
@@ -12,6 +11,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.StoredMember;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;

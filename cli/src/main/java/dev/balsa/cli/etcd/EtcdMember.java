@@ -107,7 +107,7 @@ final class EtcdMember {
         Configuration members = status.members().configuration();
         boolean hasPlace =
             members.votes(status.member()) || members.learners().contains(status.member());
-        if (hasPlace && process.member().identity().bootstrapId() > 0) {
+        if (hasPlace && process.member().identity().formedId() != 0) {
           return true;
         }
       } catch (ExecutionException failed) {

@@ -62,7 +62,8 @@ public final class MemberRun {
         return await(running.get());
       } catch (BalsaStartException lost) {
         boolean neverJoined = running.get().member().identity().bootstrapId() == 0;
-        if (!(arguments.rejoins() || (arguments.joins() && neverJoined)) || lost.kind() != BalsaStartException.Kind.RETIRED) {
+        if (!(arguments.rejoins() || (arguments.joins() && neverJoined))
+            || lost.kind() != BalsaStartException.Kind.RETIRED) {
           throw lost;
         }
         if (arguments.rejoins()) {

@@ -95,8 +95,7 @@ class BackupCommandsTest {
         Balsa two = cluster.directory(folder.resolve("2")).start(2)) {
       assertThat(one.machine(Sum.class).apply(1000L)).isEqualTo(1011);
       assertThat(two.map("names", String.class).get("k")).isEqualTo("saved");
-      assertThat(two.store().view().compactRevision())
-          .isGreaterThan(revision + 1_000_000_000);
+      assertThat(two.store().view().compactRevision()).isGreaterThan(revision + 1_000_000_000);
     }
   }
 
@@ -131,8 +130,9 @@ class BackupCommandsTest {
         Fixture imported = Fixture.start(folder.resolve("imported"))) {
       assertThat(restored.run("get", "k").out()).isEqualTo("right\n");
       assertThat(imported.run("get", "k").out()).isEqualTo("wrong\n");
-      JsonValue status = JsonValue.parse(imported.run("get", "k", "--json").out());
-      assertThat(status.get("revision").number()).isGreaterThan(1_000_000_000);
+      imported.run("set", "k", "new");
+      JsonValue pair = JsonValue.parse(imported.run("get", "k", "--json").out());
+      assertThat(pair.get("modRevision").number()).isGreaterThan(1_000_000_000);
     }
   }
 

@@ -7,7 +7,6 @@ import dev.balsa.Balsa;
 import dev.balsa.Cluster;
 import dev.balsa.cli.Failure;
 import dev.balsa.cli.Run;
-import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
@@ -49,7 +48,6 @@ class UnsupportedFormatTest {
     data = folder.resolve("data");
     cluster =
         Balsa.cluster("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
-            .settings(InProcessMember.SETTINGS)
             .directory(data)
             .rejoining();
     try (DataDirectory directory =

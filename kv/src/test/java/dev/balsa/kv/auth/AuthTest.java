@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -24,6 +23,7 @@ import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.ErrorResponse;

@@ -60,7 +60,7 @@ public record Bootstrap(long id, List<Long> voters) {
 
   /** Returns whether an id is the placeholder of a cluster that has not formed. */
   public static boolean isUnformed(long id) {
-    return id < 0;
+    return (id & ~ORIGIN_BITS) == Long.MIN_VALUE;
   }
 
   /** Returns the id of a cluster that forms now, from its placeholder and a random number. */

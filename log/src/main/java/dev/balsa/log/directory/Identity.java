@@ -50,6 +50,11 @@ public record Identity(
     return new Identity(clusterId, memberId, directoryId, bootCounter, lives, newBootstrapId);
   }
 
+  /** Returns the id that clients see: the bootstrap id, or 0 if this member has none yet. */
+  public long formedId() {
+    return Bootstrap.isUnformed(bootstrapId) ? 0 : bootstrapId;
+  }
+
   /** The random number of an earlier start, or 0 if it is unknown. */
   public long lifeAt(long counter) {
     long back = bootCounter - counter;

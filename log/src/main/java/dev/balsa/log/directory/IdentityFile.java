@@ -140,7 +140,7 @@ final class IdentityFile {
     if (own == bootstrapId) {
       return;
     }
-    if (own > 0) {
+    if (own != 0 && !Bootstrap.isUnformed(own)) {
       throw new IllegalStateException(
           String.format(
               "this member is in the cluster that began as %016x, not %016x", own, bootstrapId));

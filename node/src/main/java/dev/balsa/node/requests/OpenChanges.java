@@ -1,6 +1,5 @@
 package dev.balsa.node.requests;
 
-import dev.balsa.node.Transport;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.core.Effect;
@@ -9,6 +8,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.node.Transport;
 import dev.balsa.node.turns.ApplierMail;
 import dev.balsa.node.turns.RefusalText;
 import dev.balsa.node.turns.Request.MemberChange;

@@ -34,7 +34,7 @@ public final class StatusJson {
     return new JsonWriter()
         .text("version", Version.TEXT)
         .number("member", identity.memberId())
-        .text("cluster", String.format("%016x", Math.max(0, identity.bootstrapId())))
+        .text("cluster", String.format("%016x", identity.formedId()))
         .text("directory", String.format("%016x", identity.directoryId()))
         .number("boot", identity.bootCounter())
         .text("phase", word(status.phase()))

@@ -169,7 +169,7 @@ public final class StoreAccess {
   public ResponseHeader header(long revision) {
     Identity identity = member.identity();
     return ResponseHeader.newBuilder()
-        .setClusterId(Math.max(0, identity.bootstrapId()))
+        .setClusterId(identity.formedId())
         .setMemberId(identity.memberId())
         .setRevision(revision)
         .setRaftTerm(member.replica().coreStatus().term())

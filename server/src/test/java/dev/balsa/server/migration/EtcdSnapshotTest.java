@@ -3,6 +3,8 @@ package dev.balsa.server.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.Entry;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
@@ -95,7 +97,16 @@ class EtcdSnapshotTest {
   void anExportKeepsTheWholeState() throws IOException {
     StoreView imported = read(recorded(), true);
     List<StoreView> views = new ArrayList<>(List.of(new Store().view(), imported));
-    views.add(imported.attempt(new RestoreRequest()).after());
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    imported.attempt(new RestoreRequest()).after().writeTo(snapshot);
+    Store restored = new Store();
+    restored.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+    restored.termStarted(new Entry(9, 1_800_000_000_000L, EntryKind.NO_OP, Bytes.EMPTY));
+    StoreView exported = read(export(restored.view()), true);
+    assertThat(exported.revision()).isEqualTo(restored.revision());
+    assertThat(exported.compactRevision()).isEqualTo(restored.revision());
+    assertThat(exported.keyCount()).isEqualTo(imported.keyCount());
+    assertThat(exported.auth().revision()).isEqualTo(restored.view().auth().revision());
     for (long revision : HASHES.keySet()) {
       views.add(imported.attempt(new CompactionRequest(revision)).after());
     }

@@ -1,8 +1,12 @@
-package dev.balsa;
+package dev.balsa.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.StableLeader;
+import dev.balsa.Clusters;
+import dev.balsa.Cluster;
+import dev.balsa.Balsa;
 import dev.balsa.core.RoleName;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.testing.Await;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Member 1 starts alone and keeps leading; member 2 is added to it and removed. */
 @SystemTest
-class RemovalTest {
+class ReusedNumberTest {
   @TempDir Path folder;
   private final List<String> addresses = Clusters.addresses(2);
   private final StableLeader stableLeader = new StableLeader();

@@ -1,9 +1,12 @@
-package dev.balsa;
+package dev.balsa.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.backup.Backups;
+import dev.balsa.StableLeader;
+import dev.balsa.Clusters;
+import dev.balsa.Cluster;
+import dev.balsa.Balsa;
 import dev.balsa.net.NetEvent;
 import dev.balsa.node.admission.RefusalReason;
 import dev.balsa.testing.Await;
