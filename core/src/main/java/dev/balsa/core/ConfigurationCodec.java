@@ -14,7 +14,9 @@ public final class ConfigurationCodec {
    * counts and eight bytes for each member; then a byte that counts addresses, and for each of them
    * eight bytes of member, two of length and the address in UTF-8. Numbers are big-endian.
    */
-  private static final int VERSION = 1;
+  /** The format version, which is the first byte of every encoded configuration. */
+  public static final int VERSION = 1;
+
   private static final int MEMBERS_MAX = 3 * Configuration.VOTERS_MAX + Configuration.LEARNERS_MAX;
 
   /** No encoding is longer, in bytes. */

@@ -22,4 +22,13 @@ public final class UnsupportedFormatException extends IOException {
                 + " Balsa: use the version that wrote it")
             .formatted(what, found, supported, found < supported ? "an older" : "a newer"));
   }
+
+  /**
+   * Creates an exception for an intact record of a kind that has no version number.
+   *
+   * @param why says which record this release does not know
+   */
+  public UnsupportedFormatException(String why) {
+    super(why + ". It was written by another version of Balsa: use the version that wrote it");
+  }
 }

@@ -12,6 +12,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
@@ -210,6 +211,12 @@ public record MemberAssembly(
     try {
       return directory.openLog(cluster.memberSettings().log());
     } catch (DamagedLogException e) {
+      if (e.getCause() instanceof UnsupportedFormatException format) {
+        throw new BalsaStartException(
+            Kind.UNSUPPORTED_FORMAT,
+            "cannot read the log in " + path + ": " + format.getMessage(),
+            e);
+      }
       throw new BalsaStartException(Kind.DAMAGED, e.getMessage() + " (in " + path + ")", e);
     } catch (IOException e) {
       throw new BalsaStartException(

@@ -3,10 +3,10 @@ package dev.balsa.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.StableLeader;
-import dev.balsa.Clusters;
-import dev.balsa.Cluster;
 import dev.balsa.Balsa;
+import dev.balsa.Cluster;
+import dev.balsa.Clusters;
+import dev.balsa.StableLeader;
 import dev.balsa.net.NetEvent;
 import dev.balsa.node.admission.RefusalReason;
 import dev.balsa.testing.Await;

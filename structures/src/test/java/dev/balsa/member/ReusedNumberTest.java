@@ -3,10 +3,10 @@ package dev.balsa.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.StableLeader;
-import dev.balsa.Clusters;
-import dev.balsa.Cluster;
 import dev.balsa.Balsa;
+import dev.balsa.Cluster;
+import dev.balsa.Clusters;
+import dev.balsa.StableLeader;
 import dev.balsa.core.RoleName;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.testing.Await;

@@ -9,6 +9,7 @@ import dev.balsa.cli.Failure;
 import dev.balsa.cli.Run;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
+import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
@@ -16,6 +17,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Ports;
@@ -76,6 +78,31 @@ class UnsupportedFormatTest {
     assertRejected("backup", folder.resolve("backup").toString(), "--data-dir=" + data);
     assertRejected("recover", "--id=1", "--as=other", "--yes", "--data-dir=" + data);
     assertThat(hashes()).isEqualTo(before);
+  }
+
+  @Test
+  void aSnapshotWithANewerConfigurationIsRejected() throws IOException {
+    Path file = data.resolve(SnapshotHeader.fileName(1, 1));
+    Files.write(file, ByteBuffer.wrap(Files.readAllBytes(file)).put(52, (byte) 99).array());
+    assertRejected("log", "verify", data.toString());
+  }
+
+  @Test
+  void aLogWithANewerConfigurationIsNotSetAside() throws IOException {
+    // Entry rejects such a payload, so it is changed after the check.
+    byte[] payload = ConfigurationCodec.encode(new Configuration(List.of(1L))).toArray();
+    Entry entry = new Entry(2, 1, EntryKind.CONFIGURATION, Bytes.wrap(payload));
+    payload[0] = 99;
+    try (DataDirectory directory =
+            DataDirectory.open(data, cluster.clusterId(), 1, cluster.bootstrap());
+        SegmentedLog log = directory.openLog(cluster.memberSettings().log())) {
+      log.append(null, List.of(entry));
+      log.sync();
+    }
+    Throwable thrown = catchThrowable(() -> cluster.start(1).close());
+    assertThat(thrown).hasMessageContaining("has format version 99");
+    assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
+    assertThat(data.resolve("lost-1")).doesNotExist();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentHeader;
@@ -15,8 +16,8 @@ import java.util.stream.Stream;
 /** Checks the format versions of the files in a data directory or a backup. */
 public final class FileFormats {
   /*
-   * Every version of every file starts with 8 magic bytes and has its version at offset 12. Nothing
-   * else is read, because another version may compute its checksum differently. As a result, a
+   * Every version of every file starts with 8 magic bytes and has its version at offset 12. No
+   * checksum is verified, because another version may compute its checksum differently. As a result, a
    * corrupted version field is reported as an unsupported format. That is the safe mistake: the
    * member stops and keeps its files.
    */
@@ -67,15 +68,22 @@ public final class FileFormats {
   private static void checkFile(Path file, long magic, int oldest, int newest) throws IOException {
     ByteBuffer prefix;
     try (InputStream in = Files.newInputStream(file)) {
-      prefix = ByteBuffer.wrap(in.readNBytes(PREFIX_BYTES));
+      prefix = ByteBuffer.wrap(in.readNBytes(SnapshotHeader.CONFIGURATION + 1));
     } catch (NoSuchFileException deletedByRunningMember) {
       return;
     }
-    if (prefix.limit() == PREFIX_BYTES && prefix.getLong(0) == magic) {
+    if (prefix.limit() >= PREFIX_BYTES && prefix.getLong(0) == magic) {
       long version = Integer.toUnsignedLong(prefix.getInt(VERSION_OFFSET));
       // No release writes version 0, so it is left to the checksum.
       if (version != 0 && (version < oldest || version > newest)) {
         throw new UnsupportedFormatException("the file " + file, version, newest);
+      }
+      if (magic == SnapshotHeader.MAGIC && prefix.limit() > SnapshotHeader.CONFIGURATION) {
+        int inner = Byte.toUnsignedInt(prefix.get(SnapshotHeader.CONFIGURATION));
+        if (inner > ConfigurationCodec.VERSION) {
+          throw new UnsupportedFormatException(
+              "the configuration in " + file, inner, ConfigurationCodec.VERSION);
+        }
       }
     }
   }

@@ -2,6 +2,7 @@ package dev.balsa.log.segments;
 
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.Sectors;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -15,6 +16,7 @@ public final class LogWalk {
   private final Replay replay;
   private final @Nullable LogSettings settings;
   private @Nullable Segment before;
+  private boolean foundUnsupported;
   private long firstId;
 
   /**
@@ -61,7 +63,8 @@ public final class LogWalk {
    * @param file its whole content
    * @param visitor gets each record after the replay
    * @throws DamagedLogException if a segment is missing or damaged, or does not continue the one
-   *     before
+   *     before. Its cause is an {@link UnsupportedFormatException} if the segment is intact but has
+   *     an unknown record
    */
   public Segment next(long id, long lastId, SegmentImage file, SegmentScan.Visitor visitor)
       throws DamagedLogException {
@@ -76,7 +79,12 @@ public final class LogWalk {
     SegmentScan scan = new SegmentScan(header, file);
     SegmentScan.End end = scan.run((record, bytes) -> both(visitor, record, bytes));
     if (end instanceof SegmentScan.End.Damaged damage) {
-      throw damaged(id, damage.offset(), damage.why());
+      DamagedLogException unreadable = damaged(id, damage.offset(), damage.why());
+      if (foundUnsupported) {
+        unreadable.initCause(
+            new UnsupportedFormatException(SegmentHeader.fileName(id) + ": " + damage.why()));
+      }
+      throw unreadable;
     }
     if (end instanceof SegmentScan.End.Sealed seal && seal.nextId() != id + 1) {
       throw damaged(id, seal.offset(), "its end mark names segment " + seal.nextId());
@@ -111,6 +119,7 @@ public final class LogWalk {
 
   private @Nullable String both(SegmentScan.Visitor visitor, LogRecord record, ByteBuffer bytes) {
     String complaint = replay.accept(record, bytes);
+    foundUnsupported = complaint != null && Replay.isUnsupported(record, bytes);
     return complaint == null ? visitor.accept(record, bytes) : complaint;
   }
 

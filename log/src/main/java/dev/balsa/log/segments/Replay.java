@@ -1,6 +1,7 @@
 package dev.balsa.log.segments;
 
 import dev.balsa.core.ConfigurationAt;
+import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
@@ -127,6 +128,17 @@ public final class Replay implements SegmentScan.Visitor {
     } catch (IllegalArgumentException e) {
       return "entry " + record.index() + " cannot be read: " + e.getMessage();
     }
+  }
+
+  /** Returns whether a record with a valid checksum is of a kind or version that is unknown. */
+  static boolean isUnsupported(LogRecord record, ByteBuffer file) {
+    if (record.kind() != LogRecord.ENTRY) {
+      return record.kind() > LogRecord.START;
+    }
+    if (record.entryKind() == EntryKind.CONFIGURATION.number()) {
+      return record.payloadBytes() > 0 && record.payload(file).at(0) != ConfigurationCodec.VERSION;
+    }
+    return unreadable(record, file) != null;
   }
 
   /** Whether this version can read a record with a new start. */

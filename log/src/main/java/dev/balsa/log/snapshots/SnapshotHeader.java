@@ -36,7 +36,9 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
   /** In this version all chunks but the last have the same length, and there is no table. */
   public static final int VERSION_WITHOUT_TABLE = 2;
 
-  private static final int CONFIGURATION = 52;
+  /** The offset of the configuration in the header. */
+  public static final int CONFIGURATION = 52;
+
   private static final String PREFIX = "snapshot-";
   private static final String SUFFIX = ".snap";
   private static final String NEW = ".new";

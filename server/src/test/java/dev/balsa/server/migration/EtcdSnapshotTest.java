@@ -3,9 +3,9 @@ package dev.balsa.server.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.core.EntryKind;
-import dev.balsa.core.Entry;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
