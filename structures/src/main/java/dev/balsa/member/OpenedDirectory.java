@@ -11,7 +11,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.directory.DataDirectory;
-import dev.balsa.log.directory.StoredMember;
+import dev.balsa.log.listing.LogScanner;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -111,14 +111,15 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
     }
   }
 
-  /** Whether a new member was rejected, before it ever joined, because its number was once used. */
+  /**
+   * Whether a new member was rejected, before it got an entry, because its number was once used.
+   */
   private static boolean reusesNumber(Cluster cluster, Path path, BalsaStartException failure) {
     if (!cluster.part().joins() || failure.kind() != Kind.RETIRED) {
       return false;
     }
     try {
-      StoredMember stored = StoredMember.at(path);
-      return stored != null && stored.identity().bootstrapId() == 0;
+      return LogScanner.of(path).verify().lastIndex() == 0;
     } catch (IOException e) {
       failure.addSuppressed(e);
       return false;

@@ -48,12 +48,12 @@ class ReusedNumberTest {
         assertThat(two.map("m", String.class).get("k")).isEqualTo("v");
         Await.result(one.changeMembers(now -> now.without(2)));
       }
+      Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));
       try (Balsa empty = startSecond("new")) {
         assertThatThrownBy(() -> Await.result(empty.terminated()))
             .hasMessageContaining("another data directory had this member id before");
       }
       try (Balsa two = startSecond("new")) {
-        Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));
         assertThat(two.map("m", String.class).get("k")).isEqualTo("v");
         assertThat(MemberId.isSuccessor(two.identity().memberId())).isTrue();
       }

@@ -61,7 +61,7 @@ public final class MemberRun {
       try {
         return await(running.get());
       } catch (BalsaStartException lost) {
-        boolean neverJoined = running.get().member().identity().bootstrapId() == 0;
+        boolean neverJoined = running.get().member().status().lastIndex() == 0;
         if (!(arguments.rejoins() || (arguments.joins() && neverJoined))
             || lost.kind() != BalsaStartException.Kind.RETIRED) {
           throw lost;
