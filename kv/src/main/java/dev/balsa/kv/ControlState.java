@@ -56,7 +56,8 @@ record ControlState(
     if (!changed.remove(alarm)) {
       changed.add(alarm);
     }
-    return new ControlState(logTimeMillis, leases, List.copyOf(changed), members, auth, quotas, restoring);
+    return new ControlState(
+        logTimeMillis, leases, List.copyOf(changed), members, auth, quotas, restoring);
   }
 
   ControlState withMember(MemberAttributes member) {

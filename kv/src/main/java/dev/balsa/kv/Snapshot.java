@@ -38,7 +38,7 @@ public final class Snapshot {
    */
 
   /** The version of the format; the rest may look different in another version. */
-  static final int FORMAT = 2;
+  static final int FORMAT = 3;
 
   /**
    * The longest key or value, in bytes: as long as any command can make one, as none is longer than

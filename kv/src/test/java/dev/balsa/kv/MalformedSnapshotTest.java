@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class MalformedSnapshotTest {
   private static final Bytes KEY = Some.bytes("key");
-  private static final byte[] HEAD = "balsakv\2".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] HEAD = "balsakv\3".getBytes(StandardCharsets.US_ASCII);
 
   private final Some.Log log = new Some.Log();
 
@@ -63,7 +63,7 @@ class MalformedSnapshotTest {
   void anotherFormatIsRefusedByItsNumber() throws IOException {
     byte[] whole = some();
     whole[7] = 1;
-    expectRefused(whole, "is of format 1", "reads format 2", "use the version that wrote it");
+    expectRefused(whole, "is of format 1", "reads format 3", "use the version that wrote it");
   }
 
   @Test
@@ -77,7 +77,7 @@ class MalformedSnapshotTest {
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, which is not 0 to 67108880",
-        "at byte 27");
+        "at byte 29");
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX)),
         "ends in the middle of a key, 67108875 bytes short");
@@ -180,8 +180,8 @@ class MalformedSnapshotTest {
     }
     out.varint(appliedIndex);
     out.varint(revision);
-    // No log time, leases, alarms, members, users, compaction or changes.
-    out.varint(0).varint(0).bytes(Bytes.wrap(new byte[2]));
+    // No log time, leases, alarms, members, quotas, restore, users, compaction or changes.
+    out.varint(0).varint(0).bytes(Bytes.wrap(new byte[4]));
     out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).varint(0).varint(0);
     out.varint(pairs);
     return out;

@@ -127,12 +127,12 @@ class SnapshotTest {
     log.apply(Some.put("a", "1"));
     log.apply(Some.put("b", ""));
     log.apply(Some.put("a", "23"));
-    String control = "0000" + "020000" + "0400010000";
+    String control = "0000" + "0400000000" + "0400010000";
     String history = "0003" + "020002" + "010002" + "010003" + "016101310202010000";
     String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
     String hashAndChecksum = "(([89a-f].)*[0-7].){2}";
     assertThat(HexFormat.of().formatHex(written(log.store.freeze())))
-        .matches("62616c73616b7602" + "0304" + control + history + pairs + hashAndChecksum);
+        .matches("62616c73616b7603" + "0304" + control + history + pairs + hashAndChecksum);
   }
 
   @Test
