@@ -36,6 +36,7 @@ class ParkerTest {
     parker.revoke();
   }
 
+  @SuppressWarnings("InfiniteRecursion") // The stack overflow is the subject of the test.
   private void wakeWithTheLeastStack() {
     try {
       wakeWithTheLeastStack();
