@@ -66,7 +66,14 @@ class LabPageTest {
                 new PageServer.Source.Live(seen.events(), new LabActions(cluster, _ -> first)))) {
       page = server.address();
       assertThat(ask("{\"what\":\"start\",\"one\":1},{\"what\":\"start\",\"one\":2}")).isEmpty();
-      awaitLine(recording, "\"state\"", "\"node\":1", "\"commit\":1");
+      // After a second election, the first commit index is greater than 1.
+      Await.until(
+          "node 1 has committed an entry",
+          () ->
+              Files.readString(recording)
+                  .lines()
+                  .filter(line -> line.contains("\"state\"") && line.contains("\"node\":1"))
+                  .anyMatch(line -> line.matches(".*\"commit\":[1-9].*")));
       assertThat(ask("{\"what\":\"propose\",\"one\":1,\"text\":\"{\\\"V\\\":\\\"soup\\\"}\"}"))
           .isEmpty();
       awaitLine(recording, "\"persist\"", "soup");

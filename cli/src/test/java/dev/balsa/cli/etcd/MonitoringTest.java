@@ -149,6 +149,11 @@ class MonitoringTest {
     assertThat(a.http("GET /health")).contains(" 503 ", "RAFT NO LEADER");
     assertThat(a.http("GET /health?serializable=true")).contains(" 200 ");
     assertThat(a.http("GET /livez")).contains(" 200 ");
+  }
+
+  @Test
+  void defragmentSucceedsAndDowngradeIsRejected() throws Exception {
+    a.start();
     a.grpc()
         .call(
             "etcdserverpb.Maintenance/Defragment",
