@@ -111,6 +111,7 @@ scriptName="$(basename "$0")"
 # Balsa: run Maven on the same JDK as ./balsa.
 JAVA_HOME=$("$scriptDir/bin/find-jdk.sh" 25) || exit 2
 export JAVA_HOME
+# Balsa: the wrapper needs HOME, and ./balsa may run without it.
 [ -n "${HOME-}" ] || eval "HOME=~$(id -un)"
 
 # parse distributionUrl and optional distributionSha256Sum, requires .mvn/wrapper/maven-wrapper.properties

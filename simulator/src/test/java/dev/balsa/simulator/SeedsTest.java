@@ -33,7 +33,7 @@ class SeedsTest {
 
   private static final int SEEDS = Effort.choose(32, 400, SEEDS_FOR_ALL_MARKS);
 
-  /** Each batch is a test of its own, so that a long run stays within the timeout of a test. */
+  /** Each batch is a separate test, so that a long run stays within the timeout of a test. */
   private static final int BATCH_SIZE = 100;
 
   private static final double CLUSTER_HOURS_LEAST = 100;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Formation {
   /*
    * Decision 0045. A restored member either draws the id with the votes of a majority, or adopts it
-   * from a peer. Whoever has the id also remembers the data directories of that majority. A member
+   * from a peer. A member with the id also remembers the data directories of that majority. A member
    * does not adopt an id from a peer that remembers another directory under its number. Any two
    * majorities share a number, so the members of a second restore cannot form a majority under the
    * id of the first.

@@ -94,7 +94,7 @@ class MutantsTest {
         .forEach((id, why) -> assertThat(page).contains(MutantsPage.notPlanted(id, why)));
   }
 
-  /** Each mutant is a test of its own, so that a long run stays within the timeout of a test. */
+  /** Each mutant is a separate test, so that a long run stays within the timeout of a test. */
   @TestFactory
   @FaultsTest
   Stream<DynamicTest> plantedMistakesAreFound() throws IOException {
