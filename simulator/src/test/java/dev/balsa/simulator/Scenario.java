@@ -330,6 +330,21 @@ public final class Scenario {
         () -> world.size() == 1 ? machine.disk().damage(kind) : machine.loss().damage(kind));
   }
 
+  /** Makes each later sync of a member's disk take this much longer. */
+  public void delaySyncs(long member, double timeouts) {
+    world.machine(member).delaySyncs(nanos(timeouts));
+  }
+
+  /** Returns the index of the last entry that a member knows to be on its disk. */
+  public long durableIndex(long member) {
+    return process(member).raft().durableIndex();
+  }
+
+  /** Returns whether a member's disk has begun a sync and not completed it. */
+  public boolean isSyncing(long member) {
+    return world.machine(member).disk().syncsInFlight() > 0;
+  }
+
   /** How often a rare event happened. */
   public long times(String mark) {
     return world.marks().count(mark);

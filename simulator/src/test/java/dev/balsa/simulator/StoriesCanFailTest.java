@@ -6,28 +6,23 @@ import dev.balsa.simulator.mutants.Mutant;
 import dev.balsa.simulator.mutants.MutantLoader;
 import dev.balsa.simulator.mutants.Mutants;
 import dev.balsa.simulator.mutants.MutantsOfStories;
-import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Stories, and the crash points, notice the mistake they tell of. The sources determine which few
- * are tried; {@code -Dbalsa.effort=long} tries all, {@code -Dbalsa.mutants=M01,E1} those of these
- * mistakes.
+ * Checks that each story, and the crash points, detect the planted bug that they describe. All of
+ * them always run, because any change to the core can move a story away from its bug. {@code
+ * -Dbalsa.mutants=M01,E1} selects some bugs.
  */
 @FaultsTest
 class StoriesCanFailTest {
-  private static final int USUALLY = 4;
-
   private record Told(String mutant, String storyClass, String story) {
     String className() {
       return storyClass.startsWith("dev.")
@@ -101,10 +96,7 @@ class StoriesCanFailTest {
       List<String> ids = List.of(wanted.split(",", -1));
       return TOLD.stream().filter(told -> ids.contains(told.mutant())).toList();
     }
-    long first = Sources.number();
-    return LongStream.range(first, first + Effort.choose(USUALLY, USUALLY, TOLD.size()))
-        .mapToObj(i -> TOLD.get((int) (i % TOLD.size())))
-        .toList();
+    return TOLD;
   }
 
   private static boolean fails(Told told) throws ReflectiveOperationException, IOException {

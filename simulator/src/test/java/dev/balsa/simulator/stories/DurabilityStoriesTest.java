@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.Damages;
 import dev.balsa.simulator.Scenario;
+import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.SlowDisks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -117,11 +118,13 @@ class DurabilityStoriesTest {
     Scenario.play(
         3,
         s -> {
-          for (int i = 0; i < 12; i++) {
+          // Only some power cuts tear a write, so the story continues until enough of them have.
+          for (int i = 0; s.times(SimMarks.POWER_CUT_TORE) < 4; i++) {
+            assertThat(i).as("power cuts").isLessThan(200);
             long leader = s.leader();
             s.write(leader, "x", "" + i);
-            s.propose(leader, "y", 1 + 3 * i);
-            s.run(0.003 * i);
+            s.propose(leader, "y", 40);
+            s.awaitExactly("a sync", () -> s.isSyncing(leader));
             s.cutPowerOfAll();
             assertThat(s.read(s.leader(), "x")).isEqualTo("" + i);
           }

@@ -182,18 +182,31 @@ class ReplicationStoriesTest {
           long old = s.leader();
           long companion = s.others(old).getFirst();
           s.write(old, "x", "first");
+          s.run(1);
           for (long far : s.others(old, companion)) {
             s.cut(old, far);
             s.cut(companion, far);
           }
-          s.hangDisk(companion, 8);
+          // The companion's first sync has one entry, and its second the tail and the new term. The
+          // tail is replaced during the second, so that sync must not count for the new entries.
+          s.delaySyncs(companion, 10);
+          long durable = s.durableIndex(companion);
+          s.propose(old, "x", 1);
+          s.run(0.3);
           s.propose(old, "x", 20);
           List<Long> far = s.others(old, companion);
           s.await("another leader", () -> far.contains(s.leader()));
           s.write(s.leader(), "x", "second");
           s.join();
+          s.isolate(old);
+          far.forEach(member -> s.cutOneWay(companion, member));
+          s.await("the first sync", () -> s.durableIndex(companion) > durable);
+          s.join();
+          s.await("the cut", () -> s.times("conflicting tail cut while being written") > 0);
           s.propose(s.leader(), "x", 30);
           s.write(s.leader(), "x", "last");
+          s.run(20);
+          s.delaySyncs(companion, 0);
           s.settle(s.others());
           assertThat(s.read(companion, "x")).isEqualTo("last");
         });
