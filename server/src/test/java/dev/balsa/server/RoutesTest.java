@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DynamicMessage;
@@ -8,6 +9,7 @@ import com.google.protobuf.util.JsonFormat;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.net.wire.FrameType;
 import dev.balsa.server.auth.AuthSettings;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
@@ -145,6 +147,40 @@ class RoutesTest {
           listeners,
           token,
           route -> isUngated(route) && route.grpc() == null ? Verdict.SERVED : Verdict.STOPPED);
+    }
+  }
+
+  /** The peer port has its own protocol, and a client certificate is its only credential. */
+  @Test
+  void everyRouteOnThePeerPortWhileAMemberStartsRunsAndStops() throws IOException {
+    try (PeerPort port = new PeerPort(folder)) {
+      // The member runs, but its server, which handles most calls, has not started.
+      assertThat(port.servedCalls("member")).containsExactly("bootstrap id");
+      expectNothingElse(port);
+
+      BalsaServer server = BalsaServer.start(ANY_PORT, port.member(), SETTINGS, PLAIN);
+      servers.add(server);
+      assertThat(port.servedCalls("member")).hasSameSizeAs(port.calls().keySet());
+      expectNothingElse(port);
+
+      server.stopServing();
+      expectNothingElse(port);
+    }
+  }
+
+  private void expectNothingElse(PeerPort port) throws IOException {
+    for (String credential : List.of("plaintext", "anonymous", "other-ca", "other-cluster")) {
+      assertThat(port.servedCalls(credential)).as(credential).isEmpty();
+      assertThat(port.servedFrames(credential)).as(credential).isEmpty();
+    }
+    assertThat(port.servedFrames("member")).containsExactly(FrameType.CALL);
+    String grpcPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+    assertThat(port.serves("member", grpcPreface.getBytes(US_ASCII))).isFalse();
+    for (Route route : routes) {
+      if (route.grpc() == null) {
+        byte[] request = RawHttp.request(route.verb(), route.path(), "{}").getBytes(US_ASCII);
+        assertThat(port.serves("member", request)).as(route.path()).isFalse();
+      }
     }
   }
 
