@@ -61,13 +61,10 @@ public final class EventLines {
 
   /** Short enough for a cell of a log. */
   private static String text(Configuration configuration) {
-    int voters = configuration.voters().size();
     if (configuration.isStaging()) {
-      return "next " + configuration.next().size();
+      return "catch-up";
     }
-    return configuration.isJoint()
-        ? configuration.outgoing().size() + " and " + voters
-        : voters + " vote";
+    return configuration.isJoint() ? "joint" : configuration.voters().size() + " voters";
   }
 
   private JsonWriter line(String kind) {
@@ -130,7 +127,10 @@ public final class EventLines {
 
   private void write(StringBuilder out, WorldEvent.Turned turned) {
     for (Event event : turned.events()) {
-      if (event instanceof Event.Received) {
+      // Requests are shown with their ids, so that a reader can match them with their outcomes.
+      if (event instanceof Event.Received
+          || event instanceof Event.Propose
+          || event instanceof Event.Read) {
         end(out, JSON.add(line(EventJson.kind(event), turned.member()), event));
       }
     }

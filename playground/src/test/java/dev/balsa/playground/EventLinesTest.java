@@ -48,6 +48,19 @@ final class EventLinesTest {
   }
 
   @Test
+  void aRequestAndItsOutcomeHaveTheSameId() {
+    long leader = quiet.leader();
+    long id = quiet.world.read(leader);
+    StringBuilder all = new StringBuilder();
+    quiet.until(() -> {
+      all.append(lines.write(quiet.world.step()));
+      return all.indexOf("\"kind\":\"read-ready\"") >= 0;
+    });
+    String fields = "\",\"node\":" + leader + ",\"id\":" + id;
+    assertThat(all).containsSubsequence("\"read" + fields, "\"read-ready" + fields);
+  }
+
+  @Test
   void oneDirectionCanBeMendedAlone() {
     long leader = quiet.leader();
     long other = leader % 3 + 1;
