@@ -1,13 +1,13 @@
-/* The quiz: ten questions, drawn at random. Each answer can be seen at work. The best result is remembered and can be handed in. */
+/* The quiz: ten questions drawn at random, each with a demonstration. The best attempt is remembered and can be saved. */
 import { html, rich, rowOf } from './dom.js';
 import { recall, remember } from './memory.js';
 import { leaderOf } from './model.js';
 import { QUESTIONS } from './questions.js';
 import { openScenario, playWatched } from './scenario.js';
-import { texts } from './texts.js';
+import { quizTexts } from './texts-quiz.js';
 
 const ASKED = 10;
-const RESULT_SCHEMA = 1;
+const RESULT_SCHEMA = 2;
 const RESULT_KEY = 'balsa-quiz';
 
 function shuffled(all) {
@@ -15,11 +15,18 @@ function shuffled(all) {
   return all.map(() => left.splice(Math.floor(Math.random() * left.length), 1)[0]);
 }
 
-/** The best result so far, as the hand-in has it, or undefined. */
+/** Counts the correct answers. The saved file has no score, because `lab grade` computes it from its own key. */
+const scoreOf = ({ items }) =>
+  items.filter(({ id, answer }) => QUESTIONS.some(question => question.id === id && question.correct === answer)).length;
+
+const isCorrect = question => question.chosen === question.correct;
+const feedbackOn = question => isCorrect(question) ? quizTexts.correct : quizTexts.incorrect;
+
+/** Returns the best attempt so far in the format of quiz.json, or undefined. */
 function bestResult() {
   try {
     const result = JSON.parse(recall(RESULT_KEY));
-    return result?.schema === RESULT_SCHEMA ? result : undefined;
+    return result?.schema === RESULT_SCHEMA && result.items.length === ASKED ? result : undefined;
   } catch {
     return undefined;
   }
@@ -35,17 +42,16 @@ export class Quiz {
   #begin() {
     this.place = 0;
     this.asked = shuffled(QUESTIONS).slice(0, ASKED).map(question =>
-      ({ ...question, shown: shuffled(question.answers), chosen: undefined }));
+      ({ ...question, shown: shuffled(Object.keys(question.options)), chosen: undefined }));
   }
 
   get isOver() {
     return this.place === this.asked.length;
   }
 
-  /** The result to hand in: `answer` is the chosen one. */
+  /** This attempt, in the format of quiz.json. */
   get result() {
-    const items = this.asked.map(({ id, answers, chosen }) => ({ id, answer: chosen ?? '', right: chosen === answers[0] }));
-    return { schema: RESULT_SCHEMA, items, right: items.filter(item => item.right).length, of: items.length };
+    return { schema: RESULT_SCHEMA, items: this.asked.map(({ id, chosen }) => ({ id, answer: chosen })) };
   }
 
   #answer(question, chosen) {
@@ -54,17 +60,20 @@ export class Quiz {
   }
 
   #goTo(place) {
-    this.place = place;
+    Object.assign(this, { place, demonstrated: undefined });
     this.playback.pause();
     if (this.isOver) {
       const best = bestResult();
-      if (!best || this.result.right >= best.right) remember(RESULT_KEY, JSON.stringify(this.result));
+      if (!best || scoreOf(this.result) >= scoreOf(best)) remember(RESULT_KEY, JSON.stringify(this.result));
     }
     this.changed();
   }
 
-  /** Plays the run that proves an answer. */
-  #show({ proof }) {
+  /** Plays the run that demonstrates the answer. */
+  #show(question) {
+    const { proof } = question;
+    this.demonstrated = question;
+    this.changed();
     openScenario(proof, this.playback);
     this.picks(leaderOf(this.playback.state)?.id ?? 1);
     playWatched(proof.play, this.playback, this.picks, () => this.changed());
@@ -76,53 +85,54 @@ export class Quiz {
 
   #drawPlaces() {
     const last = this.asked.findIndex(({ chosen }) => chosen === undefined);
-    return rowOf({ class: 'places' }, this.place, this.asked.map(({ chosen, answers }, place) => ({
-      'aria-label': texts.quiz.place(place + 1, chosen && (chosen === answers[0] ? texts.yes : texts.no)),
-      look: !chosen ? '' : chosen === answers[0] ? 'done' : 'done wrong',
+    return rowOf({ class: 'places' }, this.place, this.asked.map((question, place) => ({
+      'aria-label': quizTexts.place(place + 1, question.chosen && feedbackOn(question)),
+      look: !question.chosen ? '' : isCorrect(question) ? 'done' : 'done wrong',
       disabled: last >= 0 && place > last,
       onclick: () => this.#goTo(place),
     })));
   }
 
   #drawQuestion(question) {
-    const { quiz } = texts;
-    const isTold = question.chosen !== undefined;
+    const { chosen, correct, options } = question;
+    const isAnswered = chosen !== undefined;
     return [
       this.#drawPlaces(),
       html('h2', { class: 'question', tabindex: -1 }, question.question),
-      html('div', { class: 'answers', role: 'group', 'aria-label': question.question }, ...question.shown.map(answer => html('button', {
-        class: `${answer === question.chosen ? 'chosen' : ''} ${isTold && answer === question.answers[0] ? 'right' : ''}`,
-        disabled: isTold, onclick: () => this.#answer(question, answer),
-      }, answer))),
-      ...isTold ? this.#drawWhy(question) : [],
-    ].concat(isTold ? [] : [html('p', { class: 'hint' }, quiz.hint)]);
+      html('div', { class: 'answers', role: 'group', 'aria-label': question.question }, ...question.shown.map(option => html('button', {
+        class: `${option === chosen ? 'chosen' : ''} ${isAnswered && option === correct ? 'right' : ''}`,
+        /* The explanation needs the space of the other options. */
+        hidden: isAnswered && option !== chosen && option !== correct,
+        disabled: isAnswered, onclick: () => this.#answer(question, option),
+      }, options[option]))),
+      ...isAnswered ? this.#drawWhy(question) : [html('p', { class: 'hint' }, quizTexts.hint)],
+    ];
   }
 
   #drawWhy(question) {
-    const isRight = question.chosen === question.answers[0];
+    const verdict = html('b', { class: isCorrect(question) ? 'yes' : 'no' }, feedbackOn(question));
     return [
-      html('p', { class: 'why', id: 'why' },
-        html('b', { class: isRight ? 'yes' : 'no' }, isRight ? texts.yes : texts.no), ' ', ...rich(question.why)),
+      html('p', { class: 'why', id: 'why' }, verdict, ' ', ...rich(question.why), ` (${question.source})`),
+      ...this.demonstrated === question ? [html('p', { class: 'hint', id: 'demonstration' }, question.run)] : [],
       html('div', { class: 'ways' },
         html('button', { class: 'go', 'aria-describedby': 'why', onclick: () => this.#goTo(this.place + 1) },
-          this.place + 1 < this.asked.length ? texts.quiz.next : texts.quiz.finish),
-        html('button', { class: 'other', id: 'proof', onclick: () => this.#show(question) }, texts.quiz.show)),
+          this.place + 1 < this.asked.length ? quizTexts.next : quizTexts.finish),
+        html('button', { class: 'other', id: 'proof', onclick: () => this.#show(question) }, quizTexts.show)),
     ];
   }
 
   #drawResult() {
-    const { quiz } = texts;
-    const { result } = this;
-    const best = bestResult() ?? result;
+    const score = scoreOf(this.result);
+    const best = bestResult() ?? this.result;
     const file = `data:application/json,${encodeURIComponent(`${JSON.stringify(best, null, 2)}\n`)}`;
     return [
       this.#drawPlaces(),
-      html('h2', { class: 'question score', tabindex: -1 }, quiz.score(result.right, result.of)),
-      html('p', {}, quiz.afterwards(result.right === result.of)),
-      html('p', {}, ...rich(quiz.best(best.right, best.of))),
+      html('h2', { class: 'question score', tabindex: -1 }, quizTexts.score(score, ASKED)),
+      html('p', {}, score === ASKED ? quizTexts.allCorrect : quizTexts.review),
+      html('p', {}, ...rich(quizTexts.best(scoreOf(best), ASKED))),
       html('div', { class: 'ways' },
-        html('button', { class: 'go', onclick: () => { this.#begin(); this.changed(); } }, quiz.again),
-        html('a', { class: 'other', download: 'quiz.json', href: file }, quiz.save)),
+        html('button', { class: 'go', onclick: () => { this.#begin(); this.changed(); } }, quizTexts.again),
+        html('a', { class: 'other', download: 'quiz.json', href: file }, quizTexts.save)),
     ];
   }
 }

@@ -85,21 +85,6 @@ export const texts = {
 
   parts: { all: 'What to do', story: 'Story', quiz: 'Quiz', free: 'Your turn' },
 
-  quiz: {
-    hint: 'You will see why, and can watch it happen.',
-    place: (number, verdict) => `Question ${number}${verdict ? `: ${verdict}` : ''}`,
-    show: 'Watch it happen',
-    next: 'Next question',
-    finish: 'See the result',
-    score: (right, of) => `${right} of ${of}`,
-    afterwards: isAll => isAll
-      ? 'All of them. You know how machines agree.'
-      : 'Go back to any question to see why, and to watch it happen.',
-    best: (right, of) => `Your best result, *${right} of ${of}*, is remembered in this browser. If you have to hand it in, save it.`,
-    again: 'Ten other questions',
-    save: 'Save quiz.json',
-  },
-
   free: {
     title: 'Your turn',
     text: 'Choose a node, crash it, cut it off, or click a link between two. Go back in time and do something else: '

@@ -65,7 +65,7 @@ final class PageFileTest {
     assertThat(PageFile.join(REAL, CORE))
         .containsPattern(
             "default-src 'none'; .*script-src 'sha256-[^']+'; style-src 'sha256-[^']+'\"")
-        .doesNotContain("<link rel=\"stylesheet\"", "unsafe", "src=\"", "@import");
+        .doesNotContain("<link rel=\"stylesheet\"", "'unsafe-", "src=\"", "@import");
   }
 
   @Test

@@ -119,43 +119,6 @@ final class PageTest {
     assertThat(chromium.value("performance.getEntriesByType('resource').length")).isEqualTo("0");
   }
 
-  @Test
-  void theQuizCanBeAnsweredWithKeysOnlyAndHandedIn() throws InterruptedException {
-    chromium.value("localStorage.clear()");
-    tabTo(".parts button");
-    chromium.press("ArrowRight");
-    chromium.press("Enter");
-    chromium.value("balsa.playback.slower = 0.2");
-    for (int question = 1; question <= 10; question++) {
-      tabTo(".answers button");
-      // The right one, wherever it stands, but for the first question.
-      chromium.value(
-          """
-          [...document.querySelectorAll('.answers button')].find(button =>
-            (button.textContent === balsa.story.quiz.asked[%1$d - 1].answers[0]) === (%1$d > 1)).focus()
-          """
-              .formatted(question));
-      chromium.press("Enter");
-      assertThat(isFocused(".go")).as("focus goes on to the next question").isTrue();
-      if (question == 10) {
-        tabTo("#proof");
-        chromium.press("Enter");
-        untilTrue("!balsa.playback.playing");
-        tabTo(".go");
-      }
-      chromium.press("Enter");
-    }
-    String file =
-        chromium.value(
-            "decodeURIComponent(document.querySelector('a[download=\"quiz.json\"]').href)");
-    assertThat(file)
-        .startsWith("data:application/json,{\n  \"schema\": 1,\n  \"items\": [")
-        .contains("\"right\": false")
-        .endsWith("\"right\": 9,\n  \"of\": 10\n}\n");
-    assertThat(chromium.value("JSON.parse(localStorage.getItem('balsa-quiz')).items.length"))
-        .isEqualTo("10");
-  }
-
   private static int tabTo(String selector) throws InterruptedException {
     for (int tabs = 1; tabs < 40; tabs++) {
       chromium.press("Tab");

@@ -1,0 +1,17 @@
+/* The texts around the quiz questions. */
+export const quizTexts = {
+  hint: 'After you answer, you can read the explanation and watch the cluster demonstrate it.',
+  correct: 'Correct.',
+  incorrect: 'Not quite.',
+  place: (number, feedback) => `Question ${number}${feedback ? `: ${feedback}` : ''}`,
+  show: 'Show me',
+  next: 'Next question',
+  finish: 'See your score',
+  score: (correct, asked) => `${correct} of ${asked}`,
+  allCorrect: 'You answered every question correctly.',
+  review: 'Select a question in the bar above to review its explanation and demonstration.',
+  best: (correct, asked) => `This browser remembers your best attempt, *${correct} of ${asked}*. To submit it, save quiz.json in your lab `
+    + 'directory.',
+  again: 'Try again',
+  save: 'Save quiz.json',
+};
