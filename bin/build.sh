@@ -2,7 +2,7 @@
 # Builds one product for ./balsa in target/launcher, unless it was already built from the current sources.
 #
 #   bin/build.sh program          balsa.jar and its AOT cache
-#   bin/build.sh page             page/index.html
+#   bin/build.sh page             page/index.html, page/challenges.jar
 #   bin/build.sh etcd COLLECTOR   etcd/balsa.aot, the server's AOT cache; a cache is valid for only one garbage collector
 #
 # Progress goes to standard error. Exit codes: 1 the build failed, 2 no JDK was found.
@@ -88,10 +88,10 @@ follow_maven() {
   done 3>"$log"
 }
 
-# maven MODULE FILE: builds a module from scratch and moves its product into place, so running processes keep the old file.
+# maven MODULE FILES: builds a module from scratch and moves its products into place, so running processes keep the old files.
 maven() {
   module=$1
-  product=$output/maven/balsa-$module/$2
+  products=$2
   set -- -B -Dlauncher -pl "$module" -am package
   # Maven ignores the two variables that apply to the wrapper's own download.
   if [ "${MVNW_REPOURL:-}" ]; then set -- "-Dmaven.repo.central=$MVNW_REPOURL" "$@"; fi
@@ -113,7 +113,7 @@ maven() {
     fi
     fail "Maven failed. Its output is in $log"
   fi
-  mv -f "$product" "$directory"
+  for product in $products; do mv -f "$output/maven/balsa-$module/$product" "$directory"; done
   rm -rf "$output/maven"
 }
 
@@ -147,7 +147,7 @@ case $1 in
     maven cli balsa.jar
     record_cache -XX:+UseSerialGC -jar "$output/balsa.jar" --help
     ;;
-  page) maven page index.html ;;
+  page) maven page 'index.html challenges.jar' ;;
   etcd) record_cache "$2" -cp "$output/balsa.jar" dev.balsa.cli.etcd.TrainingRun ;;
 esac
 echo "$checksum" >"$directory/built-from"

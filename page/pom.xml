@@ -54,7 +54,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Writes index.html for ./balsa page and for releases. The browser tests translate the page themselves. -->
+    <!-- Writes index.html and challenges.jar for ./balsa and for releases. The browser tests translate the page themselves. -->
     <profile>
       <id>launcher</id>
       <activation>
@@ -82,8 +82,8 @@
                     <argument>-classpath</argument>
                     <classpath />
                     <argument>dev.balsa.page.PageFile</argument>
-                    <argument>${project.basedir}/src/main/page</argument>
-                    <argument>${project.build.directory}/index.html</argument>
+                    <argument>${project.basedir}/..</argument>
+                    <argument>${project.build.directory}</argument>
                   </arguments>
                 </configuration>
               </execution>

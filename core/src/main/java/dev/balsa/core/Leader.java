@@ -1,6 +1,7 @@
 package dev.balsa.core;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rules for Servers, "Leaders" (§5.3, §5.4), with pipelining (§10.2.1), CheckQuorum (§6.2), reads
@@ -230,6 +231,10 @@ final class Leader implements Role {
   @Override
   public List<FollowerStatus> followers() {
     return followers.heard();
+  }
+
+  @Nullable Progress progress(long member) {
+    return followers.find(member);
   }
 
   @Override

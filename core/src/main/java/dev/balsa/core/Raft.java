@@ -259,4 +259,16 @@ public final class Raft implements ConsensusCore {
   public long lastLeaderContactNanos() {
     return state.leaderContactNanos();
   }
+
+  /** Returns {@code nextIndex[member]} (Figure 2), or 0 unless this server leads that member. */
+  public long nextIndex(long member) {
+    Progress follower = role instanceof Leader leader ? leader.progress(member) : null;
+    return follower == null ? 0 : follower.nextIndex();
+  }
+
+  /** Returns {@code matchIndex[member]} (Figure 2), or 0 unless this server leads that member. */
+  public long matchIndex(long member) {
+    Progress follower = role instanceof Leader leader ? leader.progress(member) : null;
+    return follower == null ? 0 : follower.matchIndex();
+  }
 }

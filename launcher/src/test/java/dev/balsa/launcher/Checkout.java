@@ -32,11 +32,13 @@ final class Checkout {
       echo "$*" >>target/maven-calls
       if [ -f before-maven.sh ]; then . ./before-maven.sh; fi
       case $* in
-        *'-pl page'*) product=balsa-page/index.html ;;
-        *) product=balsa-cli/balsa.jar ;;
+        *'-pl page'*) products='balsa-page/index.html balsa-page/challenges.jar' ;;
+        *) products=balsa-cli/balsa.jar ;;
       esac
-      mkdir -p "target/launcher/maven/${product%/*}"
-      echo product >"target/launcher/maven/$product"
+      for product in $products; do
+        mkdir -p "target/launcher/maven/${product%/*}"
+        echo product >"target/launcher/maven/$product"
+      done
       """;
 
   final Path root;

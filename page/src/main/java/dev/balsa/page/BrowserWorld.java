@@ -2,27 +2,34 @@ package dev.balsa.page;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Settings;
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.page.challenge.Attempt;
+import dev.balsa.page.challenge.Challenge;
+import dev.balsa.page.challenge.Move;
 import dev.balsa.playground.EventLines;
 import dev.balsa.playground.Plan;
 import dev.balsa.playground.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 
 /**
  * The functions that the page calls: a world without faults and requests except those of the
- * visitor. Numbers and strings only. There is one world at a time. The lines that these functions
- * return are those of {@link EventLines}.
+ * visitor. Numbers and strings only. There is one world and one attempt at a challenge at a time.
+ * The lines that these functions return are those of {@link EventLines}.
  */
 public final class BrowserWorld {
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long DELAY_NANOS = 50 * NANOS_PER_MILLI;
   private static final int KIB = 1024;
   private static final int DAY_MILLIS = 86_400_000;
 
   private static @Nullable World world;
   private static @Nullable EventLines lines;
+  private static @Nullable Attempt attempt;
 
   private BrowserWorld() {}
 
@@ -77,11 +84,12 @@ public final class BrowserWorld {
    * Carries out an action now.
    *
    * @param what kill, power, start, pause, hang, cut, mend, heal, propose, read, join, change,
-   *     transfer, snapshot or withhold-hints
+   *     transfer, snapshot, withhold-hints, drop or delay
    * @param one the member, or where a link begins; for a change of members the one that is asked
    * @param two where a link ends; the new member or leader; for how many milliseconds a process
    *     sleeps or a disk hangs; or how many bytes a command has at least: spaces fill it up
-   * @param text the command to propose, or the ids of the future voters, with commas
+   * @param text the command to propose, or the ids of the future voters, with commas; or the
+   *     position of a message among those in flight on its link, from 1
    * @return the lines about it
    * @throws IllegalArgumentException if there is no such action or member
    */
@@ -106,7 +114,9 @@ public final class BrowserWorld {
       case "transfer" -> world().transfer(one, two);
       case "snapshot" -> world().snapshot(one);
       case "withhold-hints" -> world().withholdHints();
-      default -> throw new IllegalArgumentException("no such deed: " + what);
+      case "drop" -> world().network().drop(one, two, Integer.parseInt(text));
+      case "delay" -> world().network().delay(one, two, Integer.parseInt(text), DELAY_NANOS);
+      default -> throw new IllegalArgumentException("unknown action: " + what);
     }
     return lines().write(world().seen());
   }
@@ -124,6 +134,58 @@ public final class BrowserWorld {
   @JSExport
   public static String digest() {
     return world().digest();
+  }
+
+  /**
+   * Begins an attempt at a challenge.
+   *
+   * @return the lines that lead to the student's starting state
+   */
+  @JSExport
+  public static String beginAttempt(String challenge, String student, boolean ruleRemoved) {
+    attempt = new Attempt(Challenge.of(challenge), student, ruleRemoved);
+    return attempt.takeLines();
+  }
+
+  /**
+   * Plays one move of the attempt.
+   *
+   * @return a JSON object with {@code possible}, {@code outcome}, {@code detail} and {@code lines}
+   */
+  @JSExport
+  public static String move(String challenge, String move) {
+    Attempt current = Objects.requireNonNull(attempt);
+    boolean possible = current.play(Move.parse(move, Challenge.of(challenge).nodes()).get(0));
+    return new JsonWriter()
+        .truth("possible", possible)
+        .text("outcome", current.outcome().name())
+        .text("detail", current.detail())
+        .number("nanos", current.nowNanos())
+        .text("lines", current.takeLines())
+        .end();
+  }
+
+  /** Returns why untrusted text is not a list of moves, or an empty string if it is one. */
+  @JSExport
+  public static String checkMoves(String challenge, String moves) {
+    try {
+      Move.parse(moves, Challenge.of(challenge).nodes());
+      return "";
+    } catch (IllegalArgumentException malformed) {
+      return String.valueOf(malformed.getMessage());
+    }
+  }
+
+  /** Returns whether moves that passed {@link #checkMoves} solve a challenge. */
+  @JSExport
+  public static boolean solves(String challenge, String student, String moves) {
+    return Challenge.of(challenge).fault(student, moves).isEmpty();
+  }
+
+  /** Returns the model solution for a student's starting state. */
+  @JSExport
+  public static String solution(String challenge, String student) {
+    return Challenge.of(challenge).solution(student);
   }
 
   private static World world() {

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,20 +17,24 @@ import org.teavm.tooling.TeaVMTool;
 import org.teavm.tooling.TeaVMToolException;
 import org.teavm.vm.TeaVMOptimizationLevel;
 
-/** Translates the core, its world and {@link BrowserWorld} to a module of JavaScript. */
+/** Translates the core, the playground and {@link BrowserWorld} to a JavaScript module. */
 final class CoreTranslation {
   private static final String FILE = "core.js";
 
   private CoreTranslation() {}
 
   /**
-   * Takes some 15 s.
+   * Returns the text of the module. This takes about 15 s.
    *
-   * @param classPath where the classes are; must be that of this JVM
-   * @param folder for TeaVM's output
-   * @return the text of the module
+   * @param weakened the jar from {@link WeakenedCore}, whose classes take precedence
+   * @param classPath the class path of this JVM
+   * @param folder receives TeaVM's output
    */
-  static String translate(String classPath, Path folder) throws IOException {
+  static String translate(Path weakened, String classPath, Path folder) throws IOException {
+    List<File> entries = new ArrayList<>(List.of(weakened.toFile()));
+    Stream.of(classPath.split(Pattern.quote(File.pathSeparator)))
+        .map(File::new)
+        .forEach(entries::add);
     TeaVMTool tool = new TeaVMTool();
     tool.setTargetType(TeaVMTargetType.JAVASCRIPT);
     tool.setMainClass(BrowserWorld.class.getName());
@@ -39,8 +44,7 @@ final class CoreTranslation {
     tool.setOptimizationLevel(TeaVMOptimizationLevel.ADVANCED);
     tool.setObfuscated(true);
     tool.setClassLoader(CoreTranslation.class.getClassLoader());
-    tool.setClassPath(
-        Stream.of(classPath.split(Pattern.quote(File.pathSeparator))).map(File::new).toList());
+    tool.setClassPath(entries);
     tool.setLog(new EmptyTeaVMToolLog());
     try {
       tool.generate();

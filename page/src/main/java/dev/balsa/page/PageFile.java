@@ -9,7 +9,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -37,37 +36,38 @@ public final class PageFile {
   private static final Pattern CORE_EXPORTS = Pattern.compile("export\\s*\\{([^}]*)}\\s*;?\\s*$");
   private static final Pattern RENAMED = Pattern.compile("([\\w$]+)\\s+as\\s+([\\w$]+)");
   private static final String CORE = "core.js";
-  private static final int BUILD_DIGITS = 8;
 
   private final Path folder;
   private final Set<String> seen = new HashSet<>();
   private final Map<String, String> modules = new LinkedHashMap<>();
 
-  private PageFile(Path folder, String core) {
+  private PageFile(Path folder, String core, String version) {
     this.folder = folder;
     seen.add(CORE);
-    modules.put(CORE, core(core));
+    modules.put(CORE, core(core, version));
   }
 
   /**
-   * Makes the page.
+   * Writes {@code index.html} and {@code challenges.jar}.
    *
-   * @param arguments the folder of its files, and the file to write
+   * @param arguments the root of the checkout, and the output directory
    */
   public static void main(String[] arguments) throws IOException {
     if (arguments.length != 2) {
-      throw new IllegalArgumentException("give the folder of the page's files, and a file");
+      throw new IllegalArgumentException("expected the checkout and the output directory");
     }
-    Path file = Path.of(arguments[1]).toAbsolutePath();
-    Path work = Files.createTempDirectory(file.getParent(), "core");
-    String core = CoreTranslation.translate(System.getProperty("java.class.path"), work);
-    try (var left = Files.list(work)) {
-      for (Path each : left.toList()) {
-        Files.delete(each);
-      }
-    }
-    Files.delete(work);
-    Files.writeString(file, join(Path.of(arguments[0]), core));
+    build(Path.of(arguments[0]), System.getProperty("java.class.path"), Path.of(arguments[1]));
+  }
+
+  /** Writes both files, and leaves intermediate files in subdirectories of the output. */
+  static void build(Path checkout, String classPath, Path output) throws IOException {
+    Path work = Files.createTempDirectory(output, "core");
+    Path jar = output.resolve("challenges.jar");
+    WeakenedCore weakened = new WeakenedCore(checkout);
+    weakened.writeJar(jar, work);
+    String core = CoreTranslation.translate(jar, classPath, work);
+    Path sources = checkout.resolve("page/src/main/page");
+    Files.writeString(output.resolve("index.html"), join(sources, core, weakened.version()));
   }
 
   /**
@@ -75,9 +75,10 @@ public final class PageFile {
    *
    * @param folder with {@code index.html} and the files that it names
    * @param core the module that stands for {@code core.js}
+   * @param version identifies the core in links
    */
-  static String join(Path folder, String core) throws IOException {
-    return new PageFile(folder, core).join();
+  static String join(Path folder, String core, String version) throws IOException {
+    return new PageFile(folder, core, version).join();
   }
 
   private String join() throws IOException {
@@ -127,10 +128,8 @@ public final class PageFile {
     return INDENT.matcher(COMMENT.matcher(text).replaceAll("")).replaceAll("");
   }
 
-  /**
-   * The exports of the translator become an object, and the checksum of the code names the build.
-   */
-  private static String core(String module) {
+  /** Turns the translated module into an object with its exports. */
+  private static String core(String module, String version) {
     Matcher exports = CORE_EXPORTS.matcher(module);
     if (!exports.find()) {
       throw new IllegalArgumentException("the translated core exports nothing");
@@ -141,9 +140,8 @@ public final class PageFile {
             .results()
             .map(name -> name.group(2) + ": " + name.group(1))
             .collect(Collectors.joining(", "));
-    String build = HexFormat.of().formatHex(sha256(module)).substring(0, BUILD_DIGITS);
     return "const core = (() => {\n%s\nreturn { BUILD: '%s', %s };\n})();\n"
-        .formatted(module.substring(0, exports.start()), build, names);
+        .formatted(module.substring(0, exports.start()), version, names);
   }
 
   private static String hash(String text) {

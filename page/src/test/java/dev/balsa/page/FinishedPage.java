@@ -1,34 +1,28 @@
 package dev.balsa.page;
 
+import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The page with the real core in it, made once for all tests, since that takes half a minute. */
+/** The page with the translated core, built once for all tests because that takes 15 s. */
 final class FinishedPage {
-  private static String address = "";
+  private static final Path DIRECTORY = Path.of("target/finished").toAbsolutePath();
+  private static boolean built;
 
   private FinishedPage() {}
 
-  /** The address of the file, which is gone when the tests have ended. */
+  /** Returns the page's URL. */
   static synchronized String address() throws IOException {
-    if (address.isEmpty()) {
-      // Surefire may hide the real class path in the manifest of a jar, and then says it here.
-      String classPath =
-          System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-      Path work = Files.createTempDirectory("balsa-core");
-      String core = CoreTranslation.translate(classPath, work);
-      try (var left = Files.list(work)) {
-        for (Path each : left.toList()) {
-          Files.delete(each);
-        }
-      }
-      Files.delete(work);
-      Path file = Files.createTempFile("balsa-page", ".html");
-      file.toFile().deleteOnExit();
-      Files.writeString(file, PageFile.join(Path.of("src/main/page"), core));
-      address = file.toUri().toString();
+    if (!built) {
+      PageFile.build(Sources.root(), classPath(), Files.createDirectories(DIRECTORY));
+      built = true;
     }
-    return address;
+    return DIRECTORY.resolve("index.html").toUri().toString();
+  }
+
+  /** Surefire may hide the real class path in a jar's manifest, and then reports it here. */
+  private static String classPath() {
+    return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
   }
 }

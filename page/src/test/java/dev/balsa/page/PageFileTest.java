@@ -40,7 +40,7 @@ final class PageFileTest {
     write("a.js", "import * as core from './core.js';\nimport { b } from './b.js';\nb(core);\n");
     write("b.js", "/* Why\n * so. */\nimport { c } from './c.js';\n\nexport const b = c;\n");
     write("c.js", "import { b } from './b.js';\nexport function c() { b(); }\n");
-    String page = PageFile.join(folder, CORE);
+    String page = PageFile.join(folder, CORE, "0");
     assertThat(page)
         .containsSubsequence("begin: a, run: b$", "function c()", "const b = c;", "b(core);")
         .doesNotContain("import", "export", "src=", "Why", "so.");
@@ -50,19 +50,20 @@ final class PageFileTest {
   void commentsAndIndentsStayInTheSources() throws IOException {
     write("index.html", "<title>x</title>\n<script type=\"module\" src=\"a.js\"></script>");
     write("a.js", "/* What\n * it is. */\nf({\n  /** One. */\n  b: '/* text */',\n}); /* end */\n");
-    assertThat(PageFile.join(folder, CORE)).contains("\nf({\nb: '/* text */',\n}); /* end */\n");
+    assertThat(PageFile.join(folder, CORE, "0"))
+        .contains("\nf({\nb: '/* text */',\n}); /* end */\n");
   }
 
   @Test
   void aCoreWithoutExportsIsRefused() {
-    assertThatThrownBy(() -> PageFile.join(folder, "const a = 1;"))
+    assertThatThrownBy(() -> PageFile.join(folder, "const a = 1;", "0"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("exports nothing");
   }
 
   @Test
   void thePageAllowsOnlyItsOwnScriptAndStyle() throws IOException {
-    assertThat(PageFile.join(REAL, CORE))
+    assertThat(PageFile.join(REAL, CORE, "0"))
         .containsPattern(
             "default-src 'none'; .*script-src 'sha256-[^']+'; style-src 'sha256-[^']+'\"")
         .doesNotContain("<link rel=\"stylesheet\"", "'unsafe-", "src=\"", "@import");
@@ -72,7 +73,7 @@ final class PageFileTest {
   void withoutTheCoreItIsSmall() throws IOException {
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
-      gzip.write(PageFile.join(REAL, CORE).getBytes(UTF_8));
+      gzip.write(PageFile.join(REAL, CORE, "0").getBytes(UTF_8));
     }
     assertThat(compressed.size()).isLessThan(PAGE_BYTES_MAX);
   }

@@ -74,6 +74,8 @@ final class Digest {
         }
       }
       case WorldEvent.Sent sent -> add(2, sent.message().to(), sent.arrivesNanos());
+      case WorldEvent.Delayed delayed -> add(16, delayed.flight(), delayed.arrivesNanos());
+      case WorldEvent.Dropped dropped -> add(17, dropped.flight(), 0);
       case WorldEvent.Lost lost -> {
         add(3, lost.message().from(), lost.message().to());
         add(lost.why().name());

@@ -5,6 +5,8 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
 import dev.balsa.core.MemberState;
+import dev.balsa.core.Raft;
+import dev.balsa.core.RoleName;
 import dev.balsa.core.json.EventJson;
 import dev.balsa.core.json.JsonWriter;
 import java.util.List;
@@ -16,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  * arrive. Times are nanoseconds of the world.
  *
  * <p>After the events of a moment comes one line of kind {@code state} for each member that has
- * changed, so a reader can show the state of a member without knowing the protocol.
+ * changed, so a reader can show the state of a member without knowing the protocol. A line of kind
+ * {@code progress} gives a leader's {@code [member, nextIndex, matchIndex]} for each follower.
  */
 public final class EventLines {
   private static final EventJson JSON = new EventJson(Integer.MAX_VALUE, EventLines::text);
 
   private final World world;
   private final @Nullable MemberState[] told;
+  private final String[] toldProgress = new String[Configuration.VOTERS_MAX];
   private long written;
 
   /** Lines about this world, none of which is written yet. */
@@ -47,8 +51,25 @@ public final class EventLines {
         told[place] = member;
         end(out, EventJson.add(line("state", member.id()), member));
       }
+      String progress = member.role() == RoleName.LEADER ? progress(member.id()) : "";
+      if (!progress.isEmpty() && !progress.equals(toldProgress[place])) {
+        end(out, line("progress", member.id()).json("followers", progress));
+      }
+      toldProgress[place] = progress;
     }
     return out.toString();
+  }
+
+  private String progress(long leader) {
+    Raft raft = world.machine(leader).running();
+    StringBuilder list = new StringBuilder("[");
+    for (long id = 1; id <= Configuration.VOTERS_MAX; id++) {
+      if (raft.nextIndex(id) > 0) {
+        list.append(list.length() > 1 ? ",[" : "[").append(id).append(',');
+        list.append(raft.nextIndex(id)).append(',').append(raft.matchIndex(id)).append(']');
+      }
+    }
+    return list.append(']').toString();
   }
 
   private static String text(Entry entry) {
@@ -87,7 +108,19 @@ public final class EventLines {
     switch (worldEvent) {
       case WorldEvent.Turned turned -> write(out, turned);
       case WorldEvent.Sent sent ->
-          end(out, JSON.add(line("send"), sent.message()).number("arrives", sent.arrivesNanos()));
+          end(
+              out,
+              JSON.add(line("send"), sent.message())
+                  .number("flight", sent.flight())
+                  .number("arrives", sent.arrivesNanos()));
+      case WorldEvent.Delayed delayed ->
+          end(
+              out,
+              line("message-delayed")
+                  .number("flight", delayed.flight())
+                  .number("arrives", delayed.arrivesNanos()));
+      case WorldEvent.Dropped dropped ->
+          end(out, line("message-dropped").number("flight", dropped.flight()));
       case WorldEvent.Lost lost ->
           end(out, JSON.add(line("lost"), lost.message()).text("why", word(lost.why())));
       case WorldEvent.SnapshotSent sent ->

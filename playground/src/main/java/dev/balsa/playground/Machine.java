@@ -39,6 +39,9 @@ final class Machine {
   private boolean tickWaits;
   private long pausedUntilNanos;
 
+  /** In lockstep, the clock advances only by this amount. */
+  private long skippedNanos;
+
   /**
    * A member that does not run yet.
    *
@@ -75,9 +78,20 @@ final class Machine {
     return MemberState.of(id, running.status(), deadlineNanos());
   }
 
-  long deadlineNanos() {
+  private long deadlineNanos() {
     Raft running = raft;
-    return running == null ? -1 : running.deadlineNanos() - originNanos;
+    return running == null || world.isLockstep() ? -1 : running.deadlineNanos() - originNanos;
+  }
+
+  /** In lockstep, advances the clock and lets the core act on any timer that has expired. */
+  void skip(long nanos) {
+    skippedNanos += nanos;
+    turn();
+  }
+
+  /** In lockstep, advances the clock to the last moment before the core's timer expires. */
+  void skipUntilDue() {
+    skippedNanos = running().deadlineNanos() - originNanos - 1;
   }
 
   void start() {
@@ -188,13 +202,14 @@ final class Machine {
     mail.add(event);
     if (!turnWaits) {
       turnWaits = true;
-      long nanos = chance.between(1, TURN_WAITS_MICROS_MAX) * NANOS_PER_MICRO;
+      long nanos =
+          chance.between(1, world.isLockstep() ? 1 : TURN_WAITS_MICROS_MAX) * NANOS_PER_MICRO;
       inThisLife(Math.max(world.nowNanos() + nanos, pausedUntilNanos), this::turn);
     }
   }
 
   private void tickAt(long deadlineNanos) {
-    if (!tickWaits) {
+    if (!tickWaits && !world.isLockstep()) {
       tickWaits = true;
       inThisLife(Math.max(deadlineNanos - originNanos, pausedUntilNanos), this::tick);
     }
@@ -244,7 +259,7 @@ final class Machine {
     }
   }
 
-  private Raft running() {
+  Raft running() {
     Raft running = raft;
     if (running == null) {
       throw new IllegalStateException("member " + id + " does not run");
@@ -253,7 +268,7 @@ final class Machine {
   }
 
   private long localNanos(long worldNanos) {
-    return originNanos + worldNanos;
+    return originNanos + (world.isLockstep() ? skippedNanos : worldNanos);
   }
 
   private void inThisLife(long nanos, Runnable action) {

@@ -3,9 +3,24 @@ package dev.balsa.playground;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Event;
 import dev.balsa.core.Message;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Carries messages: late, out of order, sometimes twice, sometimes not at all. */
-final class Network {
+/** The network of a world. It delays, reorders, duplicates and loses messages. Not thread-safe. */
+public final class Network {
+  private static final class Flight {
+    private final long number;
+    private final Message message;
+    private long arrivesNanos;
+
+    Flight(long number, Message message, long arrivesNanos) {
+      this.number = number;
+      this.message = message;
+      this.arrivesNanos = arrivesNanos;
+    }
+  }
+
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -14,6 +29,8 @@ final class Network {
   private final Chance chance;
   private final boolean[][] cut;
   private final long patienceNanos;
+  private final List<Flight> inFlight = new ArrayList<>();
+  private long flights;
 
   Network(World world, Plan plan, Chance chance) {
     this.world = world;
@@ -56,14 +73,84 @@ final class Network {
   }
 
   private long arrivalNanos() {
+    if (world.isLockstep()) {
+      return Lockstep.nextDeliveryNanos(world.nowNanos());
+    }
     return world.nowNanos()
         + chance.between(links.delayMicrosMin(), links.delayMicrosMax()) * NANOS_PER_MICRO;
   }
 
   private void fly(Message message) {
-    long arrivesNanos = arrivalNanos();
-    world.saw(new WorldEvent.Sent(message, arrivesNanos));
-    world.at(arrivesNanos, () -> arrive(message));
+    flights++;
+    Flight flight = new Flight(flights, message, arrivalNanos());
+    inFlight.add(flight);
+    world.saw(new WorldEvent.Sent(message, flight.number, flight.arrivesNanos));
+    scheduleArrival(flight);
+  }
+
+  private void scheduleArrival(Flight flight) {
+    long nanos = flight.arrivesNanos;
+    world.at(
+        nanos,
+        () -> {
+          if (flight.arrivesNanos == nanos && inFlight.remove(flight)) {
+            arrive(flight.message);
+          }
+        });
+  }
+
+  /** Returns whether no message is in flight. */
+  public boolean isIdle() {
+    return inFlight.isEmpty();
+  }
+
+  /**
+   * Drops a message that is in flight.
+   *
+   * @param position its position among the messages in flight on this link, from 1 for the oldest
+   * @return false if there is no such message
+   */
+  public boolean drop(long from, long to, int position) {
+    Flight flight = find(from, to, position);
+    if (flight == null) {
+      return false;
+    }
+    inFlight.remove(flight);
+    world.saw(new WorldEvent.Dropped(flight.number));
+    return true;
+  }
+
+  /**
+   * Delays a message that is in flight.
+   *
+   * @param position as in {@link #drop}
+   * @param nanos the additional delay, positive
+   * @return false if there is no such message
+   */
+  public boolean delay(long from, long to, int position, long nanos) {
+    Flight flight = find(from, to, position);
+    if (flight == null) {
+      return false;
+    }
+    flight.arrivesNanos += nanos;
+    world.saw(new WorldEvent.Delayed(flight.number, flight.arrivesNanos));
+    scheduleArrival(flight);
+    return true;
+  }
+
+  private @Nullable Flight find(long from, long to, int position) {
+    int seen = 0;
+    for (Flight flight : inFlight) {
+      if (flight.message.from() == from && flight.message.to() == to && ++seen == position) {
+        return flight;
+      }
+    }
+    return null;
+  }
+
+  /** Returns whether messages can travel in both directions between two members. */
+  public boolean connects(long one, long other) {
+    return !cut[(int) one][(int) other] && !cut[(int) other][(int) one];
   }
 
   private void arrive(Message message) {

@@ -8,14 +8,16 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
+import dev.balsa.playground.Violation.Property;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The safety properties of Figure 3 and the promises to clients, checked with every turn. Each
- * method throws {@link IllegalStateException} naming the broken property.
+ * violation is reported to a listener, which may throw.
  */
 final class Safety {
   /*
@@ -54,6 +56,7 @@ final class Safety {
   }
 
   private final Disks disks;
+  private final Consumer<Violation> listener;
   private final Map<Long, View> views = new TreeMap<>();
   private final Map<Long, Long> leaders = new TreeMap<>();
   private final Map<Long, Long> votes = new TreeMap<>();
@@ -61,7 +64,8 @@ final class Safety {
   private final Map<Long, Long> reads = new TreeMap<>();
   private final List<Entry> committed = new ArrayList<>();
 
-  Safety(Configuration began, Disks disks) {
+  Safety(Configuration began, Disks disks, Consumer<Violation> listener) {
+    this.listener = listener;
     this.disks = disks;
     for (long member : began.voters()) {
       views.put(member, new View(began));
@@ -109,7 +113,7 @@ final class Safety {
         case Effect.RoleChanged changed -> roleChanged(member, view, changed);
         case Effect.Persist write -> handedOver(member, view, write);
         case Effect.Commit commit -> committed(member, view, commit.index());
-        case Effect.ReadReady ready -> readReady(ready);
+        case Effect.ReadReady ready -> readReady(member, ready);
         case Effect.Send ignored -> {}
         case Effect.SendSnapshot ignored -> {}
         case Effect.RestoreSnapshot restored -> view.commitIndex = restored.meta().index();
@@ -119,7 +123,10 @@ final class Safety {
         case Effect.ConfigurationChanged ignored -> {}
         case Effect.Removed ignored -> {}
         case Effect.EntriesLost lost ->
-            throw broken("what is acknowledged stays (§5.3)", "member " + member + ": " + lost);
+            report(
+                Property.ACKNOWLEDGED_ENTRIES_KEPT,
+                lost.matchIndex(),
+                "node " + member + " lost entries");
         case Effect.Noted ignored -> {}
       }
     }
@@ -132,13 +139,24 @@ final class Safety {
     }
     Long other = leaders.put(changed.term(), member);
     if (other != null && other != member) {
-      throw broken("election safety (§5.2)", "two leaders in term " + changed.term());
+      report(
+          Property.ELECTION_SAFETY,
+          0,
+          "nodes " + other + " and " + member + " were both elected in term " + changed.term());
     }
     for (Entry entry : committed) {
       if (!Logs.holds(view.log, entry)) {
-        throw broken(
-            "leader completeness (§5.4)",
-            "leader " + member + " misses committed entry " + entry.index());
+        report(
+            Property.LEADER_COMPLETENESS,
+            entry.index(),
+            "node "
+                + member
+                + " leads term "
+                + changed.term()
+                + " without the committed entry "
+                + entry.index()
+                + " of term "
+                + entry.term());
       }
     }
   }
@@ -151,7 +169,7 @@ final class Safety {
               || (state.term() == view.promised.term()
                   && view.promised.votedFor() == HardState.NONE);
       if (!forward) {
-        throw broken("terms rise, votes stay (§5.1)", "member " + member + " goes back");
+        report(Property.MONOTONIC_TERM_AND_VOTE, 0, "node " + member + " wrote " + state);
       }
       view.promised = state;
     }
@@ -160,7 +178,8 @@ final class Safety {
     }
     for (Entry entry : write.entries()) {
       if (view.leads && entry.index() <= view.log.size()) {
-        throw broken("leader append-only (§5.3)", "leader " + member + " cuts its log");
+        report(
+            Property.LEADER_APPEND_ONLY, entry.index(), "leader " + member + " truncated its log");
       }
       boolean cuts = entry.index() <= view.log.size();
       Logs.put(view.log, entry);
@@ -175,7 +194,8 @@ final class Safety {
   private void begins(View view, LogId start) {
     if (start.index() > committed.size()
         || Logs.at(committed, start.index()).term() != start.term()) {
-      throw broken("snapshots hold what is committed (§7)", "a log begins after " + start);
+      report(Property.COMMITTED_SNAPSHOT, start.index(), "a log begins after " + start);
+      return;
     }
     if (!Logs.holds(view.log, Logs.at(committed, start.index()))) {
       view.log = new ArrayList<>(committed.subList(0, (int) start.index()));
@@ -190,8 +210,10 @@ final class Safety {
     if (known == null) {
       entries.put(place, new Known(entry, termBefore));
     } else if (known.termBefore() != termBefore || !Logs.same(known.entry(), entry)) {
-      throw broken(
-          "log matching (§5.3)", "two entries " + entry.index() + " of term " + entry.term());
+      report(
+          Property.LOG_MATCHING,
+          entry.index(),
+          "two logs differ up to entry " + entry.index() + " of term " + entry.term());
     }
   }
 
@@ -207,7 +229,7 @@ final class Safety {
   private void voted(long member, long term, long candidate) {
     Long before = votes.put(term * MEMBERS + member, candidate);
     if (before != null && before != candidate) {
-      throw broken("one vote in a term (§5.2)", "member " + member + " in term " + term);
+      report(Property.ONE_VOTE_PER_TERM, 0, "node " + member + " voted twice in term " + term);
     }
   }
 
@@ -216,13 +238,23 @@ final class Safety {
     for (long i = view.commitIndex + 1; i <= index; i++) {
       Entry entry = Logs.at(view.log, i);
       if (!Logs.holds(disk, entry)) {
-        throw broken("commit is durable (§5.3)", "entry " + i + " of member " + member);
+        report(Property.DURABLE_COMMIT, i, "node " + member + " committed entry " + i);
       }
       if (i > committed.size()) {
         onMajority(entry);
         committed.add(entry);
       } else if (!Logs.same(Logs.at(committed, i), entry)) {
-        throw broken("state-machine safety (§5.4.3)", "two committed entries " + i);
+        report(
+            Property.STATE_MACHINE_SAFETY,
+            i,
+            "node "
+                + member
+                + " applied an entry of term "
+                + entry.term()
+                + " at index "
+                + i
+                + ", where another node applied an entry of term "
+                + Logs.at(committed, i).term());
       }
     }
     view.commitIndex = index;
@@ -239,15 +271,23 @@ final class Safety {
         }
       }
     }
-    throw broken(
-        "committed is durable on a majority (§5.3)", "entry " + entry.index() + " is on too few");
+    report(
+        Property.MAJORITY_COMMIT, entry.index(), "entry " + entry.index() + " is on too few disks");
   }
 
-  private void readReady(Effect.ReadReady ready) {
+  private void readReady(long member, Effect.ReadReady ready) {
     Long least = reads.remove(ready.id());
     if (least != null && ready.readIndex() < least) {
-      throw broken(
-          "reads are linearizable (§8)", "read at " + ready.readIndex() + " instead of " + least);
+      report(
+          Property.LINEARIZABILITY,
+          ready.readIndex(),
+          "node "
+              + member
+              + " served a read from its state after entry "
+              + ready.readIndex()
+              + ", although entry "
+              + least
+              + " was already committed");
     }
   }
 
@@ -259,7 +299,7 @@ final class Safety {
     return view;
   }
 
-  private static IllegalStateException broken(String property, String how) {
-    return new IllegalStateException("does not hold: " + property + ": " + how);
+  private void report(Property property, long index, String detail) {
+    listener.accept(new Violation(property, index, detail));
   }
 }

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * A cluster of shipped cores with a network, time and disks of its own, all from one seed. The same
@@ -34,6 +35,7 @@ public final class World {
   public static final String ELECTED = "leader elected";
 
   private final Plan plan;
+  private final boolean lockstep;
   private final Chance chance;
   private final Schedule schedule = new Schedule();
   private final Digest digest = new Digest();
@@ -51,11 +53,17 @@ public final class World {
 
   /** A world in which nothing has happened but that all members have started. */
   public World(Plan plan) {
+    this(plan, false, Violation::fail);
+  }
+
+  World(Plan plan, boolean lockstep, Consumer<Violation> listener) {
     this.plan = plan;
+    this.lockstep = lockstep;
     this.chance = new Chance(plan.seed());
     this.troubledNanos = plan.trouble().troubledMillis() * NANOS_PER_MILLI;
     this.endNanos = troubledNanos + plan.trouble().settlingMillis() * NANOS_PER_MILLI;
-    this.safety = new Safety(plan.configuration(), member -> machine(member).disk().log());
+    this.safety =
+        new Safety(plan.configuration(), member -> machine(member).disk().log(), listener);
     this.network = new Network(this, plan, chance.fork(1));
     for (long id : plan.configuration().voters()) {
       add(id, plan.configuration());
@@ -131,14 +139,6 @@ public final class World {
       states.add(machine.state());
     }
     return states;
-  }
-
-  /**
-   * When the core of a member will act by itself, in nanoseconds of this world: for a follower,
-   * when it stops waiting for its leader. -1 if the member does not run.
-   */
-  public long deadlineNanos(long member) {
-    return machine(member).deadlineNanos();
   }
 
   /**
@@ -333,7 +333,12 @@ public final class World {
     return hintsWithheld;
   }
 
-  Network network() {
+  boolean isLockstep() {
+    return lockstep;
+  }
+
+  /** Returns the network, through which a caller can drop or delay single messages. */
+  public Network network() {
     return network;
   }
 

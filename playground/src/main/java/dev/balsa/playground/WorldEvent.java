@@ -19,9 +19,16 @@ public sealed interface WorldEvent {
   /**
    * A message is on its way.
    *
+   * @param flight identifies this copy of the message in later events
    * @param arrivesNanos when it will be there
    */
-  record Sent(Message message, long arrivesNanos) implements WorldEvent {}
+  record Sent(Message message, long flight, long arrivesNanos) implements WorldEvent {}
+
+  /** The caller delayed a message that was in flight. */
+  record Delayed(long flight, long arrivesNanos) implements WorldEvent {}
+
+  /** The caller dropped a message that was in flight. */
+  record Dropped(long flight) implements WorldEvent {}
 
   /** A message will not arrive. */
   record Lost(Message message, Loss why) implements WorldEvent {}
@@ -84,6 +91,8 @@ public sealed interface WorldEvent {
     return switch (this) {
       case Turned turned -> text(turned);
       case Sent sent -> "sent " + Trace.line(sent.message()) + " arrives=" + sent.arrivesNanos();
+      case Delayed delayed -> "delayed " + delayed.flight() + " arrives=" + delayed.arrivesNanos();
+      case Dropped dropped -> "dropped " + dropped.flight();
       case Lost lost -> "lost " + Trace.line(lost.message()) + word(lost.why());
       case SnapshotSent sent ->
           "sent snapshot "

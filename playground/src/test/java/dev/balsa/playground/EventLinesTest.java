@@ -77,9 +77,9 @@ final class EventLinesTest {
 
   @Test
   void aDeadlineIsInTheTimeOfTheWorld() {
-    assertThat(quiet.world.deadlineNanos(1)).isPositive();
+    assertThat(quiet.world.members().get(0).deadlineNanos()).isPositive();
     quiet.world.kill(1);
-    assertThat(quiet.world.deadlineNanos(1)).isEqualTo(-1);
+    assertThat(quiet.world.members().get(0).deadlineNanos()).isEqualTo(-1);
   }
 
   @Test

@@ -157,6 +157,7 @@ public final class EventJson {
       case Message.AppendEntries append ->
           add(
               line.number("prev", append.prevLogIndex())
+                  .number("prevTerm", append.prevLogTerm())
                   .number("commit", append.leaderCommit())
                   .number("round", append.round()),
               append.entries());
@@ -165,6 +166,12 @@ public final class EventJson {
               .number("prev", response.prevLogIndex())
               .number("match", response.matchIndex())
               .number("round", response.round());
+      case Message.RequestVote request ->
+          line.number("lastIndex", request.lastLogIndex())
+              .number("lastTerm", request.lastLogTerm());
+      case Message.PreVote request ->
+          line.number("lastIndex", request.lastLogIndex())
+              .number("lastTerm", request.lastLogTerm());
       case Message.RequestVoteResponse response -> line.truth("granted", response.granted());
       case Message.PreVoteResponse response -> line.truth("granted", response.granted());
       default -> line;

@@ -1,0 +1,167 @@
+package dev.balsa.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.balsa.page.challenge.Attempt;
+import dev.balsa.page.challenge.Challenge;
+import dev.balsa.page.challenge.LinkReplay;
+import dev.balsa.page.challenge.Move;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.Sources;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The tests' class path has the shipped core; links are replayed on the weakened one. */
+final class ChallengesTest {
+  private static final List<String> STUDENTS =
+      IntStream.range(0, 12).mapToObj(i -> "PES1UG20CS0" + (10 + i)).toList();
+
+  private static URLClassLoader loader;
+  private static BiFunction<String, String, List<String>> weakened;
+  private static String version;
+
+  @BeforeAll
+  @SuppressWarnings("unchecked") // LinkReplay declares these type arguments.
+  static void buildWeakenedCore(@TempDir Path work) throws Exception {
+    WeakenedCore core = new WeakenedCore(Sources.root());
+    Path jar = work.resolve("challenges.jar");
+    core.writeJar(jar, work);
+    version = core.version();
+    loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null);
+    weakened =
+        (BiFunction<String, String, List<String>>)
+            loader.loadClass(LinkReplay.class.getName()).getConstructor().newInstance();
+  }
+
+  @AfterAll
+  static void close() throws IOException {
+    loader.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Challenge.class)
+  void theModelSolutionBreaksTheWeakenedCoreAndIsHarmlessOnTheShippedOne(Challenge challenge) {
+    for (String student : STUDENTS) {
+      String moves = challenge.solution(student);
+      assertThat(weakened.apply(link(challenge, student, moves), student))
+          .containsExactly(challenge.id(), "");
+      Attempt shipped =
+          Attempt.replay(challenge, student, true, Move.parse(moves, challenge.nodes()));
+      assertThat(shipped.outcome()).as(shipped.detail()).isEqualTo(Attempt.Outcome.OPEN);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Challenge.class)
+  void theModelSolutionNeedsItsLastMove(Challenge challenge) {
+    String moves = challenge.solution("A1");
+    assertThat(fault(challenge, moves.substring(0, moves.lastIndexOf(','))))
+        .isEqualTo("the moves do not cause the failure");
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = Challenge.class, mode = EnumSource.Mode.EXCLUDE, names = "PRE_VOTE")
+  void randomMovesNeverBreakTheShippedCore(Challenge challenge) {
+    Random random = new Random(Sources.number());
+    List<Move.Kind> kinds = new ArrayList<>(List.of(Move.Kind.values()));
+    kinds.addAll(List.of(Move.Kind.STEP, Move.Kind.STEP, Move.Kind.TIMEOUT, Move.Kind.TIMEOUT));
+    for (int run = Effort.choose(5, 5, 500); run > 0; run--) {
+      Attempt attempt = new Attempt(challenge, "S" + run, false);
+      for (int i = 0; i < Move.MOVES_MAX; i++) {
+        int node = 1 + random.nextInt(challenge.nodes());
+        int other = 1 + (node + random.nextInt(challenge.nodes() - 1)) % challenge.nodes();
+        attempt.play(new Move(kinds.get(random.nextInt(kinds.size())), node, other, 1));
+      }
+      assertThat(attempt.outcome()).as(attempt.detail()).isEqualTo(Attempt.Outcome.OPEN);
+    }
+  }
+
+  @Test
+  void aFailureThatAlsoHappensWithTheRuleIsNoSolution() {
+    // C becomes a candidate while the leader is away, and its higher term later deposes the leader.
+    String model = Challenge.PRE_VOTE.solution("A1");
+    char c = model.charAt("isolate-".length());
+    char a = model.charAt(model.length() - "A,run".length());
+    String moves = "isolate-A,timeout-C,step,step,isolate-C,step,heal,timeout-A,run,timeout-A,run,";
+    assertThat(fault(Challenge.PRE_VOTE, assign(moves, a, c) + model))
+        .isEqualTo("the moves cause the failure even with the rule");
+  }
+
+  @Test
+  void aReadThatMissesOnlyANoOpIsNotStale() {
+    String moves = Challenge.READ_CONFIRMATION.solution("A1").replaceAll("write-.,run,", "");
+    assertThat(fault(Challenge.READ_CONFIRMATION, moves)).contains("do not cause");
+  }
+
+  @Test
+  void aCopiedLinkFails() {
+    Challenge challenge = Challenge.CURRENT_TERM_COMMIT;
+    String moves = challenge.solution("A1");
+    assertThat(weakened.apply(link(challenge, "A1", moves), "a1").getLast()).isEmpty();
+    assertThat(weakened.apply(link(challenge, "A1", moves), "B2").getLast())
+        .isEqualTo("the link was made for student A1");
+    assertThat(weakened.apply(link(challenge, "B2", moves), "B2").getLast())
+        .isEqualTo("the moves do not cause the failure");
+  }
+
+  @Test
+  void anotherVersionOfTheCoreIsReplayedAndNamedOnFailure() {
+    String link = link(Challenge.ONE_VOTE, "A1", Challenge.ONE_VOTE.solution("A1"));
+    String old = link.replace(version, "00000000");
+    assertThat(weakened.apply(old, "A1").getLast()).isEmpty();
+    assertThat(weakened.apply(old.replace(",step", ""), "A1").getLast())
+        .endsWith("the link was made with core 00000000, and this is " + version);
+  }
+
+  @Test
+  void malformedLinksAreRejectedWithAReason() {
+    assertThat(weakened.apply("#figure-8", "A1")).containsExactly("", "not a link to a solution");
+    assertThat(weakened.apply(link(Challenge.ONE_VOTE, "A1", "").replace("one-", ""), "A1"))
+        .containsExactly("", "the challenge is unknown");
+    for (String move :
+        List.of("crash-4", "crash-0", "crash", "cut-1-1", "step-1", "drop-1-2-x", ",")) {
+      assertThat(fault(Challenge.ONE_VOTE, "step," + move)).isEqualTo("move 2 is malformed");
+    }
+    assertThat(fault(Challenge.ONE_VOTE, "step,".repeat(Move.MOVES_MAX))).contains("do not cause");
+    assertThat(fault(Challenge.ONE_VOTE, "step,".repeat(Move.MOVES_MAX + 1)))
+        .isEqualTo("there are more than 200 moves");
+  }
+
+  @Test
+  void aSubstitutionMustMatchExactlyOnce() {
+    var substitution = new WeakenedCore.Substitution(Challenge.ONE_VOTE, "Voting", "a()", "b()");
+    for (String source : List.of("c()", "a() + a()")) {
+      assertThatIOException()
+          .isThrownBy(() -> substitution.applyTo(source))
+          .withMessageContaining("'one-vote' expects this text exactly once in Voting.java");
+    }
+  }
+
+  private static String assign(String script, char a, char c) {
+    char b = (char) ('1' + '2' + '3' - a - c);
+    return script.replace('A', a).replace('B', b).replace('C', c);
+  }
+
+  private static String fault(Challenge challenge, String moves) {
+    return weakened.apply(link(challenge, "A1", moves), "A1").getLast();
+  }
+
+  private static String link(Challenge challenge, String student, String moves) {
+    return "http://127.0.0.1/#break-raft/%s?student=%s&core=%s&moves=%s"
+        .formatted(challenge.id(), student, version, moves);
+  }
+}
