@@ -113,11 +113,11 @@ export class Quiz {
     const verdict = html('b', { class: isCorrect(question) ? 'yes' : 'no' }, feedbackOn(question));
     return [
       html('p', { class: 'why', id: 'why' }, verdict, ' ', ...rich(question.why), ` (${question.source})`),
-      ...this.demonstrated === question ? [html('p', { class: 'hint', id: 'demonstration' }, question.run)] : [],
       html('div', { class: 'ways' },
         html('button', { class: 'go', 'aria-describedby': 'why', onclick: () => this.#goTo(this.place + 1) },
           this.place + 1 < this.asked.length ? quizTexts.next : quizTexts.finish),
         html('button', { class: 'other', id: 'proof', onclick: () => this.#show(question) }, quizTexts.show)),
+      ...this.demonstrated === question ? [html('p', { class: 'hint', id: 'demonstration' }, question.run)] : [],
     ];
   }
 

@@ -28,7 +28,7 @@ export const questionTexts = {
       'idle': 'Their timers run only while a request is pending',
     },
     correct: 'append-entries', source: inPaper('§5.2'),
-    why: 'These requests are _heartbeats_, and each one resets the follower’s election timer. Followers are passive, and a term '
+    why: 'Empty AppendEntries requests are _heartbeats_, and each one resets the follower’s election timer. Followers are passive, and a term '
       + 'lasts until some node starts a new election.',
     run: 'The cluster is idle for longer than any election timeout. Each heartbeat resets a follower’s timer.',
   },
@@ -201,7 +201,7 @@ export const questionTexts = {
       'entry-only': 'The commands at index 2 match, but earlier ones may not',
     },
     correct: 'prefix', source: inPaper('§5.3'),
-    why: 'This is the _Log Matching Property_. A leader creates at most one entry per index in its term, and a follower accepts '
+    why: 'By the _Log Matching Property_, the logs agree up to that entry. A leader creates one entry per index, and a follower accepts '
       + 'entries only if the preceding entry matches the leader’s.',
     run: 'The leader reaches only one follower, and later none. Their logs match through index 2, which is not committed.',
   },
@@ -266,9 +266,10 @@ export const questionTexts = {
       'never': 'Never; it must append the command again',
     },
     correct: 'own-term', source: inPaper('§5.4.2 and Figure 8'),
-    why: 'Until then, a node whose log ends in a later term than that entry’s may still be elected and overwrite it. So a leader '
+    why: 'A majority is not enough: a node whose log ends in a later term may still be elected and overwrite the entry. So a leader '
       + 'counts replicas only for entries from its own term; earlier entries are committed along with them.',
-    run: 'A majority stores an entry from an earlier term. The leader crashes, and its successor overwrites the entry.',
+    run: 'A majority stores an entry from an earlier term. The nodes with an entry from the current term crash, and the next '
+      + 'leader overwrites the earlier entry.',
   },
   'no-op': {
     question: 'Why does a new leader append a no-op entry, which has no command, at the start of its term?',
@@ -318,7 +319,7 @@ export const questionTexts = {
       'rolled-back': 'No; the next leader rolls it back',
     },
     correct: 'unknown', source: inPaper('§8'),
-    why: 'It depends on whether the entry survives in a later leader’s log. So the client retries with the same serial number, which '
+    why: 'The outcome depends on whether the entry survives in a later leader’s log. So the client retries with the same serial number, which '
       + 'lets the state machine recognize a command that it has already executed.',
     run: 'Two leaders in turn crash before they respond. The first write takes effect, and the second does not.',
   },
