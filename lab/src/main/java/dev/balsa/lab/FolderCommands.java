@@ -131,14 +131,14 @@ final class FolderCommands {
   @Command(
       name = "reset",
       mixinStandardHelpOptions = true,
-      description = "Deletes what the nodes left in the working folder; refuses while one lives.")
+      description = "Deletes the nodes' files from the lab directory. Stop all nodes first.")
   static final class Reset implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
 
     @Override
     public Integer call() {
       if (!Files.isDirectory(options.chosenFolder().resolve(Layout.HIDDEN))) {
-        System.err.println(options.chosenFolder() + " is no working folder of the lab.");
+        System.err.println(options.chosenFolder() + " is not a lab directory.");
         return ExitCode.USAGE.number();
       }
       return explained(() -> {
@@ -148,7 +148,7 @@ final class FolderCommands {
           return ExitCode.SECOND_COPY.number();
         }
         List<String> deleted = Folder.clear(options.settings(null).layout(options.chosenFolder()));
-        System.out.println("Deleted " + deleted.size() + " files and folders: " + deleted);
+        System.out.println("Deleted " + deleted.size() + " files and directories: " + deleted);
         return ExitCode.DONE.number();
       });
     }
@@ -159,7 +159,7 @@ final class FolderCommands {
         + record.node()
         + " is running (pid "
         + record.pid()
-        + "); first: balsa lab stop --all";
+        + "). Stop it first: balsa lab stop --all";
   }
 
   private static Path shown(Path folder) {
@@ -185,7 +185,7 @@ final class FolderCommands {
   @Command(
       name = "ps",
       mixinStandardHelpOptions = true,
-      description = "Lists the nodes of the working folder that are alive.")
+      description = "Lists the running nodes of the lab directory.")
   static final class Ps implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
 
@@ -201,7 +201,7 @@ final class FolderCommands {
           }
         }
         if (count == 0) {
-          System.out.println("No node of " + shown(options.chosenFolder()) + " is alive.");
+          System.out.println("No node of " + shown(options.chosenFolder()) + " is running.");
         }
         return ExitCode.DONE.number();
       });
@@ -212,17 +212,17 @@ final class FolderCommands {
   @Command(
       name = "stop",
       mixinStandardHelpOptions = true,
-      description = "Stops the nodes of the working folder, and no other process.")
+      description = "Stops the nodes of the lab directory, and no other process.")
   static final class Stop implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
 
-    @Option(names = "--all", description = "All nodes; nothing less can be asked for.")
+    @Option(names = "--all", description = "Stop all nodes (required).")
     private boolean all;
 
     @Override
     public Integer call() {
       if (!all) {
-        System.err.println("Say which nodes to stop: --all");
+        System.err.println("Pass --all to stop all nodes.");
         return ExitCode.USAGE.number();
       }
       return explained(() -> {
@@ -233,7 +233,7 @@ final class FolderCommands {
             count++;
           }
         }
-        System.out.println(count == 0 ? "There was nothing to stop." : count + " stopped.");
+        System.out.println(count == 0 ? "No nodes were running." : count + " stopped.");
         return ExitCode.DONE.number();
       });
     }
@@ -243,16 +243,20 @@ final class FolderCommands {
   @Command(
       name = "explain",
       mixinStandardHelpOptions = true,
-      description = "Says how far a node is behind, and why.")
+      description = "Reports how far a node lags behind the leader, and why.")
   static final class Explain implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
 
-    @Option(names = "--node", required = true, paramLabel = "K", description = "Which node.")
+    @Option(
+        names = "--node",
+        required = true,
+        paramLabel = "K",
+        description = "The number of the node.")
     private long node;
 
     @Option(
         names = "--size",
-        description = "Number of nodes (default: what the folder was made for, else 3).")
+        description = "Number of nodes (default: as set by 'lab init', otherwise 3).")
     private @Nullable Integer size;
 
     @Override

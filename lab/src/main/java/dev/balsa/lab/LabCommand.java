@@ -41,9 +41,9 @@ import picocli.CommandLine.Option;
     name = "lab",
     mixinStandardHelpOptions = true,
     description = {
-      "Three real nodes, an election, a value, the leader's death and its return.",
-      "On a terminal it explains every step and waits for you; otherwise, or with --auto, it "
-          + "checks everything by itself."
+      "Runs a three-node Raft cluster: elect a leader, stop it, and watch it rejoin.",
+      "On a terminal, the lab explains each step and waits for you. Otherwise, or with --auto, it "
+          + "runs and checks all steps automatically."
     },
     subcommands = {
       FolderCommands.Init.class,
@@ -65,20 +65,22 @@ public final class LabCommand implements Callable<Integer> {
 
   @Mixin private LabOptions options = new LabOptions();
 
-  @Option(names = "--auto", description = "Do every step without a person and check it.")
+  @Option(names = "--auto", description = "Run and check all steps automatically.")
   private boolean auto;
 
   @Option(
       names = "--thorough",
-      description = "With --auto: watch as long as the lab contract says, which takes minutes.")
+      description = "Like --auto, but observe each state for longer; takes several minutes.")
   private boolean thorough;
 
   @Option(
       names = "--page",
-      description = "Start the nodes and open a page that shows them, with buttons to break them.")
+      description = "Start the nodes and open a live page with buttons that inject faults.")
   private boolean page;
 
-  @Option(names = "--no-browser", description = "With --page: only say where the page is.")
+  @Option(
+      names = "--no-browser",
+      description = "With --page, print the URL instead of opening a browser.")
   private boolean noBrowser;
 
   /** A command that may find its folder or its ports busy. */
@@ -123,17 +125,17 @@ public final class LabCommand implements Callable<Integer> {
 
   @Command(
       name = "watch",
-      description = "Shows all nodes in this terminal; keys start, stop and break them.",
+      description = "Shows all nodes in this terminal, with keys to start, stop and isolate them.",
       mixinStandardHelpOptions = true)
   int watch(
       @Mixin LabOptions watchOptions,
       @Option(
               names = "--size",
-              description = "Number of nodes (default: what the folder was made for, else 3).")
+              description = "Number of nodes (default: as set by 'lab init', otherwise 3).")
           @Nullable Integer size) {
     if (!Terminal.present()) {
       System.err.println(
-          "'lab watch' needs a terminal that can move its cursor; 'lab --auto' needs none.");
+          "'lab watch' requires an interactive terminal. Use 'balsa lab --auto' without one.");
       return ExitCode.USAGE.number();
     }
     FolderSettings settings = watchOptions.settings(size);
@@ -153,11 +155,14 @@ public final class LabCommand implements Callable<Integer> {
 
   @Command(
       name = "rounds",
-      description = "Lets the leader crash and return, round after round.",
+      description = "Stops and restarts the leader repeatedly, and checks each round.",
       mixinStandardHelpOptions = true)
   int rounds(
       @Mixin LabOptions roundsOptions,
-      @Option(names = "--count", description = "Rounds (default: 20).", defaultValue = "20")
+      @Option(
+              names = "--count",
+              description = "Number of rounds (default: 20).",
+              defaultValue = "20")
           int count) {
     atLeastOne("--count", count);
     return act(
@@ -173,7 +178,10 @@ public final class LabCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true)
   int failover(
       @Mixin LabOptions failoverOptions,
-      @Option(names = "--rounds", description = "Rounds (default: 20).", defaultValue = "20")
+      @Option(
+              names = "--rounds",
+              description = "Number of rounds (default: 20).",
+              defaultValue = "20")
           int count,
       @Option(names = "--size", description = "Number of nodes (default: 3).", defaultValue = "3")
           int size) {
@@ -187,26 +195,25 @@ public final class LabCommand implements Callable<Integer> {
 
   @Command(
       name = "torture",
-      description =
-          "Kills nodes at random under a writing client; nothing acknowledged may be lost.",
+      description = "Kills random nodes under load and checks that no acknowledged write is lost.",
       mixinStandardHelpOptions = true)
   int torture(
       @Mixin LabOptions tortureOptions,
       @Option(
               names = "--kills",
-              description = "How many kill -9 (default: 200).",
+              description = "Number of kills (default: 200).",
               defaultValue = "200")
           int kills,
       @Option(
               names = "--seed",
-              description = "Decides on victims and moments (default: 1).",
+              description = "Seed that selects which nodes are killed, and when (default: 1).",
               defaultValue = "1")
           long seed,
       @Option(names = "--nodes", description = "Number of nodes (default: 3).", defaultValue = "3")
           int nodes,
       @Option(
               names = "--writers",
-              description = "Writing threads (default: 4).",
+              description = "Number of writer threads (default: 4).",
               defaultValue = "4")
           int writers,
       @Option(
@@ -217,7 +224,7 @@ public final class LabCommand implements Callable<Integer> {
       @Option(
               names = "--changes",
               description =
-                  "Meanwhile members lose their votes and get them back, by joint consensus.")
+                  "Also demote and promote members during the run, using joint consensus.")
           boolean changes) {
     Torture.Measure measure = new Torture.Measure(kills, seed, nodes, writers, rate, changes);
     return act(
@@ -229,16 +236,15 @@ public final class LabCommand implements Callable<Integer> {
 
   @Command(
       name = "rebuild",
-      description =
-          "Shows how a log that ends in uncommitted entries is rebuilt, and when a snapshot is "
-              + "sent.",
+      description = "Shows how a leader repairs a conflicting log, and when it sends a snapshot.",
       mixinStandardHelpOptions = true)
   int rebuild(
       @Mixin LabOptions rebuildOptions,
       @Option(
               names = "--step",
               paramLabel = "SECONDS",
-              description = "How long the leader rests at each step back (default: 1).",
+              description =
+                  "How long the leader waits after each decrement of nextIndex (default: 1).",
               defaultValue = "1")
           double stepSeconds) {
     if (!(stepSeconds >= 0 && stepSeconds <= STEP_SECONDS_MAX)) {
@@ -271,7 +277,7 @@ public final class LabCommand implements Callable<Integer> {
       System.err.println(busy.getMessage());
       return busy.portBusy() ? ExitCode.ADDRESS_BUSY.number() : ExitCode.SECOND_COPY.number();
     } catch (IOException | UncheckedIOException failed) {
-      System.err.println("The lab cannot go on: " + failed.getMessage());
+      System.err.println("The lab failed: " + failed.getMessage());
       return ExitCode.FAILED.number();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -283,11 +289,11 @@ public final class LabCommand implements Callable<Integer> {
       throws IOException, InterruptedException, ProcessCluster.BusyException {
     Path folder = plan.folder().toAbsolutePath().normalize();
     try (Report report = new Report(out, folder.resolve(TRANSCRIPT))) {
-      report.say("Balsa lab, working folder " + folder);
+      report.say("Balsa lab in " + folder);
       boolean good = act.run(plan, report);
       System.out.println("Files and transcript: " + folder);
       if (!Student.of(folder).equals(Student.NONE)) {
-        System.out.println("To hand it in: balsa lab submit --dir " + plan.folder());
+        System.out.println("To submit your work: balsa lab submit --dir " + plan.folder());
       }
       return good ? ExitCode.DONE.number() : ExitCode.FAILED.number();
     }

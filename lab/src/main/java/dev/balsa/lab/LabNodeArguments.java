@@ -30,80 +30,77 @@ public final class LabNodeArguments {
   @Option(
       names = "--size",
       paramLabel = "N",
-      description = "Number of nodes, 1 to 9 (default: what the folder was made for, else 3).")
+      description = "Number of nodes, 1 to 9 (default: as set by 'lab init', otherwise 3).")
   public @Nullable Integer size;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
       description =
-          "Node K listens to nodes on PORT+K-1 and to clients 1000 above (default: what the folder "
-              + "was made for, else 8000).")
+          "Node K listens for peers on PORT+K-1 and for clients on that port + 1000 (default: as set by 'lab init', otherwise 8000).")
   public @Nullable Integer basePort;
 
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
-          "The working folder (default: the current one if 'lab init' made it, else balsa-lab).")
+          "The lab directory (default: the current directory if 'lab init' created it, otherwise balsa-lab).")
   public @Nullable Path folder;
 
   @Option(
       names = "--pause",
       paramLabel = "SECONDS",
       description =
-          "How long a new leader waits before it writes, so that one can look (default: "
-              + PAUSE_SECONDS
-              + ").")
+          "How long a new leader waits before it writes (default: " + PAUSE_SECONDS + ").")
   public double pauseSeconds = PAUSE_SECONDS;
 
   @Option(
       names = "--variable",
       paramLabel = "NAME",
-      description = "What a leader writes (default: " + Assignment.VARIABLE + ").")
+      description = "The key that leaders write (default: " + Assignment.VARIABLE + ").")
   public @Nullable String variable;
 
   @Option(
       names = "--first",
       paramLabel = "VALUE",
       description =
-          "The value if there is none yet (default: "
+          "The value that the first leader writes (default: "
               + Assignment.FIRST
-              + ", with letters drawn from the student's number if the folder has one).")
+              + ", plus a suffix derived from the student number, if one is set).")
   public @Nullable String first;
 
   @Option(
       names = "--second",
       paramLabel = "VALUE",
       description =
-          "The value a later leader writes (default: "
+          "The value that the next leader writes (default: "
               + Assignment.SECOND
-              + ", with letters drawn in the same way).")
+              + ", plus a similar suffix).")
   public @Nullable String second;
 
   @Option(
       names = "--edition",
       paramLabel = "NAME",
-      description = "Words of the console log: standard or 2021 (default: " + EDITION + ").")
+      description = "Wording of the console log: standard or 2021 (default: " + EDITION + ").")
   public String edition = EDITION;
 
-  @Option(names = "--no-demo", description = "Leaders write nothing by themselves.")
+  @Option(names = "--no-demo", description = "Do not write a value after winning an election.")
   public boolean withoutDemo;
 
   @Option(
       names = "--one-step",
       paramLabel = "SECONDS",
       description =
-          "As a leader, find out where another log differs one entry at a time, as in Figure 2, and"
-              + " rest so long at each (otherwise a refusal says how far to go back).")
+          "As the leader, decrement nextIndex by one after each rejection, as in Figure 2, and"
+              + " wait this long at each step. By default, the follower's hint is used to skip entries.")
   public @Nullable Double oneStepSeconds;
 
   @Option(
       names = "--rejoining",
       hidden = true,
       description =
-          "If the data of this node are damaged, were emptied, or are an old copy, set them aside"
-              + " and let the node come back as a new one in its former place.")
+          "If this node's data is corrupt, missing or outdated, move it aside"
+              + " and rejoin the cluster as a new member with the same number.")
   public boolean rejoin;
 
   /** When snapshots are taken. */
@@ -112,7 +109,7 @@ public final class LabNodeArguments {
   @Option(
       names = "--supervised",
       hidden = true,
-      description = "Take commands (isolate, heal) from stdin and stop when it ends.")
+      description = "Read commands (isolate, heal) from stdin, and exit when it closes.")
   public boolean supervised;
 
   /**

@@ -11,17 +11,16 @@ import picocli.CommandLine.Option;
 final class LabOptions {
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
-          "The working folder (default: the current one if 'lab init' made it, else balsa-lab).")
+          "The lab directory (default: the current directory if 'lab init' created it, otherwise balsa-lab).")
   @Nullable Path folder;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
       description =
-          "Node K listens to nodes on PORT+K-1 and to clients 1000 above (default: what the folder "
-              + "was made for, else 8000).")
+          "Node K listens for peers on PORT+K-1 and for clients on that port + 1000 (default: as set by 'lab init', otherwise 8000).")
   @Nullable Integer basePort;
 
   @Option(
@@ -33,19 +32,19 @@ final class LabOptions {
   @Option(
       names = "--variable",
       paramLabel = "NAME",
-      description = "What a leader writes (default: " + Assignment.VARIABLE + ").")
+      description = "The key that leaders write (default: " + Assignment.VARIABLE + ").")
   @Nullable String variable;
 
   @Option(
       names = "--first",
       paramLabel = "VALUE",
-      description = "The value if there is none yet (default: as in 'node --help').")
+      description = "The value that the first leader writes (default: see 'balsa node --help').")
   @Nullable String first;
 
   @Option(
       names = "--second",
       paramLabel = "VALUE",
-      description = "The value a later leader writes (default: as in 'node --help').")
+      description = "The value that the next leader writes (default: see 'balsa node --help').")
   @Nullable String second;
 
   /** The working folder these options name. */

@@ -63,7 +63,7 @@ public final class FileShapes {
           count++;
           boolean keys = line.startsWith("{\"term\": ") && line.contains(", \"command\": {");
           if (!keys || !line.equals(PythonJson.restyled(line))) {
-            return Outcome.fail("{\"term\": 2, \"command\": {\"data_id\": 2}} or the like", line);
+            return Outcome.fail("{\"term\": 2, \"command\": {\"data_id\": 2}} or similar", line);
           }
         }
       }
@@ -87,7 +87,7 @@ public final class FileShapes {
       for (NodeFiles files : nodes) {
         if (!SHAPE.matcher(files.storage()).matches()) {
           return Outcome.fail(
-              "{\"term\": 2, \"voted_for\": \"127.0.0.1:8001\"} or the like", files.storage());
+              "{\"term\": 2, \"voted_for\": \"127.0.0.1:8001\"} or similar", files.storage());
         }
         long least = leastTerms.getOrDefault(files.node(), 0L);
         if (files.term() < least) {

@@ -56,7 +56,7 @@ public final class Leadership {
           return Outcome.fail("no leader", view);
         }
       }
-      return Outcome.pass("no leader for " + windowMillis + " ms");
+      return Outcome.pass("a single node has no leader after " + windowMillis + " ms");
     }
   }
 
@@ -80,7 +80,7 @@ public final class Leadership {
       return Outcome.pass(
           String.format(
               Locale.ROOT,
-              "term %d, leader node %d, watched for %.1f s",
+              "term %d, leader node %d, observed for %.1f s",
               before.getFirst().term(),
               before.getFirst().leader(),
               seconds));
@@ -125,7 +125,7 @@ public final class Leadership {
         return Outcome.fail("at most 2000 ms", millis + " ms");
       }
       return Outcome.pass(
-          newLeader + " after " + millis + " ms, term " + oldTerm + " to " + newTerm);
+          newLeader + " after " + millis + " ms; the term rose from " + oldTerm + " to " + newTerm);
     }
   }
 

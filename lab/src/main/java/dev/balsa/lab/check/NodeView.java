@@ -41,4 +41,11 @@ public record NodeView(
   public boolean leads() {
     return role.equals("leader");
   }
+
+  /** Describes the node for the message of a failed check. */
+  @Override
+  public String toString() {
+    return "node %d (%s in term %d, leader %s, last index %d, commit index %d)"
+        .formatted(node, role, term, leader == 0 ? "unknown" : leader, lastIndex, commitIndex);
+  }
 }

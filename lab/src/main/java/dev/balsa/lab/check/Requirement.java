@@ -1,85 +1,85 @@
 package dev.balsa.lab.check;
 
-/** The requirements of the lab, one line each, with their numbers in the lab contract. */
+/** The requirements that the lab checks. */
 public enum Requirement {
   /** LC-01. */
-  LC_01("the machine is fit for the lab"),
+  LC_01("this machine can run the lab"),
   /** LC-02. */
-  LC_02("the working folder has its name in everything it leaves"),
+  LC_02("the run uses the requested lab directory"),
   /** LC-06. */
-  LC_06("node k is 127.0.0.1:(base port + k - 1), and says so"),
+  LC_06("node K listens on 127.0.0.1 at the base port + K - 1"),
   /** LC-07. */
-  LC_07("a node prints one start line and is quiet"),
+  LC_07("a node prints one line at startup"),
   /** LC-08. */
-  LC_08("wrong starts are refused with a reason and touch nothing"),
+  LC_08("an invalid start fails with a reason and changes nothing"),
   /** LC-09. */
-  LC_09("one node alone never leads, a majority has a leader within 2 s"),
+  LC_09("electing a leader takes a majority"),
   /** LC-10. */
-  LC_10("a quiet cluster keeps its term"),
+  LC_10("the term does not change while the leader is healthy"),
   /** LC-11. */
   LC_11("each node has its four readable files"),
   /** LC-12. */
-  LC_12(".log holds one JSON object per line, in Python's style"),
+  LC_12(".log has one JSON object per command"),
   /** LC-13. */
-  LC_13(".storage holds term and vote, and the term never falls"),
+  LC_13(".storage has the current term and vote"),
   /** LC-14. */
-  LC_14(".state_machine is what the committed commands add up to"),
+  LC_14(".state_machine is the result of applying the committed commands"),
   /** LC-15. */
-  LC_15("every file parses at any instant and ends with a line feed"),
+  LC_15("every file is complete and well formed"),
   /** LC-16. */
-  LC_16("a restart appends to the console log and never shortens it"),
+  LC_16("a restarted node appends to its console log"),
   /** LC-17. */
-  LC_17("a deleted file is reported with path and pid"),
+  LC_17("a node reports a deleted file"),
   /** LC-18. */
-  LC_18("a damaged store is refused, saying what and where"),
+  LC_18("a node with a corrupt log does not start"),
   /** LC-19. */
-  LC_19("every node writes each change of leader once"),
+  LC_19("a node logs each new leader once"),
   /** LC-20. */
-  LC_20("a loss of the leader is written at most once"),
+  LC_20("a node logs each loss of the leader at most once"),
   /** LC-21. */
-  LC_21("the writing leader alone says that it is done"),
+  LC_21("only the leader reports the write"),
   /** LC-22. */
-  LC_22("the words of the 2021 edition"),
+  LC_22("the console log uses the wording of the 2021 edition"),
   /** LC-23. */
-  LC_23("Ctrl-C: one farewell line, exit 130, no stack trace"),
+  LC_23("Ctrl-C shuts a node down cleanly"),
   /** LC-24. */
-  LC_24("exactly one leader in the highest term"),
+  LC_24("exactly one leader is elected in the latest term"),
   /** LC-25. */
-  LC_25("the leader writes the first value after its pause"),
+  LC_25("the leader commits the first value"),
   /** LC-26. */
-  LC_26("the files of all nodes show the same single write"),
+  LC_26("every node stores and applies the first value"),
   /** LC-27. */
-  LC_27("the survivors lose the leader once and have a new one within 2 s"),
+  LC_27("the remaining nodes elect a new leader in a higher term"),
   /** LC-28. */
-  LC_28("the new leader adds the second value, the dead node's files stay as they were"),
+  LC_28("the second value is committed without the old leader"),
   /** LC-29. */
-  LC_29("the last of three does not lead, refuses writes with a reason, changes nothing"),
+  LC_29("a minority cannot elect a leader or commit a write"),
   /** LC-30. */
-  LC_30("the old leader returns as a follower and catches up within 1 s"),
+  LC_30("the old leader rejoins as a follower and catches up"),
   /** LC-31. */
-  LC_31("the old leader claims no second write"),
+  LC_31("the old leader does not write again"),
   /** LC-32. */
-  LC_32("crash and return, round after round"),
+  LC_32("the cluster survives repeated crashes and restarts"),
   /** LC-33. */
-  LC_33("five nodes agree on a value written while one is down"),
+  LC_33("all five nodes converge on the latest value"),
   /** LC-34. */
-  LC_34("no linearizable read sees an old value, not at a node that returns either"),
+  LC_34("a linearizable read never returns a stale value"),
   /** LC-35. */
-  LC_35("a local read may be old and says how old"),
+  LC_35("a local read reports how stale it may be"),
   /** LC-36. */
-  LC_36("a leader in the minority commits nothing and is rolled back"),
+  LC_36("an isolated leader cannot commit, and its entry is overwritten"),
   /** LC-37. */
-  LC_37("an uncommitted tail is found and replaced, in visible steps"),
+  LC_37("the leader replaces a follower's conflicting entries"),
   /** LC-38. */
-  LC_38("one step back per refusal or one for each term; both end with equal logs"),
+  LC_38("the leader finds the last index at which the logs match"),
   /** LC-39. */
-  LC_39("a node that needs entries the leader has dropped gets a snapshot"),
+  LC_39("a follower that needs discarded entries receives a snapshot"),
   /** LC-45. */
-  LC_45("nothing that was started survives"),
+  LC_45("no process is left running"),
   /** LC-49. */
-  LC_49("what the nodes wrote down is a run of this core, and their files fit it"),
+  LC_49("replaying the nodes' transcripts reproduces their files"),
   /** LC-50. */
-  LC_50("only own processes are listed and stopped");
+  LC_50("only this lab's processes are listed and stopped");
 
   private final String title;
 
@@ -87,12 +87,12 @@ public enum Requirement {
     this.title = title;
   }
 
-  /** Its number as written: {@code LC-24}. */
+  /** Returns the id, such as {@code LC-24}, for machine-readable output only. */
   public String id() {
     return name().replace('_', '-');
   }
 
-  /** The requirement in words. */
+  /** Returns the requirement in words, for display. */
   public String title() {
     return title;
   }

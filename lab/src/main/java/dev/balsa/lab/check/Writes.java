@@ -37,7 +37,7 @@ public final class Writes {
           return Outcome.fail(one.log() + one.storage(), each.log() + each.storage());
         }
       }
-      return Outcome.pass(one.log().strip() + ", state " + one.state().strip());
+      return Outcome.pass(one.log().strip() + ", state machine " + one.state().strip());
     }
   }
 
@@ -75,7 +75,7 @@ public final class Writes {
     @Override
     public Outcome judge() {
       return before.equals(after)
-          ? Outcome.pass("the files of node " + before.node() + " are byte for byte as before")
+          ? Outcome.pass("the files of node " + before.node() + " are unchanged")
           : Outcome.fail(before.toString(), after);
     }
   }
@@ -113,7 +113,7 @@ public final class Writes {
           return Outcome.fail("no '" + DONE + "…' at node " + node, line);
         }
       }
-      return Outcome.pass("node " + node + " said nothing of a write");
+      return Outcome.pass("node " + node + " reported no write");
     }
   }
 
@@ -159,9 +159,9 @@ public final class Writes {
       return Outcome.pass(
           "node "
               + returned.node()
-              + " equals the others "
+              + " matched the others "
               + millis
-              + " ms after it started; still node "
+              + " ms after it started; the leader is still node "
               + leader.node()
               + " in term "
               + leader.term());

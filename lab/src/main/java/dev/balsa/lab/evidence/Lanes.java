@@ -149,7 +149,7 @@ final class Lanes {
     out.append(length(left)).append("\" y=\"").append(length(y));
     out.append("\" width=\"").append(length(width)).append("\" height=\"").append(length(BAR));
     out.append("\" rx=\"3\"/>\n");
-    String label = "leads, term " + leads.term();
+    String label = "leader, term " + leads.term();
     if (width > label.length() * LETTER + 12) {
       say(left + 8, y + 15, "on " + colour(leads.term()), label);
     }

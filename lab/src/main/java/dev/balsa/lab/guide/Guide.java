@@ -1,85 +1,113 @@
 package dev.balsa.lab.guide;
 
-import java.util.List;
-
-/** The texts of the guided run, step by step, in plain words. */
+/** The texts of the guided run. Each step leaves room for the nodes on an 80 by 24 terminal. */
 final class Guide {
   /**
-   * One step.
+   * One screen. Its texts may contain the placeholders of {@link Leaders#fill}.
    *
-   * @param title its title
-   * @param before text before a key is pressed
-   * @param during text while it runs
+   * @param explanation what has just happened, and why
+   * @param prompt what the student does next
+   * @param during what to watch while that happens; empty if the nodes are left alone
    */
-  record Step(String title, List<String> before, List<String> during) {}
+  record Step(String title, String explanation, String prompt, String during) {}
+
+  /**
+   * The outcome of the latest election.
+   *
+   * @param old the leader that was stopped, or 0 before step 2b
+   */
+  record Leaders(long current, long term, long old) {
+    static final Leaders NONE = new Leaders(0, 0, 0);
+
+    /** Replaces the placeholders $leader, $term and $old. */
+    String fill(String text) {
+      return text.replace("$leader", Long.toString(current))
+          .replace("$term", Long.toString(term))
+          .replace("$old", Long.toString(old));
+    }
+  }
 
   private Guide() {}
+
+  static final String FILES =
+      "The files: .storage (term and vote), .state_machine, then .log. Press f to hide.";
 
   static final Step WELCOME =
       new Step(
           "Welcome",
-          List.of(
-              "Three programs will keep one variable alive together, whatever happens to one of "
-                  + "them. Left: the nodes. "
-                  + "Right: what each of them says. You will stop the leader and watch the others "
-                  + "carry on.",
-              "Space: start node 3, all alone."),
-          List.of(
-              "Node 3 starts. It needs the votes of a majority, two of three, and it has only its "
-                  + "own ..."));
+          "Raft keeps several nodes in agreement on a log of commands, even when some of them"
+              + " fail. You will watch three nodes elect a leader and replicate a value (step 2a),"
+              + " stop the leader (2b), and restart it (2c). Each node's state is on the left, and"
+              + " its console log is on the right.",
+          "Press Space to start node 3 on its own.",
+          "Node 3 starts as a follower and waits to hear from a leader. When its election timeout"
+              + " expires, it looks for votes, but no other node is running ...");
 
   static final Step ALONE =
       new Step(
-          "One alone never leads",
-          List.of(
-              "Node 3 runs, but cannot lead: one of three is no majority, so it may not decide "
-                  + "anything.",
-              "Space: start nodes 1 and 2."),
-          List.of(
-              "An election: a node that hears of no leader asks for votes in a new term. With two "
-                  + "of three it leads, and "
-                  + "after a pause its client writes the first value ..."));
+          "One node is not a majority",
+          "Node 3 cannot become the leader, because that takes votes from a majority: two of the"
+              + " three nodes. Any two majorities overlap, and a node votes only once per term"
+              + " (election round), so a term never has two leaders. As a pre-candidate, node 3"
+              + " keeps asking whether it could win before it starts a term. This check, PreVote,"
+              + " is an extension of Raft.",
+          "Press Space to start nodes 1 and 2.",
+          "As soon as two nodes are running, they can elect a leader. Watch for 'Leader is now' on"
+              + " the right. After a pause, a client on the leader writes the first value ...");
 
-  static final Step FIRST =
+  static final Step ELECTED =
       new Step(
-          "Step 2a is done",
-          List.of(
-              "One leader, known to all. Its write is a line in every .log and a value in every "
-                  + ".state_machine; press f to "
-                  + "see the files. Why the log as well? Because nodes agree on the order of "
-                  + "commands; the value follows.",
-              "Space: end the leader, as Ctrl-C in its own window would."),
-          List.of(
-              "The heartbeats stop. After an election timeout the survivors write 'None', one of "
-                  + "them asks for votes in a "
-                  + "higher term, and the new leader writes the second value ..."));
+          "Step 2a: leader election",
+          "Node $leader is the leader. When its election timeout expired, it became a candidate in"
+              + " term $term, voted for itself, and sent RequestVote to the others. One more vote"
+              + " gave it a majority. Timeouts are random so that candidates rarely split the"
+              + " votes. The leader now sends regular heartbeats, which reset the followers'"
+              + " election timers.",
+          "Press Space to see how the value was written.",
+          "");
+
+  static final Step REPLICATED =
+      new Step(
+          "Step 2a: log replication",
+          "Node $leader appended the client's command to its log and sent it to the followers in"
+              + " AppendEntries. Once a majority had stored the entry, it was committed, and each"
+              + " node applied it to its state machine. Press f to see the files. (The indexes"
+              + " also count internal entries that .log omits, such as the no-op with which a"
+              + " leader starts its term.)",
+          "Press Space to stop the leader with Ctrl-C.",
+          "The heartbeats stop. When a follower's election timeout expires, it logs 'Leader is"
+              + " now: None' and tries to get elected in a higher term. After a pause, the new"
+              + " leader writes the second value ...");
 
   static final Step LOST =
       new Step(
-          "Step 2b is done",
-          List.of(
-              "Two of three carry on: a new leader, a higher term, a second line in their logs. "
-                  + "The files of the dead node "
-                  + "have not changed; it knows nothing of this.",
-              "Space: start the old leader again."),
-          List.of("It finds the leader and its own log too short, and is sent what it missed ..."));
+          "Step 2b: a new leader",
+          "Without heartbeats from node $old, node $leader timed out and won the election for term"
+              + " $term. The first value survived: a majority had stored it, and no node votes for"
+              + " a candidate whose log is less up-to-date than its own. Two of three nodes are"
+              + " still a majority, so they also committed the second value. Node $old has only"
+              + " the first one on its disk.",
+          "Press Space to restart node $old.",
+          "Node $old reads its term, vote and log from disk and starts as a follower. Watch its"
+              + " term and its value change when it hears from node $leader ...");
 
   static final Step RETURNED =
       new Step(
-          "Step 2c is done",
-          List.of(
-              "The old leader came back as a follower. Leader and term did not change, its files "
-                  + "equal the others', and it "
-                  + "wrote nothing again.",
-              "Space: look around with your own hands. q: leave."),
-          List.of("The nodes are yours now."));
+          "Step 2c: the old leader catches up",
+          "Node $old restarted as a follower, as every node does. AppendEntries from node $leader"
+              + " carried a higher term, so node $old adopted term $term. The leader found the"
+              + " last entry that their logs shared and sent everything after it, and node $old"
+              + " applied the second value. No election was needed. Press f to check that all"
+              + " three logs and state machines are now identical.",
+          "The exercise is complete. Press Space to experiment, or q to quit.",
+          "");
 
   static final Step FREE =
       new Step(
-          "Free play",
-          List.of(
-              "Now break it yourself: choose a node with 1-3, then c Ctrl-C, k kill -9, p pause, i"
-                  + " cut off, s start. What happens if two are gone? What does a paused leader do"
-                  + " when it wakes up? o opens a page that draws it."),
-          List.of());
+          "Experiment",
+          "Predict the outcome, then try it. Can one node lead if you stop the other two? What"
+              + " does a paused leader do when it resumes? Does an isolated follower disturb the"
+              + " leader when it reconnects?",
+          "Select a node with 1-3 and use the keys below. Press o to open the page.",
+          "");
 }

@@ -1,5 +1,6 @@
 package dev.balsa.lab.guide;
 
+import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.process.ProcessCluster;
 import dev.balsa.lab.screen.Controls;
 import dev.balsa.lab.screen.Pictures;
@@ -21,11 +22,10 @@ import org.jspecify.annotations.Nullable;
  * acts.
  */
 public final class GuidedRun {
-  private static final String WAITING =
-      " Space next   f files   o open the page   q stop all and leave";
-  private static final String ACTING =
-      " ... please watch ...   f files   o open the page   q stop all and leave";
-  private static final String STUCK = " f files or console   q stop all and leave";
+  private static final String KEYS = "f files   o open the page   q quit";
+  private static final String WAITING = " Space continue   " + KEYS;
+  private static final String ACTING = " Please wait ...   " + KEYS;
+  private static final String STUCK = " " + KEYS;
 
   /** The action of a key. */
   private interface Action {
@@ -42,7 +42,8 @@ public final class GuidedRun {
   private int position;
   private @Nullable Thread acting;
   private volatile @Nullable String trouble;
-  private volatile long old;
+  private volatile Guide.Leaders leaders = Guide.Leaders.NONE;
+  private int earlierFailures;
 
   private GuidedRun(LabCluster labCluster, Report report, PageOpener page) {
     this.labCluster = labCluster;
@@ -58,9 +59,18 @@ public final class GuidedRun {
                 () -> {
                   starts.majority();
                   three.firstValue();
+                  NodeView leader = labCluster.leader();
+                  leaders = new Guide.Leaders(leader.node(), leader.term(), 0);
                 }),
-            new Scene(Guide.FIRST, () -> old = three.loseLeader(ThreeNodes.Ending.CTRL_C)),
-            new Scene(Guide.LOST, () -> three.returnOf(old)),
+            new Scene(Guide.ELECTED, () -> {}),
+            new Scene(
+                Guide.REPLICATED,
+                () -> {
+                  long old = three.loseLeader(ThreeNodes.Ending.CTRL_C);
+                  NodeView leader = labCluster.leader();
+                  leaders = new Guide.Leaders(leader.node(), leader.term(), old);
+                }),
+            new Scene(Guide.LOST, () -> three.returnOf(leaders.old())),
             new Scene(Guide.RETURNED, () -> {}),
             new Scene(Guide.FREE, () -> {}));
   }
@@ -102,6 +112,7 @@ public final class GuidedRun {
     } else if (key == 'f') {
       controls.toggleFiles();
     } else if (!busy && trouble == null && (key == ' ' || key == '\n' || key == '\r')) {
+      earlierFailures = report.failures();
       Action action = scenes.get(position).action();
       acting = Thread.ofPlatform().name("scene").daemon().start(() -> act(action));
     }
@@ -111,7 +122,7 @@ public final class GuidedRun {
     try {
       action.act();
     } catch (IOException failed) {
-      trouble = "This step did not work: " + failed.getMessage();
+      trouble = "This step failed: " + failed.getMessage() + ". Press q, then run the lab again.";
     } catch (InterruptedException leaving) {
       Thread.currentThread().interrupt();
     }
@@ -121,8 +132,19 @@ public final class GuidedRun {
     Guide.Step step = scenes.get(position).step();
     boolean busy = acting != null;
     boolean free = position == scenes.size() - 1;
-    List<String> text = new ArrayList<>(busy ? step.during() : step.before());
-    text.addAll(report.latest(2));
+    List<String> text = new ArrayList<>();
+    if (controls.showFiles()) {
+      text.add(Guide.FILES);
+    } else if (busy && !step.during().isEmpty()) {
+      text.add(leaders.fill(step.during()));
+    } else {
+      text.add(leaders.fill(step.explanation()));
+      text.add(leaders.fill(step.prompt()));
+    }
+    report.unmet().stream()
+        .skip(earlierFailures)
+        .distinct()
+        .forEach(unmet -> text.add("Check failed (see transcript.txt): " + unmet.title() + "."));
     String wrong = trouble;
     if (wrong != null) {
       text.add(wrong);

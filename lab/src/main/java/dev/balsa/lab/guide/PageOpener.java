@@ -23,7 +23,7 @@ final class PageOpener implements AutoCloseable {
     if (present != null) {
       BuiltPage.open(present.address());
     } else if (opening == null || !opening.isAlive()) {
-      news = "The page is being made; the first time that takes some 20 s ...";
+      news = "Building the page, which takes about 20 s the first time ...";
       opening = Thread.ofPlatform().name("page").daemon().start(this::serve);
     }
   }

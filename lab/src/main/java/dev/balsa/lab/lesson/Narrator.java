@@ -19,25 +19,26 @@ import java.util.function.LongFunction;
  * thread.
  */
 public final class Narrator implements NodeObserver {
-  /** Stands in every line about a step of nextIndex. */
+  /** Part of every line about a decrement of nextIndex. */
   public static final String STEP = ": nextIndex ";
 
-  /** Stands in the line that ends a walk of nextIndex. */
-  public static final String AGREES = " agrees at entry ";
+  /** Part of the line that reports where two logs match. */
+  public static final String MATCHES = " matches the leader's log at index ";
 
-  /** In the line of a member that drops the end of its log. */
-  public static final String GIVES_WAY = " give way to the leader's: they were never committed.";
+  /** Part of the line of a follower that deletes conflicting entries. */
+  public static final String CONFLICT = " conflict with the leader's log and are replaced.";
 
-  /** Begins the line of a leader that sends a snapshot. */
+  /** The start of the line of a leader that sends a snapshot. */
   public static final String SENDS = "Sending a snapshot to ";
 
-  /** In the line of a member that installed a leader's snapshot. */
-  public static final String INSTALLED = " came from the leader as a snapshot.";
+  /** The start of the line of a follower that installed a snapshot. */
+  public static final String INSTALLED = "Installed the leader's snapshot through index ";
 
-  /** Begins the line of a member with a log that no longer begins at entry 1. */
-  public static final String BEGINS = "The log begins after entry ";
+  /** The start of the line of a node that discarded a prefix of its log. */
+  public static final String COMPACTED =
+      "Compacted the log: a snapshot replaces the entries through index ";
 
-  /** The last question of a leader to a follower, and the number of its questions. */
+  /** The leader's latest probe of a follower's log, and the number of probes so far. */
   private record Walk(long prevLogIndex, int probes) {}
 
   private final LongFunction<String> addressOf;
@@ -76,7 +77,7 @@ public final class Narrator implements NodeObserver {
       if (effect instanceof Effect.RestoreSnapshot restore) {
         installed = true;
         lastIndex = restore.meta().index();
-        say.accept("The state after entry " + lastIndex + INSTALLED);
+        say.accept(INSTALLED + lastIndex + ".");
       }
     }
     for (Effect effect : effects) {
@@ -94,12 +95,12 @@ public final class Narrator implements NodeObserver {
         }
       }
       case Event.SnapshotTaken taken ->
-          say.accept("Took a snapshot of the state after entry " + taken.meta().index() + ".");
+          say.accept("Took a snapshot through index " + taken.meta().index() + ".");
       case Event.SnapshotSent sent ->
           say.accept(
               address(sent.to())
-                  + (sent.arrived() ? " has the snapshot" : " has not taken the snapshot")
-                  + " of entry "
+                  + (sent.arrived() ? " received the snapshot" : " did not receive the snapshot")
+                  + " through index "
                   + sent.index()
                   + ".");
       default -> {}
@@ -112,11 +113,11 @@ public final class Narrator implements NodeObserver {
       walks.remove(answer.from());
       say.accept(
           address(answer.from())
-              + AGREES
+              + MATCHES
               + answer.prevLogIndex()
-              + ", after "
+              + " after "
               + walk.probes()
-              + " probes; it is sent what comes after.");
+              + " probes; sending the later entries.");
     }
   }
 
@@ -127,9 +128,9 @@ public final class Narrator implements NodeObserver {
           say.accept(
               SENDS
                   + address(send.to())
-                  + ": the log no longer holds what it needs, the state after entry "
+                  + ", which needs discarded entries; the snapshot ends at index "
                   + send.meta().index()
-                  + " does.");
+                  + ".");
       case Effect.RoleChanged changed -> {
         if (changed.role() != RoleName.LEADER) {
           walks.clear();
@@ -150,7 +151,7 @@ public final class Narrator implements NodeObserver {
     walks.put(to, new Walk(question.prevLogIndex(), before == null ? 2 : before.probes() + 1));
     say.accept(
         address(to)
-            + " does not hold my entry "
+            + " rejected AppendEntries with prevLogIndex "
             + refusal.prevLogIndex()
             + STEP
             + (refusal.prevLogIndex() + 1)
@@ -162,7 +163,7 @@ public final class Narrator implements NodeObserver {
 
   private void written(Effect.Persist write, boolean installed) {
     if (write.start() != null && !installed) {
-      say.accept(BEGINS + write.start().index() + " now: a snapshot stands for what came before.");
+      say.accept(COMPACTED + write.start().index() + ".");
     }
     List<Entry> entries = write.entries();
     if (entries.isEmpty()) {
@@ -170,7 +171,7 @@ public final class Narrator implements NodeObserver {
     }
     long first = entries.getFirst().index();
     if (first <= lastIndex && !installed) {
-      say.accept("Entries " + first + " to " + lastIndex + GIVES_WAY);
+      say.accept("Entries " + first + " to " + lastIndex + CONFLICT);
     }
     lastIndex = entries.getLast().index();
   }

@@ -23,14 +23,24 @@ public sealed interface Reply {
    * @param certain whether the request certainly did not happen; otherwise it may have
    * @param message the text of the refusal
    */
-  record Refused(boolean certain, String message) implements Reply {}
+  record Refused(boolean certain, String message) implements Reply {
+    @Override
+    public String toString() {
+      return "the error '" + message + "'";
+    }
+  }
 
   /**
    * There was no answer.
    *
    * @param certain whether the request cannot have reached the node
    */
-  record Unreachable(boolean certain, String message) implements Reply {}
+  record Unreachable(boolean certain, String message) implements Reply {
+    @Override
+    public String toString() {
+      return "no response (" + message + ")";
+    }
+  }
 
   /** Whether it was done. */
   default boolean done() {

@@ -49,7 +49,7 @@ public record FolderSettings(int size, int basePort) {
       return read;
     } catch (IllegalArgumentException damaged) {
       throw new IllegalArgumentException(
-          file + " does not say how many nodes there are, and where. Delete it, or name --size.",
+          file + " does not specify the cluster size and base port. Delete it, or pass --size.",
           damaged);
     }
   }

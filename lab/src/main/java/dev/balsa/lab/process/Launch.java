@@ -50,9 +50,9 @@ public record Launch(List<String> prefix) {
             info.arguments()
                 .orElseThrow(() ->
                     new IllegalStateException(
-                        "this system does not tell how this program was started, so it cannot "
+                        "cannot determine the command line of this process, which is needed to "
                             + "start nodes; "
-                            + "start them by hand: balsa node --node 1")));
+                            + "start them manually: balsa node --node 1")));
     return of(java, words, interruptIgnored());
   }
 

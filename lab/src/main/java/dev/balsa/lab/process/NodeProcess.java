@@ -114,7 +114,7 @@ public final class NodeProcess {
   public int exitCode(long timeoutMillis) throws IOException, InterruptedException {
     if (!process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
       throw new IOException(
-          "node " + node + " (pid " + pid() + ") has not ended within " + timeoutMillis + " ms");
+          "node " + node + " (pid " + pid() + ") did not exit within " + timeoutMillis + " ms");
     }
     return process.exitValue();
   }

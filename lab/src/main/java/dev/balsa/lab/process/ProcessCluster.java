@@ -72,7 +72,8 @@ public final class ProcessCluster implements AutoCloseable {
       for (int port : List.of(layout.peerPort(node), layout.clientPort(node))) {
         if (!PortOwner.free(port)) {
           throw new BusyException(
-              PortOwner.sentence(port) + " Stop that program or choose others with --base-port.",
+              PortOwner.sentence(port)
+                  + " Stop that process, or choose other ports with --base-port.",
               true);
         }
       }

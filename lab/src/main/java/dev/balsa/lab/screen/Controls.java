@@ -8,7 +8,7 @@ import java.io.IOException;
 public final class Controls {
   /** The keys, on one line. */
   public static final String KEYS =
-      " 1-9 node  s start  c Ctrl-C  k kill -9  p pause  i cut  a all  f files  q quit";
+      " 1-9 node  s start  c stop  k kill  p pause  i isolate  a all  f files  q quit";
 
   private final LabCluster labCluster;
   private final Pictures pictures;
@@ -61,19 +61,19 @@ public final class Controls {
       case 'f' -> toggleFiles();
       case 'a' -> {
         cluster.startAll();
-        said("All nodes are started.");
+        said("Started all nodes.");
       }
       case 's' -> {
         cluster.start(selected);
-        said("Node " + selected + " is started.");
+        said("Started node " + selected + ".");
       }
       case 'c' -> {
         cluster.living(selected).ctrlC();
-        said("Ctrl-C for node " + selected + ".");
+        said("Stopped node " + selected + " with Ctrl-C; press s to restart it.");
       }
       case 'k' -> {
         cluster.living(selected).kill();
-        said("kill -9 for node " + selected + ".");
+        said("Killed node " + selected + " with kill -9; press s to restart it.");
       }
       case 'p' -> pause(cluster);
       case 'i' -> {
@@ -82,7 +82,7 @@ public final class Controls {
             "Node "
                 + selected
                 + (pictures.isIsolated(selected)
-                    ? " is cut off from the others; i again heals."
+                    ? " is partitioned from the others; press i to reconnect it."
                     : " can reach the others again."));
       }
       default -> {}
@@ -92,10 +92,10 @@ public final class Controls {
   private void pause(ProcessCluster cluster) throws IOException {
     if (cluster.living(selected).paused()) {
       cluster.living(selected).resume();
-      said("Node " + selected + " goes on.");
+      said("Node " + selected + " has resumed.");
     } else {
       cluster.living(selected).pause();
-      said("Node " + selected + " is frozen (SIGSTOP); p again lets it go on.");
+      said("Node " + selected + " is paused (SIGSTOP); press p to resume it.");
     }
   }
 

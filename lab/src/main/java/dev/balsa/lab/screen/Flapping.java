@@ -50,13 +50,13 @@ public final class Flapping {
         load > 2.0 * processors
             ? String.format(
                 Locale.ROOT,
-                "This machine is overloaded (load %.1f on %d processors), so heartbeats come late: "
-                    + "close other programs.",
+                "This machine is overloaded (load %.1f on %d processors), so heartbeats arrive late: "
+                    + "close other applications.",
                 load,
                 processors)
-            : "Either heartbeats come late (a slow disk, a machine that sleeps), or two nodes were"
+            : "Either heartbeats arrive late (a slow disk, a suspended machine), or two nodes were"
                 + " started with different --size or --base-port and disagree on the voters: stop"
-                + " all and start them alike.";
+                + " all nodes and restart them with the same options.";
     return "The leader changed "
         + changesNanos.size()
         + " times in "

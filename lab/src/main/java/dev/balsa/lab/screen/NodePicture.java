@@ -31,16 +31,18 @@ public record NodePicture(
     lines.add(storage());
     if (view != null) {
       lines.add(
-          "log to "
+          "last index "
               + view.lastIndex()
-              + ", committed "
+              + ", commit "
               + view.commitIndex()
               + ", applied "
               + view.appliedIndex());
-      lines.add(contact(view));
     }
     if (!files.state().isBlank()) {
-      lines.add("state " + files.state().strip());
+      lines.add(files.state().strip());
+    }
+    if (view != null) {
+      lines.add(contact(view));
     }
     return lines;
   }
@@ -60,12 +62,12 @@ public record NodePicture(
 
   private static String contact(NodeView view) {
     if (view.leads()) {
-      return "it leads";
+      return "sending heartbeats";
     }
     if (view.leader() == 0) {
-      return "it knows of no leader";
+      return "no known leader";
     }
-    return "follows node " + view.leader() + ", heard " + view.lastContactMillis() + " ms ago";
+    return "leader: node " + view.leader() + ", heard " + view.lastContactMillis() + " ms ago";
   }
 
   /** The readable files, one after the other: of the log only the last lines if not all fit. */

@@ -43,7 +43,7 @@ public final class Pictures implements AutoCloseable {
         latest = look();
         advice = flapping.advice(System.nanoTime());
       } catch (IOException unreadable) {
-        advice = "The working folder cannot be read: " + unreadable;
+        advice = "Cannot read the lab directory: " + unreadable;
       }
       LockSupport.parkNanos(REST_NANOS);
     }
@@ -82,10 +82,10 @@ public final class Pictures implements AutoCloseable {
       return "not started";
     }
     if (!process.get().alive()) {
-      return "ended, exit code " + process.get().endedWith();
+      return "stopped, exit code " + process.get().endedWith();
     }
     String state =
-        process.get().paused() ? "paused" : isIsolated(node) ? "running, cut off" : "running";
+        process.get().paused() ? "paused" : isIsolated(node) ? "running, isolated" : "running";
     return state + ", pid " + process.get().pid();
   }
 

@@ -77,7 +77,7 @@ public record SixAreas(
     List<String> lines = new ArrayList<>();
     String rightTitle =
         showFiles
-            ? node.address().replace(':', '_') + ".log and the others"
+            ? "cat " + node.address().replace(':', '_') + ".*"
             : "tail -f node" + node.node() + "_CUSTOMLOG.log";
     lines.add(Text.rule(mark + node.title(), left) + "+" + Text.rule(rightTitle, right));
     List<String> facts = node.facts();

@@ -205,7 +205,7 @@ public final class Terminal implements AutoCloseable {
       write(LEAVE);
       stty(saved);
     } catch (IOException lost) {
-      System.err.println("The terminal could not be put back; type: stty sane");
+      System.err.println("Could not restore the terminal settings; run: stty sane");
     }
   }
 

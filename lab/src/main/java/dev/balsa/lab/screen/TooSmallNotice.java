@@ -23,7 +23,7 @@ final class TooSmallNotice {
                     + columns
                     + " by "
                     + rows
-                    + ". q quits.",
+                    + ". Press q to quit.",
                 columns));
     while (lines.size() < rows) {
       lines.add("");

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** All nodes in one terminal, and keys to start, stop and break them. */
 public final class Watch {
-  private static final String HINT = "Press a to start all nodes, q to stop them and leave.";
+  private static final String HINT = "Press a to start all nodes, or q to stop them and quit.";
 
   private Watch() {}
 

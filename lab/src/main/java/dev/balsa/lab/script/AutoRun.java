@@ -61,8 +61,8 @@ public final class AutoRun {
         new Fact(
             Requirement.LC_01,
             facts.fault() == null,
-            "a machine that is fit",
-            facts.fault() == null ? "yes" : facts.fault()));
+            "no obstacles",
+            facts.fault() == null ? "Java, directory and ports are usable" : facts.fault()));
     report.check(
         Fact.equal(
             Requirement.LC_02,
@@ -72,16 +72,25 @@ public final class AutoRun {
   }
 
   private void byHand() throws IOException, InterruptedException, ProcessCluster.BusyException {
-    report.section("Step 2a: three nodes, one leader, the first value (" + plan.folder() + ")");
+    report.section(
+        "Step 2a: leader election and log replication (" + plan.folder() + ")",
+        "A candidate needs votes from two of the three nodes. The leader commits an",
+        "entry once a majority has stored it, and then every node applies it.");
     Folder.clear(plan.layout("", 3));
     try (LabCluster labCluster = LabCluster.set(plan, plan.layout("", 3), List.of())) {
       new Starts(labCluster, report).act();
       ThreeNodes three = new ThreeNodes(labCluster, report);
       three.firstValue();
       three.quiet();
-      report.section("Step 2b: Ctrl-C for the leader");
+      report.section(
+          "Step 2b: the leader stops (Ctrl-C)",
+          "Without heartbeats, a follower's election timeout expires. The two remaining",
+          "nodes are a majority, so they can elect a leader and commit entries.");
       long old = three.loseLeader(ThreeNodes.Ending.CTRL_C);
-      report.section("Step 2c: the old leader returns");
+      report.section(
+          "Step 2c: the old leader restarts",
+          "Every node starts as a follower. The current leader sends it the entries",
+          "that it missed, and no election is needed.");
       three.returnOf(old);
       three.shapes();
     }
@@ -91,7 +100,9 @@ public final class AutoRun {
 
   private void killed() throws IOException, InterruptedException, ProcessCluster.BusyException {
     report.section(
-        "Step 2b again: kill -9 for the leader, then for the next (" + plan.folder() + "/kill9)");
+        "Step 2b with crashes: kill -9 of two leaders in turn (" + plan.folder() + "/kill9)",
+        "The cluster survives the first crash. After the second, one node is left,",
+        "so writes fail until a majority is running again.");
     Layout layout = plan.layout("kill9", 3);
     Folder.clear(layout);
     try (LabCluster labCluster = LabCluster.set(plan, layout, List.of())) {
@@ -108,7 +119,10 @@ public final class AutoRun {
   }
 
   private void stale() throws IOException, InterruptedException, ProcessCluster.BusyException {
-    report.section("Five nodes: the stale value (" + plan.folder() + "/five)");
+    report.section(
+        "Five nodes: stale values and a network partition (" + plan.folder() + "/five)",
+        "A node misses a write and restarts; clients must not read its old value.",
+        "Then the leader is isolated, a file is deleted, and a log is corrupted.");
     Layout layout = plan.layout("five", 5);
     Folder.clear(layout);
     try (LabCluster labCluster = LabCluster.set(plan, layout, List.of("--no-demo"))) {
@@ -133,8 +147,8 @@ public final class AutoRun {
         new Fact(
             Requirement.LC_49,
             fault.isEmpty(),
-            "transcripts that fit",
-            fault.isEmpty() ? inspection.moments().size() + " moments" : fault));
+            "transcripts that match the files",
+            fault.isEmpty() ? inspection.moments().size() + " events" : fault));
   }
 
   private void survivors(String inside) throws IOException {
@@ -146,8 +160,6 @@ public final class AutoRun {
             Requirement.LC_45,
             alive.isEmpty(),
             "no process",
-            alive.isEmpty()
-                ? "no process of this folder or of this run is alive"
-                : alive.toString()));
+            alive.isEmpty() ? "all nodes have exited" : alive.toString()));
   }
 }

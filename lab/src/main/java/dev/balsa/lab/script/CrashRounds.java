@@ -39,7 +39,7 @@ public final class CrashRounds {
         three.followAgain(old);
         report.check(Requirement.LC_24, labCluster.awaitLeader());
       }
-      report.section("After all");
+      report.section("After the last round");
       three.shapes();
       report.check(new Leadership.LossOnce(labCluster.files()));
       long terms = labCluster.leader().term() - firstTerm;

@@ -77,7 +77,8 @@ final class DisasterRecovery implements AutoCloseable {
         labCluster.startAndAwait(node);
       }
     }
-    Poll.millisUntil("a leader of the others", END_MILLIS, () -> labCluster.leaderNow().leads());
+    Poll.millisUntil(
+        "an election among the other nodes", END_MILLIS, () -> labCluster.leaderNow().leads());
     String endpoints =
         String.join(
             ",",
@@ -92,7 +93,7 @@ final class DisasterRecovery implements AutoCloseable {
         told,
         "balsa status for all nodes reports two clusters",
         told
-            ? "two clusters are told apart: recovered node " + survivor + " and the others"
+            ? "status distinguishes two clusters: recovered node " + survivor + " and the others"
             : said);
   }
 

@@ -62,7 +62,7 @@ public final class Failover {
     report.say(
         String.format(
             Locale.ROOT,
-            "%s median %d ms (aim: below %d), worst %d ms (aim: below %d), best %d ms, %d rounds",
+            "%s median %d ms (target: below %d), worst %d ms (target: below %d), best %d ms, %d rounds",
             good ? "ok  " : "FAIL",
             median,
             MEDIAN_MILLIS_MAX,

@@ -10,6 +10,7 @@ import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.load.NodeClient.LocalValue;
 import dev.balsa.lab.load.Reply;
 import dev.balsa.lab.process.NodeProcess;
+import dev.balsa.server.client.ServerReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -36,8 +37,8 @@ final class FiveNodes {
 
   private static final String OLD = "somerandomhackathon";
   private static final String NEW = "HashCode";
-  private static final String MINORITY = "a promise of the minority";
-  private static final String MAJORITY = "the word of the majority";
+  private static final String MINORITY = "written in the minority";
+  private static final String MAJORITY = "written in the majority";
   private static final int CUTS_MAX = 3;
   private static final long CUT_MILLIS = 5_000;
   private static final int READS = 1_000;
@@ -122,12 +123,17 @@ final class FiveNodes {
       }
     }
     String found =
-        fresh + " with the new value, " + refused + " refused, " + old + " with an old one";
+        fresh
+            + " reads at the restarted node returned the new value, "
+            + old
+            + " the old one; "
+            + refused
+            + " were rejected";
     report.check(
         new Fact(
             Requirement.LC_34,
             old == 0 && fresh > 0 && fresh + refused == READS,
-            READS + " answers, none with the old value",
+            READS + " responses, none with the old value",
             found));
     localRead(oldest);
   }
@@ -135,15 +141,21 @@ final class FiveNodes {
   private void localRead(@Nullable LocalValue local) {
     if (local == null) {
       report.check(
-          new Fact(Requirement.LC_35, false, "an answer to a local read", "none within the time"));
+          new Fact(
+              Requirement.LC_35, false, "a response to a local read", "none before the timeout"));
       return;
     }
+    ServerReply.Age age = local.age();
     report.check(
         new Fact(
             Requirement.LC_35,
-            local.age() != null,
-            "applied index, distance to the leader and age",
-            local.toString()));
+            age != null,
+            "the applied index, the lag and the age",
+            age == null
+                ? "only the value"
+                : "'%s' at applied index %d, %d entries behind, age %d ms"
+                    .formatted(
+                        local.value(), age.appliedIndex(), age.commitLag(), age.ageMillis())));
   }
 
   /** A leader that is cut off with a client waiting. */
@@ -159,7 +171,7 @@ final class FiveNodes {
     long old = cut.node();
     List<Long> others = labCluster.aliveBut(old);
     Poll.millisUntil(
-        "a leader of the majority",
+        "an election in the majority",
         LabCluster.PATIENCE_MILLIS,
         () -> others.contains(leaderAmong(others)));
     long leader = leaderAmong(others);
@@ -169,7 +181,7 @@ final class FiveNodes {
             Requirement.LC_36,
             !labCluster.files(old).state().contains(cut.value()),
             "nothing applied",
-            "node " + old + " applied nothing, node " + leader + " leads the majority"));
+            "node " + old + " did not apply its entry, and the majority elected node " + leader));
     cut.process().cutOff(Set.of());
     Reply reply = answer(cut.reply());
     report.check(
@@ -177,7 +189,7 @@ final class FiveNodes {
             Requirement.LC_36,
             !reply.done() && !(reply instanceof Reply.Unreachable),
             "an error for the waiting client",
-            "the waiting client was told: " + reply));
+            "the waiting client received " + reply));
     report.check(Requirement.LC_36, rolledBack(old, leader, cut.value()));
   }
 
@@ -212,7 +224,7 @@ final class FiveNodes {
                     Requirement.LC_36,
                     labCluster.files(old).log().contains(value),
                     "the uncommitted entry in the log of node " + old,
-                    "node " + old + " is cut off with one uncommitted entry"));
+                    "node " + old + " is isolated with one uncommitted entry"));
     return new Cut(old, process, value, waiting, seen);
   }
 
@@ -229,7 +241,7 @@ final class FiveNodes {
               other.log() + other.state(),
               "the entry is gone from node "
                   + old
-                  + ", log and state equal those of node "
+                  + ", whose log and state machine match those of node "
                   + leader);
         });
   }

@@ -135,7 +135,7 @@ public final class LabCluster implements AutoCloseable {
   public NodeView leader() throws IOException, InterruptedException {
     NodeView[] found = new NodeView[1];
     Poll.millisUntil(
-        "a leader",
+        "the election of a leader",
         PATIENCE_MILLIS,
         () -> {
           found[0] = leaderNow();
@@ -155,7 +155,7 @@ public final class LabCluster implements AutoCloseable {
     return views.stream()
         .filter(view -> view.leads() && view.term() == highest)
         .findFirst()
-        .orElseThrow(() -> new IOException("no node leads: " + views));
+        .orElseThrow(() -> new IOException("there is no leader: " + views));
   }
 
   /** The live nodes but one. */
@@ -202,7 +202,7 @@ public final class LabCluster implements AutoCloseable {
     private static final long serialVersionUID = 1;
 
     DeadNodeException(long node, String errors) {
-      super("node " + node + " has ended: " + errors);
+      super("node " + node + " has exited: " + errors);
     }
   }
 

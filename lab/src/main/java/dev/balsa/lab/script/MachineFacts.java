@@ -26,7 +26,7 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
     int release = Runtime.version().feature();
     lines.add("Java            " + Runtime.version() + " from " + System.getProperty("java.home"));
     if (release < JAVA_RELEASE) {
-      fault = "Java " + release + " is too old; " + JAVA_RELEASE + " is needed";
+      fault = "Java " + release + " is too old; " + JAVA_RELEASE + " is required";
     }
     lines.add(
         "System          "
@@ -37,7 +37,7 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
             + Runtime.getRuntime().availableProcessors()
             + " processors");
     Path folder = layout.folder().toAbsolutePath().normalize();
-    lines.add("Working folder  " + folder);
+    lines.add("Lab directory   " + folder);
     try {
       Files.createDirectories(folder);
       Path probe = Files.createTempFile(folder, "probe", ".unfinished");
@@ -45,7 +45,7 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
       lines.add("Write access    yes");
     } catch (IOException denied) {
       lines.add("Write access    no: " + denied);
-      fault = "the working folder " + folder + " cannot be written";
+      fault = "the lab directory " + folder + " is not writable";
     }
     List<Integer> busy = new ArrayList<>();
     for (long node : layout.nodes()) {
@@ -67,9 +67,11 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
     if (!busy.isEmpty()) {
       fault =
           PortOwner.sentence(busy.getFirst())
-              + " Stop that program or choose others with --base-port";
+              + " Stop that process, or choose other ports with --base-port";
     }
-    lines.add("tmux            " + (onPath("tmux") ? "yes" : "no; 'balsa lab watch' needs none"));
+    lines.add(
+        "tmux            "
+            + (onPath("tmux") ? "yes" : "not installed; 'balsa lab watch' works without it"));
     return new MachineFacts(lines, fault);
   }
 

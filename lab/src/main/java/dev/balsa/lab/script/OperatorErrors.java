@@ -86,11 +86,11 @@ final class OperatorErrors {
       throw new IOException(
           "node "
               + node
-              + " was told of "
+              + " was configured with "
               + other
               + " members instead of "
               + size
-              + " and ended with "
+              + " and exited with code "
               + exitCode
               + ": "
               + labCluster.errors(node));
@@ -117,7 +117,7 @@ final class OperatorErrors {
       throw new IOException(
           "node "
               + node
-              + " was started on an old copy of its directory and ended with "
+              + " was started on an old copy of its directory and exited with code "
               + exitCode
               + ": "
               + labCluster.errors(node));

@@ -32,7 +32,7 @@ public final class Poll {
       try {
         outcome = look.now().judge();
       } catch (IOException | IllegalArgumentException notYet) {
-        outcome = Outcome.fail("an answer", notYet);
+        outcome = Outcome.fail("a response", notYet);
       }
       if (outcome.passed()) {
         return outcome;

@@ -82,9 +82,9 @@ final class Rebuilding {
 
   /** Starts both nodes and watches the one rebuild the log of the other. */
   void act(boolean oneStep) throws IOException, InterruptedException {
-    report.say("     entry     1  2  3  4  5  6  7  8  9 10");
-    report.say("     node 1   " + row(LEADER_TERMS) + "   the terms of its log");
-    report.say("     node 3   " + row(FOLLOWER_TERMS) + "   Figure 7, follower (f)");
+    report.say("     index      1  2  3  4  5  6  7  8  9 10");
+    report.say("     node 1   " + row(LEADER_TERMS) + "   the leader's entries, by term");
+    report.say("     node 3   " + row(FOLLOWER_TERMS) + "   follower (f) in Figure 7");
     labCluster.startAndAwait(FOLLOWER);
     NodeFiles before = labCluster.files(FOLLOWER);
     report.check(
@@ -92,15 +92,15 @@ final class Rebuilding {
             Requirement.LC_37,
             lines(before, LOST) == CONFLICTING && before.stateFields().isEmpty(),
             CONFLICTING + " lines with '" + LOST + "' in the .log and none in the .state_machine",
-            "alone, node 3 shows "
+            "on its own, node 3 has "
                 + lines(before, LOST)
-                + " uncommitted entries in its .log, and nothing applied"));
+                + " uncommitted entries in its .log and has applied nothing"));
     labCluster.startAndAwait(LEADER);
     report.check(Requirement.LC_37, equalLogs());
     List<String> said = walk();
     said.forEach(line -> report.say("     node 1: " + line));
     labCluster.files(FOLLOWER).consoleLines().stream()
-        .filter(line -> line.contains(Narrator.GIVES_WAY))
+        .filter(line -> line.contains(Narrator.CONFLICT))
         .forEach(line -> report.say("     node 3: " + line));
     probes(said, oneStep);
     committed(before);
@@ -129,20 +129,20 @@ final class Rebuilding {
               Requirement.LC_37,
               equal,
               "equal logs with " + LEADER_TERMS.size() + " lines and equal states",
-              "node 3's .log and .state_machine equal node 1's, its seven entries are gone");
+              "node 3's .log and .state_machine match node 1's; its seven conflicting entries are gone");
         });
   }
 
   /** The leader's messages about its search. */
   private List<String> walk() throws IOException, InterruptedException {
     Poll.millisUntil(
-        "the end of the search in the console log of node " + LEADER,
+        "log repair by node " + LEADER,
         LabCluster.PATIENCE_MILLIS,
         () ->
             labCluster.files(LEADER).consoleLines().stream()
-                .anyMatch(line -> line.contains(Narrator.AGREES)));
+                .anyMatch(line -> line.contains(Narrator.MATCHES)));
     return labCluster.files(LEADER).consoleLines().stream()
-        .filter(line -> line.contains(Narrator.STEP) || line.contains(Narrator.AGREES))
+        .filter(line -> line.contains(Narrator.STEP) || line.contains(Narrator.MATCHES))
         .toList();
   }
 
@@ -156,8 +156,8 @@ final class Rebuilding {
             oneStep ? probes == most : probes <= most,
             (oneStep ? "" : "at most ") + most + " probes",
             oneStep
-                ? CONFLICTING + " entries one by one: " + probes + " probes"
-                : CONFLICTING_TERMS + " terms by what the refusals tell: " + probes + " probes"));
+                ? CONFLICTING + " conflicting entries took " + probes + " probes"
+                : CONFLICTING_TERMS + " conflicting terms took " + probes + " probes"));
   }
 
   private void committed(NodeFiles before) throws IOException {
@@ -176,7 +176,7 @@ final class Rebuilding {
         new Fact(
             Requirement.LC_38,
             untouched && said,
-            "entries 1 to 3 as before, and entries 4 to 10 replaced",
-            "entries 1 to 3 are as they were, only 4 to 10 gave way"));
+            "entries 1 to 3 unchanged, and entries 4 to 10 replaced",
+            "entries 1 to 3 are unchanged, and 4 to 10 were replaced"));
   }
 }

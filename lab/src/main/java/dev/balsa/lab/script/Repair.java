@@ -33,11 +33,9 @@ public final class Repair {
   static void oneStep(RunPlan plan, Report report, double stepSeconds)
       throws IOException, InterruptedException, ProcessCluster.BusyException {
     report.section(
-        "An uncommitted tail, one step back per refusal ("
-            + plan.folder()
-            + "/"
-            + FOLDER_ONE_STEP
-            + ")");
+        "Log repair, one entry at a time (" + plan.folder() + "/" + FOLDER_ONE_STEP + ")",
+        "Node 3 rejects AppendEntries until the preceding entry matches its own.",
+        "After each rejection, the leader decrements nextIndex and retries.");
     List<String> options = List.of("--no-demo", "--one-step", Double.toString(stepSeconds));
     try (LabCluster labCluster = built(plan, FOLDER_ONE_STEP, options)) {
       new Rebuilding(labCluster, report).act(true);
@@ -48,11 +46,9 @@ public final class Repair {
   static void hintsAndSnapshots(RunPlan plan, Report report)
       throws IOException, InterruptedException, ProcessCluster.BusyException {
     report.section(
-        "The same by what refusals tell, then snapshots ("
-            + plan.folder()
-            + "/"
-            + FOLDER_HINTS
-            + ")");
+        "Faster log repair, then snapshots (" + plan.folder() + "/" + FOLDER_HINTS + ")",
+        "A rejection now carries a hint, so the leader skips the conflicting terms.",
+        "Later it compacts its log, and followers that lag need a snapshot.");
     try (LabCluster labCluster = built(plan, FOLDER_HINTS, SnapshotPath.OPTIONS)) {
       new Rebuilding(labCluster, report).act(false);
       SnapshotPath path = new SnapshotPath(labCluster, report);

@@ -27,9 +27,8 @@ public final class Report implements AutoCloseable {
   private final PrintStream out;
   private final PrintWriter transcript;
   private final long begunNanos = System.nanoTime();
-  private final List<String> checks = new ArrayList<>();
+  private final List<Requirement> unmet = new ArrayList<>();
   private int passed;
-  private int failed;
 
   /**
    * Opens a new transcript.
@@ -50,10 +49,13 @@ public final class Report implements AutoCloseable {
     }
   }
 
-  /** Begins a part. */
-  public synchronized void section(String title) {
+  /** Prints a heading and the lines that explain the checks below it. */
+  public synchronized void section(String title, String... explanation) {
     say("");
     say(title);
+    for (String line : explanation) {
+      say("     " + line);
+    }
   }
 
   /** A line that is no check. */
@@ -78,31 +80,23 @@ public final class Report implements AutoCloseable {
     if (outcome.passed()) {
       passed++;
     } else {
-      failed++;
+      unmet.add(requirement);
     }
     String text = outcome.text().replace("\n", "\\n");
     if (text.length() > LINE_CHARACTERS_MAX) {
       text = text.substring(0, LINE_CHARACTERS_MAX) + " …";
     }
-    String line =
-        (outcome.passed() ? "ok   " : "FAIL ")
-            + requirement.id()
-            + "  "
-            + requirement.title()
-            + ": "
-            + text;
-    checks.add(line);
-    say(line);
+    say((outcome.passed() ? "ok   " : "FAIL ") + requirement.title() + ": " + text);
   }
 
-  /** The latest checks, the last one last. */
-  public synchronized List<String> latest(int count) {
-    return List.copyOf(checks.subList(Math.max(0, checks.size() - count), checks.size()));
+  /** Returns the requirement of each failed check, oldest first. */
+  public synchronized List<Requirement> unmet() {
+    return List.copyOf(unmet);
   }
 
-  /** How many checks were not met. */
+  /** Returns the number of failed checks. */
   public synchronized int failures() {
-    return failed;
+    return unmet.size();
   }
 
   /** Seconds since the report was opened. */
@@ -113,7 +107,7 @@ public final class Report implements AutoCloseable {
   /** Prints the last line: how many passed and failed. */
   public synchronized void summary() {
     say("");
-    say(String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failed, seconds()));
+    say(String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failures(), seconds()));
   }
 
   @Override

@@ -34,7 +34,7 @@ final class SnapshotPath {
   void emptyDisk(long node) throws IOException, InterruptedException {
     forget("empty disk");
     labCluster.startAndAwait(node);
-    caughtUp(node, "with an empty disk");
+    caughtUp(node, "which started with an empty disk");
   }
 
   /** A node is away until the log of the others begins after its end. */
@@ -44,7 +44,7 @@ final class SnapshotPath {
     process.exitCode(REQUEST_MILLIS);
     forget("away");
     labCluster.startAndAwait(node);
-    caughtUp(node, "that was away");
+    caughtUp(node, "which was down");
     report.check(new FileShapes.Parse(labCluster.files(labCluster.cluster().aliveNodes())));
   }
 
@@ -64,17 +64,17 @@ final class SnapshotPath {
         Poll.until(
             LabCluster.PATIENCE_MILLIS,
             () -> {
-              List<String> said = lines(labCluster.files(leader), Narrator.BEGINS);
+              List<String> said = lines(labCluster.files(leader), Narrator.COMPACTED);
               return new Fact(
                   Requirement.LC_39,
                   said.size() > before,
-                  "a line of node " + leader + " that its log begins later",
+                  "node " + leader + " to report a log compaction",
                   said.isEmpty() ? "" : "node " + leader + ": " + said.getLast());
             }));
   }
 
   private long begins(long node) throws IOException {
-    return lines(labCluster.files(node), Narrator.BEGINS).size();
+    return lines(labCluster.files(node), Narrator.COMPACTED).size();
   }
 
   private static List<String> lines(NodeFiles files, String text) {
@@ -96,7 +96,7 @@ final class SnapshotPath {
               return new Fact(
                   Requirement.LC_39,
                   !sent.isEmpty() && !came.isEmpty(),
-                  "lines of the sender and of the receiver, not " + sent + came,
+                  "console lines from both the sender and the receiver, not " + sent + came,
                   came.isEmpty() ? "" : "node " + node + ": " + came.getLast());
             }));
   }
@@ -115,11 +115,11 @@ final class SnapshotPath {
                   + node
                   + ", "
                   + what
-                  + ", shows all "
+                  + ", has all "
                   + other.stateFields().size()
                   + " keys and "
                   + other.logLines().size()
-                  + " lines of the log");
+                  + " commands in its log");
         });
   }
 }

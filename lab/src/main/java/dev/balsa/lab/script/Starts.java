@@ -47,12 +47,15 @@ public final class Starts {
     labCluster.startAndAwait(labCluster.layout().nodes().getFirst());
     long millis =
         Poll.millisUntil(
-            "a leader of two",
+            "an election by two nodes",
             LabCluster.PATIENCE_MILLIS,
             () -> labCluster.views().stream().anyMatch(view -> view.leads()));
     report.check(
         Fact.atMost(
-            Requirement.LC_09, LEADER_MILLIS_MAX, millis, "ms until the second node had a leader"));
+            Requirement.LC_09,
+            LEADER_MILLIS_MAX,
+            millis,
+            "ms from the start of a second node to a leader"));
     labCluster.startAll();
   }
 

@@ -110,7 +110,7 @@ public final class ThreeNodes {
       process.kill();
     }
     Poll.millisUntil(
-        "a new leader",
+        "the election of a new leader",
         LabCluster.PATIENCE_MILLIS,
         () -> labCluster.files(survivors).stream().allMatch(each -> newLeader(each, before)));
     long millis = (System.nanoTime() - begun) / 1_000_000;
@@ -135,7 +135,7 @@ public final class ThreeNodes {
     int code = process.exitCode(EXIT_MILLIS);
     if (ending == Ending.KILL) {
       report.note(
-          "node " + process.node() + " ended with " + code + " (" + KILLED + " is kill -9)");
+          "node " + process.node() + " exited with code " + code + " (" + KILLED + " is kill -9)");
       return;
     }
     String farewell = labCluster.printed(process.node()).substring(printedBefore.length());
@@ -227,7 +227,7 @@ public final class ThreeNodes {
             after.consoleLines().size()
                 + " lines, the first "
                 + before.consoleLines().size()
-                + " as before"));
+                + " unchanged"));
   }
 
   /** One of three left: it does not lead, a write is refused, nothing changes. */
@@ -243,7 +243,12 @@ public final class ThreeNodes {
     NodeFiles before = labCluster.files(last);
     Reply reply = labCluster.client(last).put(plan.variable(), "lost", 8_000);
     boolean refused = reply instanceof Reply.Refused no && !no.message().isBlank() && no.certain();
-    report.check(new Fact(Requirement.LC_29, refused, "a refusal that says why", reply.toString()));
+    report.check(
+        new Fact(
+            Requirement.LC_29,
+            refused,
+            "a rejection with a reason",
+            "the client received " + reply));
     long window = plan.thorough() ? 30_000 : 1_500;
     Poll.watch(window);
     report.check(new Leadership.NoLeader(Requirement.LC_29, labCluster.views(), window));
@@ -254,7 +259,10 @@ public final class ThreeNodes {
             Requirement.LC_29,
             same,
             before.log() + before.state(),
-            "log and state of node " + last + " unchanged"));
+            "the log and state machine of node "
+                + last
+                + " are "
+                + (same ? "unchanged" : after.log() + after.state())));
   }
 
   /**

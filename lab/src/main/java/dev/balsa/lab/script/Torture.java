@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Random {@code kill -9} while clients write and record the answers, long answers, slow requests
- * and errors of operators; in the end every acknowledged write must be there and no refused one,
+ * and errors of operators; in the end every acknowledged write must be there and no rejected one,
  * and the answers of clients that contended for keys must be linearizable.
  */
 public final class Torture {
@@ -123,7 +123,7 @@ public final class Torture {
             measure.nodes(),
             measure.writers(),
             measure.writesPerSecond(),
-            measure.changes() ? ", changes of the members" : ""));
+            measure.changes() ? ", membership changes" : ""));
     try (LabCluster labCluster = LabCluster.set(plan, plan.layout("", measure.nodes()), OPTIONS)) {
       labCluster.startAll();
       labCluster.awaitLeader();
@@ -158,14 +158,14 @@ public final class Torture {
       labCluster.cluster().startAll();
       if (churn != null) {
         churn.finish();
-        report.say("     " + churn.done() + " changes of the members came to their end");
+        report.say("     " + churn.done() + " membership changes completed");
       }
       report.say(
           "     "
               + errors.wrongMembers()
               + " starts with a wrong list of members, "
               + errors.oldDirectories()
-              + " old directories put back");
+              + " outdated data directories restored");
       judge(writers, reader);
       judge(
           "long and slow requests",
@@ -190,18 +190,18 @@ public final class Torture {
         new Fact(
             Requirement.LC_32,
             wrong.isEmpty() && book.acknowledged() > 0,
-            "every acknowledged write, and no refused one",
+            "every acknowledged write, and no rejected one",
             wrong.isEmpty()
                 ? name
                     + ": "
                     + book.acknowledged()
-                    + " acknowledged are there, "
+                    + " acknowledged writes are present, as are "
                     + (present.size() - book.acknowledged())
                     + " of "
                     + book.unknown()
-                    + " unknown ones too, none of "
+                    + " with an unknown outcome and none of "
                     + book.refused()
-                    + " refused ones"
+                    + " rejected ones"
                 : name
                     + ": "
                     + wrong.size()
@@ -241,13 +241,13 @@ public final class Torture {
                   + " contended keys are linearizable, "
                   + unknown
                   + " of them with an unknown outcome";
-          case Verdict.NotLinearizable no -> "what clients saw of " + no.key() + " is not: " + file;
+          case Verdict.NotLinearizable no ->
+              "the history of " + no.key() + " is not linearizable: " + file;
           case Verdict.OutOfSteps out ->
-              "what clients saw of " + out.key() + " is too hard: " + file;
+              "the history of " + out.key() + " is too complex to check: " + file;
         };
     boolean holds = verdict instanceof Verdict.Linearizable && unknown < all.size();
-    report.check(
-        new Fact(Requirement.LC_34, holds, "an order that explains all that clients saw", found));
+    report.check(new Fact(Requirement.LC_34, holds, "a linearizable history", found));
   }
 
   private MembershipChurn changing(List<NodeClient> clients) {
@@ -312,7 +312,7 @@ public final class Torture {
     report.say(
         String.format(
             Locale.ROOT,
-            "%6.1f s  kills %d/%d  acknowledged %d  unknown %d  refused %d  files parsed %d",
+            "%6.1f s  kills %d/%d  acknowledged %d  unknown %d  rejected %d  files parsed %d",
             report.seconds(),
             kills,
             measure.kills(),
@@ -353,9 +353,9 @@ public final class Torture {
           return new Fact(
               Requirement.LC_30,
               kinds == 1 && logs,
-              "the same state and term everywhere, and logs that end alike",
+              "the same state and term everywhere, and matching logs",
               kinds == 1 && logs
-                  ? "state and term of all nodes are equal, and their logs as far as both reach"
+                  ? "all nodes have the same state and term, and their logs match where they overlap"
                   : kinds + " different states, logs " + (logs ? "agree" : "differ"));
         });
   }
@@ -375,7 +375,7 @@ public final class Torture {
     report.say(
         String.format(
             Locale.ROOT,
-            "     writing went on after the death of a leader: median %d ms, worst %d ms, %d times",
+            "     writes resumed after a leader crashed: median %d ms, worst %d ms, %d times",
             failoverMillis.get(failoverMillis.size() / 2),
             failoverMillis.getLast(),
             failoverMillis.size()));

@@ -2,6 +2,7 @@ package dev.balsa.lab.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.submission.HandIn;
 import dev.balsa.lab.submission.Inspection;
@@ -40,9 +41,14 @@ class EvidencePageTest {
   @Test
   void theLeadersAndWhatTheyWroteAreToBeSeen() {
     assertThat(page)
-        .contains(">leads, term 1<", ">leads, term 2<", ">stopped<")
+        .contains(">leader, term 1<", ">leader, term 2<", ">stopped<")
         .contains("{&quot;VARIABLE&quot;: &quot;somerandomhack-mfbuy&quot;}")
         .contains("{&quot;VARIABLE&quot;: &quot;HashCode-a5rbm&quot;}");
+  }
+
+  @Test
+  void requirementsAreShownInWords() {
+    assertThat(page).contains(Requirement.LC_24.title()).doesNotContain("LC-");
   }
 
   @Test

@@ -57,9 +57,9 @@ class NarratorTest {
     turn(List.of(success(3)), List.of());
     assertThat(said)
         .containsExactly(
-            "node 3 does not hold my entry 10: nextIndex 11 -> 10.",
-            "node 3 does not hold my entry 9: nextIndex 10 -> 4.",
-            "node 3 agrees at entry 3, after 3 probes; it is sent what comes after.");
+            "node 3 rejected AppendEntries with prevLogIndex 10: nextIndex 11 -> 10.",
+            "node 3 rejected AppendEntries with prevLogIndex 9: nextIndex 10 -> 4.",
+            "node 3 matches the leader's log at index 3 after 3 probes; sending the later entries.");
   }
 
   @Test
@@ -75,7 +75,7 @@ class NarratorTest {
     turn(List.of(), List.of(written(4)));
     turn(List.of(), List.of(written(5)));
     assertThat(said)
-        .containsExactly("Entries 4 to 11 give way to the leader's: they were never committed.");
+        .containsExactly("Entries 4 to 11 conflict with the leader's log and are replaced.");
   }
 
   @Test
@@ -88,18 +88,17 @@ class NarratorTest {
     turn(List.of(new Event.SnapshotSent(3, 20, true)), List.of());
     assertThat(said)
         .containsExactly(
-            "Took a snapshot of the state after entry 20.",
-            "The log begins after entry 20 now: a snapshot stands for what came before.",
-            "Sending a snapshot to node 3: the log no longer holds what it needs, the state after "
-                + "entry 20 does.",
-            "node 3 has the snapshot of entry 20.");
+            "Took a snapshot through index 20.",
+            "Compacted the log: a snapshot replaces the entries through index 20.",
+            "Sending a snapshot to node 3, which needs discarded entries; the snapshot ends at "
+                + "index 20.",
+            "node 3 received the snapshot through index 20.");
     said.clear();
     turn(
         List.of(),
         List.of(
             new Effect.Persist(2, null, new LogId(20, 6), List.of(), List.of()),
             new Effect.RestoreSnapshot(META)));
-    assertThat(said)
-        .containsExactly("The state after entry 20 came from the leader as a snapshot.");
+    assertThat(said).containsExactly("Installed the leader's snapshot through index 20.");
   }
 }

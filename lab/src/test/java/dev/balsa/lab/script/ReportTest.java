@@ -25,13 +25,13 @@ class ReportTest {
       report.check(Fact.equal(Requirement.LC_15, "3\nfiles", "2 files"));
       report.summary();
       assertThat(report.failures()).isEqualTo(1);
-      assertThat(report.latest(1)).singleElement().asString().startsWith("FAIL LC-15");
+      assertThat(report.unmet()).containsExactly(Requirement.LC_15);
     }
     String printed = bytes.toString(StandardCharsets.UTF_8);
     assertThat(printed)
         .startsWith(
-            "ok   LC-24  exactly one leader in the highest term: node 2, term 1\n"
-                + "FAIL LC-15  every file parses at any instant and ends with a line feed: "
+            "ok   exactly one leader is elected in the latest term: node 2, term 1\n"
+                + "FAIL every file is complete and well formed: "
                 + "expected 3\\nfiles, found 2 files\n")
         .containsPattern("1 passed, 1 failed, \\d+\\.\\d s\n$");
     assertThat(Files.readString(transcript)).isEqualTo(printed);
