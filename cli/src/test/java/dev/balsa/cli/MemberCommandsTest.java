@@ -105,7 +105,8 @@ class MemberCommandsTest {
 
       Run explained = group.run("explain");
       assertThat(explained.code()).as(explained.err()).isZero();
-      assertThat(explained.out()).contains("This member leads term", "Member 4, clients at");
+      assertThat(explained.out())
+          .contains("This member is the leader of term", "Member 4, clients at");
 
       Run transferred = group.run("transfer", "4");
       assertThat(transferred.code()).as(transferred.err()).isZero();

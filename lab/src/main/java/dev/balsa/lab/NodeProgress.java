@@ -65,14 +65,19 @@ final class NodeProgress {
 
   private static String verdict(NodeView self, @Nullable NodeView leader) {
     if (leader == null) {
-      return "No node leads, so none is ahead: fewer than a majority of the nodes can reach each"
-          + " other.";
+      return "There is no leader: an election is in progress, or no majority of the nodes can"
+          + " communicate.";
     }
     if (leader.node() == self.node()) {
-      return "It is the leader: no node is ahead of it.";
+      return "It is the leader of the latest term among the nodes that responded.";
+    }
+    if (self.leads()) {
+      return "It acts as the leader of an earlier term: it has not yet learned of term "
+          + leader.term()
+          + ".";
     }
     if (self.lastContactMillis() < 0 || self.lastContactMillis() > SILENCE_MILLIS) {
-      return "It does not hear the leader: it is cut off, or was started with other ports.";
+      return "It does not hear the leader: it is partitioned, or was started with other ports.";
     }
     long behind = leader.commitIndex() - self.appliedIndex();
     return behind <= 0

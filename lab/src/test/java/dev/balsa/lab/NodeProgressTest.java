@@ -24,11 +24,12 @@ class NodeProgressTest {
         .contains("5 entries behind");
     assertThat(verdict(new NodeView(2, "pre-candidate", 3, 0, 5, 4, 4, 9_000)))
         .contains("does not hear the leader");
+    assertThat(verdict(new NodeView(2, "leader", 2, 2, 10, 9, 9, 0))).contains("an earlier term");
     assertThat(NodeProgress.of(2, Map.of(1L, LEADER)).getLast()).contains("does not answer");
     assertThat(
             NodeProgress.of(2, Map.of(2L, new NodeView(2, "follower", 3, 0, 5, 4, 4, -1)))
                 .getLast())
-        .contains("No node leads");
+        .contains("There is no leader");
   }
 
   @Test

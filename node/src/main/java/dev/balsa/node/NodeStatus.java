@@ -17,6 +17,8 @@ import java.util.Map;
  *     if there was none
  * @param followersMillis on the leader, by follower, milliseconds since its last answer in this
  *     term; else empty
+ * @param pendingVotesMillis without a leader, by voter, milliseconds for which this member has been
+ *     waiting for a response to its vote requests; else empty
  * @param messagesDropped messages from other members that were dropped because too many were
  *     waiting
  * @param witness whether it is a {@link Witness}, which keeps no state and answers no clients
@@ -28,12 +30,14 @@ public record NodeStatus(
     long appliedIndex,
     long lastContactMillis,
     Map<Long, Long> followersMillis,
+    Map<Long, Long> pendingVotesMillis,
     long messagesDropped,
     boolean witness) {
   /** Copies the mutable parts. */
   public NodeStatus {
     core = core.settled();
     followersMillis = Map.copyOf(followersMillis);
+    pendingVotesMillis = Map.copyOf(pendingVotesMillis);
   }
 
   /** Whether a node runs. */

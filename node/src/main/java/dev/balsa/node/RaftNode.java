@@ -389,6 +389,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         appliedIndex,
         leads ? 0 : contacts.leaderMillis(nowNanos),
         leads ? contacts.followersMillis(nowNanos) : Map.of(),
+        consensus.voteRequests().pendingMillis(nowNanos),
         messagesDropped.get(),
         witness);
   }

@@ -97,7 +97,8 @@ class ReplicaReplacementTest {
             false,
             List.of());
     NodeStatus status =
-        new NodeStatus(1, NodeStatus.Phase.RUNNING, core, 1, 0, followersMillis, 0, false);
+        new NodeStatus(
+            1, NodeStatus.Phase.RUNNING, core, 1, 0, followersMillis, Map.of(), 0, false);
     replacement.joinRequested(
         status,
         successor,

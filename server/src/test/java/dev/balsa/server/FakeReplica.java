@@ -164,7 +164,8 @@ public final class FakeReplica implements Replica {
             true,
             false,
             List.of());
-    return new NodeStatus(1, NodeStatus.Phase.RUNNING, core, applied, 250, Map.of(), 0, witness);
+    return new NodeStatus(
+        1, NodeStatus.Phase.RUNNING, core, applied, 250, Map.of(), Map.of(), 0, witness);
   }
 
   @Override

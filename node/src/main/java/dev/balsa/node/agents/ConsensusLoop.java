@@ -5,6 +5,7 @@ import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
+import dev.balsa.core.HardState;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
 import dev.balsa.node.MembershipView;
@@ -57,6 +58,7 @@ public final class ConsensusLoop implements Agent {
   private final NanoClock clock;
   private final Lifecycle lifecycle;
   private final Contacts contacts = new Contacts();
+  private final VoteRequests voteRequests = new VoteRequests();
   private final OpenRequests requests;
   private final DivergenceWatch divergence;
   private final @Nullable Quiescence quiescence;
@@ -181,6 +183,7 @@ public final class ConsensusLoop implements Agent {
         "the core's deadline lies in the future after a turn, or it would be turned for ever");
     CoreStatus turned = core.status();
     contacts.turned(nowNanos, turned.term(), taken);
+    voteRequests.turned(nowNanos, turned.leader() != HardState.NONE, taken, effects);
     status = turned;
     writes =
         turned.role() == RoleName.LEADER
@@ -216,6 +219,11 @@ public final class ConsensusLoop implements Agent {
   /** The times of the last messages from other members. For any thread. */
   public Contacts contacts() {
     return contacts;
+  }
+
+  /** Returns the vote requests that await a response. Thread-safe. */
+  public VoteRequests voteRequests() {
+    return voteRequests;
   }
 
   private void route(long nowNanos, Effect effect) {

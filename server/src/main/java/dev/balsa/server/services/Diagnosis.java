@@ -95,14 +95,14 @@ final class Diagnosis {
 
   private void leader() {
     if (status.role() == RoleName.LEADER) {
-      lines.add("This member leads term " + status.term() + ".");
+      lines.add("This member is the leader of term " + status.term() + ".");
     } else if (status.leader() != HardState.NONE) {
       lines.add(
           "Member "
               + MemberId.text(status.leader())
-              + " leads term "
+              + " is the leader of term "
               + status.term()
-              + "; it was heard "
+              + "; its last message arrived "
               + status.lastContactMillis()
               + " ms ago.");
     } else {
@@ -111,29 +111,46 @@ final class Diagnosis {
   }
 
   private void noLeader() {
-    List<PeerConnectionStatus> silent =
-        links.stream()
-            .filter(link -> members.votes(link.member()) && !reached(link.member()))
-            .toList();
-    boolean couldWin = members.isQuorum(this::reached);
-    if (couldWin) {
+    // A connection can outlive a partition, so only the negative claim is certain.
+    if (members.isQuorum(this::mayBeReachable)) {
       lines.add(
-          "There is no leader, and this member reaches a majority of the voters: an election is"
-              + " going on in term "
+          "There is no leader in term "
               + status.term()
-              + ", or a voter's disk does not answer.");
+              + ". This member has connections to a majority of the voters and is waiting for an"
+              + " election to complete. If this lasts, a voter's disk may be stalled.");
     } else {
       lines.add(
           "There is no leader: this member reaches "
-              + members.electorate().stream().filter(this::reached).count()
+              + members.electorate().stream().filter(this::mayBeReachable).count()
               + " of "
               + members.electorate().size()
               + " voters, itself included, and a majority is needed.");
     }
-    silent.forEach(link -> lines.add(unreachable(link)));
+    for (PeerConnectionStatus link : links) {
+      if (!members.votes(link.member()) || mayBeReachable(link.member())) {
+        continue;
+      }
+      lines.add(
+          isConnected(link.member())
+              ? "Member "
+                  + MemberId.text(link.member())
+                  + " has not responded to vote requests for "
+                  + pendingMillis(link.member())
+                  + " ms: messages are being lost, or it still follows a leader that this member"
+                  + " cannot reach."
+              : unreachable(link));
+    }
   }
 
-  private boolean reached(long member) {
+  private boolean mayBeReachable(long member) {
+    return isConnected(member) && pendingMillis(member) <= SILENT_MILLIS;
+  }
+
+  private long pendingMillis(long member) {
+    return status.pendingVotesMillis().getOrDefault(member, 0L);
+  }
+
+  private boolean isConnected(long member) {
     return member == status.member()
         || links.stream()
             .anyMatch(link ->
@@ -180,7 +197,7 @@ final class Diagnosis {
         lines.add(
             "Member "
                 + MemberId.text(each.member())
-                + " was silent for "
+                + " has not responded for "
                 + status.heardMillis(each.member())
                 + " ms.");
       }
@@ -198,12 +215,10 @@ final class Diagnosis {
       }
     }
     if (!neverHeard.isEmpty()) {
-      lines.add(
-          "Nothing was heard in this term of "
-              + neverHeard.stream().map(MemberId::text).toList()
-              + ".");
+      neverHeard.forEach(
+          id -> lines.add("Member " + MemberId.text(id) + " has not responded in this term."));
       links.stream()
-          .filter(link -> neverHeard.contains(link.member()) && !reached(link.member()))
+          .filter(link -> neverHeard.contains(link.member()) && !isConnected(link.member()))
           .forEach(link -> lines.add(unreachable(link)));
     }
     boolean confirms =

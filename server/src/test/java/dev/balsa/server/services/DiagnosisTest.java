@@ -53,7 +53,7 @@ class DiagnosisTest {
             members.isCommitted(),
             diskFull,
             followers);
-    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, 0, false);
+    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false);
   }
 
   private static PeerConnectionStatus link(long member, boolean up) {
@@ -96,7 +96,21 @@ class DiagnosisTest {
                 List.of(link(2, true), link(3, false))))
         .first()
         .asString()
-        .contains("an election is going on in term 7");
+        .contains("no leader in term 7", "waiting for an election");
+  }
+
+  @Test
+  void aConnectedVoterThatDoesNotRespondIsNotReachable() {
+    CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
+    Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
+    NodeStatus partitioned =
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false);
+
+    List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
+
+    assertThat(lines).hasSize(3);
+    assertThat(lines.get(0)).contains("reaches 1 of 3 voters");
+    assertThat(lines.get(1)).startsWith("Member 2 has not responded to vote requests for 4000 ms");
   }
 
   @Test
@@ -106,12 +120,12 @@ class DiagnosisTest {
                 leader(new FollowerStatus(2, 90, true, 0), 5_000),
                 List.of(link(2, true), link(3, false))))
         .containsExactly(
-            "This member leads term 7.",
+            "This member is the leader of term 7.",
             "Entries 101 to 120 wait until a majority has them on disk. Here they are on disk up to"
                 + " 110; on member 2 up to 90.",
-            "Member 2 was silent for 5000 ms.",
+            "Member 2 has not responded for 5000 ms.",
             "Member 2 says that its disk is full.",
-            "Nothing was heard in this term of [3].",
+            "Member 3 has not responded in this term.",
             "Member 3 at host3:8000 is not connected: connection refused.",
             "Reads wait: no majority has answered this leader for 1000 ms.");
   }
@@ -132,7 +146,7 @@ class DiagnosisTest {
     assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 2, THREE, true), List.of()))
         .hasSize(2)
         .last()
-        .isEqualTo("Member 2 leads term 7; it was heard 40 ms ago.");
+        .isEqualTo("Member 2 is the leader of term 7; its last message arrived 40 ms ago.");
   }
 
   @Test
