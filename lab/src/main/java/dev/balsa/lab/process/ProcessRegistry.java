@@ -4,10 +4,12 @@ import dev.balsa.lab.mirror.Layout;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -40,6 +42,11 @@ public final class ProcessRegistry {
         Files.deleteIfExists(file(node));
       }
     }
+  }
+
+  /** Returns the record of a node. It outlives a process that was killed. */
+  public Optional<ProcessRecord> find(long node) throws IOException {
+    return read(file(node));
   }
 
   /** The nodes that are alive, by number. */
@@ -105,11 +112,20 @@ public final class ProcessRegistry {
     }
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
       for (Path file : files) {
-        ProcessRecord.parse(Files.readString(file)).ifPresent(records::add);
+        read(file).ifPresent(records::add);
       }
     }
     records.sort(Comparator.comparingLong(ProcessRecord::node));
     return records;
+  }
+
+  /** A node deletes its file when it shuts down, which can happen at any time. */
+  private static Optional<ProcessRecord> read(Path file) throws IOException {
+    try {
+      return ProcessRecord.parse(Files.readString(file));
+    } catch (NoSuchFileException deleted) {
+      return Optional.empty();
+    }
   }
 
   private Path file(long node) {

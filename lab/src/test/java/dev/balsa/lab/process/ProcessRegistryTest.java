@@ -100,4 +100,11 @@ class ProcessRegistryTest {
     Files.writeString(file(1), "{\"pid\": ");
     assertThat(new ProcessRegistry(folder).alive()).isEmpty();
   }
+
+  /** A dangling link is listed but cannot be read, like the file of a node that has just exited. */
+  @Test
+  void aFileThatDisappearsDuringTheScanIsSkipped() throws IOException {
+    Files.createSymbolicLink(file(1), folder.resolve("deleted"));
+    assertThat(new ProcessRegistry(folder).stopAll()).isEmpty();
+  }
 }
