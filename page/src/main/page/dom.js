@@ -42,6 +42,10 @@ const WORD_MAX = 10;
 /** A longer word would push what stands beside it out of sight. */
 export const shortened = word => word.length > WORD_MAX ? `${word.slice(0, WORD_MAX - 1)}…` : word;
 
+const NAME_MAX = 8;
+/** Shortens a member's name from the front, because names such as `etcd-prod-0` differ at the end. */
+export const shortName = name => name.length > NAME_MAX ? `…${name.slice(1 - NAME_MAX)}` : name;
+
 export const byId = id => document.getElementById(id);
 
 /** The class that gives an element the colour of a term; the number always stands beside it. */

@@ -1,68 +1,92 @@
-/* What the disk of one node holds, as `cat` prints it: the files that the exercise asks for; or what the node explains. */
+/*
+ * The panel of the selected node. A lab node shows its real files, a simulated node (which has no files) its state,
+ * and a member of an operator's cluster its status. Only a file's actual content is labeled with a shell command.
+ */
 import { byId, colourOf, html } from './dom.js';
 import { commandOf, valuesOf } from './model.js';
 import { liveTexts } from './texts-live.js';
-import { texts } from './texts.js';
 
-const FIRST_PORT = 8000;
-const LEADERS_SHOWN_MAX = 3;
 const ENTRIES_SHOWN_MAX = 8;
+const TERM_OF_LOG_LINE = /^\{"term": (\d+), "command"/;
 
-const simulatedAddress = id => `127.0.0.1:${FIRST_PORT + id - 1}`;
-const json = (key, value) => `{${JSON.stringify(key)}: ${JSON.stringify(value)}}`;
+const panelTexts = liveTexts.panel;
 
-function filesOf(member, addressOf) {
-  const { id, term, vote, commit, first, log, leaders } = member;
-  const base = addressOf(id).replace(':', '_');
-  const written = log.map((entry, place) => ({ entry, command: commandOf(entry), isCommitted: first + place <= commit }))
-    .filter(({ command }) => command).slice(-ENTRIES_SHOWN_MAX);
-  const values = [...valuesOf(member)].map(([key, value]) => `${JSON.stringify(key)}: ${JSON.stringify(value)}`);
+/** A section has a `heading`, its `lines`, and a `note` that is shown if there are no lines. */
+function simulatedSectionsOf(member) {
+  const { term, vote, commit, first, log } = member;
+  const commands = log.map((entry, place) => ({ ...entry, index: first + place, command: commandOf(entry) })).filter(each => each.command);
+  const isPartial = commands.length > ENTRIES_SHOWN_MAX || first > 1;
+  const entries = commands.slice(-ENTRIES_SHOWN_MAX).map(entry => ({
+    text: panelTexts.entry(entry.index, entry.term, entry.command.join(' = ')),
+    look: `entry ${colourOf(entry.term)}${entry.index <= commit ? '' : ' written'}`,
+  }));
   return [
-    [`cat ${base}.log`, written.map(({ entry, command, isCommitted }) => ({
-      text: `{"term": ${entry.term}, "command": ${json(...command)}}`,
-      look: `entry ${colourOf(entry.term)}${isCommitted ? '' : ' written'}`,
-    }))],
-    [`cat ${base}.storage`, [{ text: `{"term": ${term}, "voted_for": ${vote ? `"${addressOf(vote)}"` : 'null'}}` }]],
-    [`cat ${base}.state_machine`, [{ text: `{${values.join(', ')}}` }]],
-    [`cat node${id}_CUSTOMLOG.log`, leaders.slice(-LEADERS_SHOWN_MAX)
-      .map(leader => ({ text: texts.leaderIsNow(leader ? addressOf(leader) : undefined) }))],
+    { heading: panelTexts.log, lines: isPartial ? [{ text: panelTexts.earlierEntries }, ...entries] : entries, note: panelTexts.noCommands },
+    { heading: panelTexts.persistent, lines: [{ text: panelTexts.vote(term, vote) }] },
+    { heading: panelTexts.stateMachine, lines: [...valuesOf(member)].map(pair => ({ text: pair.join(' = ') })), note: panelTexts.noValues },
   ];
 }
 
-const explanationOf = ({ explained }, address) =>
-  [[liveTexts.explainCommand(address), explained.map(text => ({ text, look: 'said' }))]];
+function fileSectionsOf({ files = new Map() }) {
+  if (!files.size) return [{ heading: panelTexts.files, lines: [], note: panelTexts.unknownFiles }];
+  return [...files].map(([name, { text, tailBytes, error }]) => ({
+    heading: tailBytes ? `$ tail -c ${tailBytes} ${name}` : `$ cat ${name}`,
+    file: error ? undefined : name,
+    /* Each line keeps its terminator, so that the section's text is exactly the file's. */
+    lines: (text?.match(/[^\n]*\n|[^\n]+/g) ?? []).map(line => {
+      const [, term] = TERM_OF_LOG_LINE.exec(line) ?? [];
+      return { text: line, look: term ? `entry ${colourOf(Number(term))}` : '' };
+    }),
+    note: error ? panelTexts.fileErrors[error] : panelTexts.emptyFile,
+  }));
+}
+
+const statusLines = texts => texts.map(text => ({ text, look: 'said' }));
+
+const statusSectionOf = member => ({
+  heading: member.running || member.isLogUnknown ? panelTexts.status : panelTexts.lastStatus,
+  lines: member.isLogUnknown ? [] : statusLines([...panelTexts.statusOf(member), ...member.isInferred ? [`(${liveTexts.inferred})`] : []]),
+  note: panelTexts.noStatus,
+});
+
+function sectionsOf(member, head) {
+  if (!head) return simulatedSectionsOf(member);
+  return [
+    ...head.files ? fileSectionsOf(member) : [statusSectionOf(member)],
+    ...member.explained.length ? [{ heading: liveTexts.why, lines: statusLines(member.explained) }] : [],
+  ];
+}
 
 export class Files {
   drawn = '';
   lines = new Set();
 
   /**
-   * @param moves whether time goes by, so that new lines may be shown as new
-   * @param run the run that is shown
+   * @param moves whether time is advancing, so that new lines are highlighted
+   * @param run the run or tape that is shown
    */
-  draw(member, moves, { head, addressOf = simulatedAddress, clientOf }) {
-    const address = addressOf(member.id);
-    const files = [
-      ...!head || head.files ? filesOf(member, addressOf) : [],
-      ...member.explained.length ? explanationOf(member, clientOf(member.id)) : [],
-    ];
-    const is = JSON.stringify([member.id, member.running, files]);
+  draw(member, moves, { head, texts = panelTexts }) {
+    const sections = sectionsOf(member, head);
+    const title = texts.title(member.id);
+    const caption = member.address ?? (member.running ? '' : panelTexts.stopped);
+    const is = JSON.stringify([title, caption, sections]);
     if (is === this.drawn) return;
-    const isSameNode = this.id === member.id;
-    const before = this.lines;
+    const before = moves && this.id === member.id ? this.lines : undefined;
     Object.assign(this, { drawn: is, id: member.id, lines: new Set() });
-    byId('whose').textContent = texts.title(member.id);
-    byId('address').textContent = member.running || head && !head.files ? address : texts.stoppedButDisk;
-    byId('files').replaceChildren(...files.flatMap(([name, lines]) => [
-      html('span', { class: 'command' }, `$ ${name}`),
-      ...lines.map(({ text, look = '' }) => {
-        const key = `${name} ${text}`;
-        this.lines.add(key);
-        /* Text that is told anew each second is no news. */
-        const isNew = moves && isSameNode && look !== 'said' && !before.has(key);
-        return html('span', { class: `line ${look}${isNew ? ' new' : ''}` }, text);
-      }),
-      ...lines.length ? [] : [html('span', { class: 'line none' }, texts.emptyFile)],
+    byId('whose').textContent = title;
+    byId('address').textContent = caption;
+    byId('files').replaceChildren(...sections.flatMap(({ heading, file, lines, note }) => [
+      html('span', { class: 'command' }, heading),
+      html('span', { 'data-file': file }, ...lines.map(line => this.#line(heading, line, before))),
+      ...lines.length ? [] : [html('span', { class: 'line none' }, note)],
     ]));
+  }
+
+  #line(heading, { text, look = '' }, before) {
+    const key = `${heading} ${text}`;
+    this.lines.add(key);
+    /* A status changes every second, so highlighting it would only distract. */
+    const isNew = before && look !== 'said' && !before.has(key);
+    return html('span', { class: `line ${look}${isNew ? ' new' : ''}` }, text);
   }
 }

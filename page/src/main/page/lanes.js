@@ -1,8 +1,9 @@
 /* The time line: a lane for each node that says when it led, in which term, and what broke. */
-import { byId, colourOf } from './dom.js';
+import { byId, colourOf, shortName } from './dom.js';
 
 const LEFT = 16;
 const RIGHT = 6;
+const LETTER_PIXELS = 7;
 const TOP = 15;
 /** Lower lanes have no room for their number. */
 const DIGIT_HEIGHT = 10;
@@ -32,7 +33,7 @@ export class Lanes {
       else if (kind === 'started' || kind === 'resumed') this.#become(node, micros, 'follower');
       else if (kind === 'paused') this.#become(node, micros, 'paused');
       else if (kind === 'dropped') this.gaps.push({ node, from: line.since ?? micros, to: micros });
-      if (kind === 'stopped') this.#become(node, micros, 'stopped');
+      if (kind === 'stopped' || kind === 'unobserved') this.#become(node, micros, 'stopped');
       if (kind === 'stopped' || kind === 'proposed') this.#mark(line);
       else if (kind === 'cut' || kind === 'healed') this.#mark({ ...line, node: 0 });
     }
@@ -59,17 +60,19 @@ export class Lanes {
   }
 
   /** Draws from `begin` to `end` on a line as long as `span`, with the eye at `now`. @param members their ids */
-  draw({ members, now, begin = 0, end, span, chosen }) {
+  draw({ members, now, begin = 0, end, span, chosen, nameOf = String }) {
     const canvas = byId('lanes');
     const [width, height] = [canvas.clientWidth, canvas.clientHeight];
     if (!width) return;
     const scale = devicePixelRatio || 1;
     const colours = this.colours ??= readColours();
-    const x = micros => LEFT + (micros - begin) / span * (width - LEFT - RIGHT);
+    const labels = members.map(id => shortName(nameOf(id)));
+    const left = LEFT + (Math.max(...labels.map(label => label.length)) - 1) * LETTER_PIXELS;
+    const x = micros => left + (micros - begin) / span * (width - left - RIGHT);
     const gap = (height - TOP - 3) / members.length;
     const drawing = { colours, x, gap, height, width, scale, y: node => TOP + (members.indexOf(node) + 0.5) * gap };
     const pen = penOf(canvas, drawing);
-    pen.drawImage(this.#still(drawing, { members, begin, end, span, chosen }), 0, 0, width, height);
+    pen.drawImage(this.#still(drawing, { members, labels, begin, end, span, chosen }), 0, 0, width, height);
     drawTickLabels({ ...drawing, pen }, begin, span, now);
     pen.fillStyle = colours.ink;
     pen.fillRect(x(now) - 1, 2, 2, height - 2);
@@ -79,9 +82,9 @@ export class Lanes {
   }
 
   /** What stays as it is while only the eye moves. */
-  #still(drawing, { members, begin, end, span, chosen }) {
+  #still(drawing, { members, labels, begin, end, span, chosen }) {
     const { colours, gap, height, width, scale, x, y } = drawing;
-    const is = [this.changes, begin, end, span, chosen, width, height, scale].join();
+    const is = [this.changes, members, labels, begin, end, span, chosen, width, height, scale].join();
     if (this.drawn === is) return this.still;
     this.drawn = is;
     this.still ??= document.createElement('canvas');
@@ -90,12 +93,13 @@ export class Lanes {
     drawTicks(here, begin, span);
     for (const id of members) {
       pen.fillStyle = id === chosen ? colours.ink : colours.soft;
-      if (gap >= DIGIT_HEIGHT) pen.fillText(`${id}`, 2, y(id) + 4);
+      if (gap >= DIGIT_HEIGHT) pen.fillText(labels[members.indexOf(id)], 2, y(id) + 4);
       drawLane(here, id, this.segments[id] ?? [], begin, end);
     }
-    for (const lost of this.gaps) drawGap(here, lost);
+    const isShown = ({ node }) => !node || members.includes(node);
+    for (const lost of this.gaps.filter(isShown)) drawGap(here, lost);
     let before;
-    for (const mark of this.marks) {
+    for (const mark of this.marks.filter(isShown)) {
       const place = `${mark.kind} ${mark.node} ${Math.round(x(mark.micros) / MARK_PIXELS)}`;
       if (place !== before) drawMark(here, mark);
       before = place;

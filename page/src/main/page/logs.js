@@ -1,6 +1,6 @@
 /* Every machine's log, as a table: a column for each index, a row for each node. */
 import { byId, colourOf, html, shortened } from './dom.js';
-import { commandOf, entryAt, membersOf } from './model.js';
+import { commandOf, entryAt, isInternal, membersOf } from './model.js';
 import { liveTexts } from './texts-live.js';
 import { texts } from './texts.js';
 
@@ -12,36 +12,69 @@ const COLUMNS_SEEN_MAX = 18;
 /** More rows are lower ones. */
 const ROOMY_ROWS_MAX = 5;
 
-function wordOf(entry) {
+/** The search for columns looks no further back than this many entries. */
+const ENTRIES_SCANNED_MAX = 600;
+
+/** The lesson writes one key, so its values tell entries apart; an operator looks for keys. */
+function wordOf(entry, showsKey) {
   if (!entry.text) return texts.emptyEntry;
-  const command = commandOf(entry);
-  return shortened(command ? String(command[1]) : entry.text);
+  if (isInternal(entry)) return liveTexts.internal;
+  /* A real node truncates a long command, which is then no longer valid JSON. */
+  const [key, value] = commandOf(entry) ?? /^\{"(.*?)(?:": "?(.*))?$/.exec(entry.text)?.slice(1) ?? [entry.text];
+  if (showsKey || value === undefined) return shortened(key);
+  return value === null ? liveTexts.deleted : shortened(typeof value === 'string' ? value : JSON.stringify(value));
+}
+
+/** Returns a key that is equal for adjacent indexes that can share a column, or undefined if an index needs its own. */
+function mergeKeyOf(members, index) {
+  const cells = members.map(member => {
+    const entry = entryAt(member, index);
+    if (index <= member.snapshot) return 'snapshot';
+    if (!entry) return index <= member.last ? 'unknown' : 'none';
+    return isInternal(entry) ? `${entry.term} ${index <= member.commit}` : undefined;
+  });
+  return cells.includes(undefined) || cells.every(cell => cell === 'none') ? undefined : cells.join();
+}
+
+/** Returns the last columns as ranges of indexes. Runs of internal or unknown entries are merged, so that they do not displace the writes. */
+function columnsOf(members, count) {
+  const last = Math.max(COLUMNS_MIN, ...members.map(member => member.last));
+  const columns = [];
+  for (let index = last; index > Math.max(0, last - ENTRIES_SCANNED_MAX); index--) {
+    const key = members[0].isReal ? mergeKeyOf(members, index) : undefined;
+    if (key && key === columns[0]?.key) columns[0].from = index;
+    else if (columns.length === count) break;
+    else columns.unshift({ from: index, to: index, key });
+  }
+  return columns;
 }
 
 export class Logs {
   constructor({ chooses }) {
     this.chooses = chooses;
+    this.title = byId('logs-title').textContent;
     this.drawn = '';
     this.cells = new Map();
   }
 
-  /** @param moves whether time goes by, so that new entries may be marked as new */
-  draw(state, moves) {
+  /** @param moves whether time goes by, so that new entries may be marked as new; `labels` are those of a real cluster */
+  draw(state, moves, labels) {
     const members = membersOf(state);
-    const last = Math.max(COLUMNS_MIN, ...members.map(member => member.last));
-    const first = Math.max(1, last - (moves ? COLUMNS_SEEN_MAX : COLUMNS_MAX) + 1);
-    const is = JSON.stringify([first, last, members.map(({ running, role, commit, durable, snapshot, first: from, log }) =>
-      [running, role, commit, running && durable, snapshot, from, log.slice(Math.max(0, first - from))])]);
+    const columns = columnsOf(members, moves ? COLUMNS_SEEN_MAX : COLUMNS_MAX);
+    const is = JSON.stringify([labels?.logs, columns, members.map(member => {
+      const { id, name, running, role, commit, durable, last, snapshot, isLogUnknown, isUnobserved } = member;
+      return [id, name, running, role, commit, running && durable, last, snapshot, isLogUnknown, isUnobserved, columns.map(({ to }) => entryAt(member, to))];
+    })]);
     if (is === this.drawn) return;
     this.drawn = is;
     this.before = this.cells;
     this.cells = new Map();
-    const indexes = Array.from({ length: last - first + 1 }, (_, place) => first + place);
+    byId('logs-title').textContent = labels?.logs ?? this.title;
     byId('logs').replaceChildren(
-      html('thead', {}, html('tr', {}, html('th', { class: 'corner' }, texts.nodeColumn),
-        ...indexes.map(index => html('th', { scope: 'col' }, `${index}`)))),
-      html('tbody', {}, ...members.map(member => this.#row(member, indexes, moves))));
-    byId('logs').classList.toggle('long', last > COLUMNS_MIN);
+      html('thead', {}, html('tr', {}, html('th', { class: 'corner' }, labels?.column ?? texts.nodeColumn),
+        ...columns.map(({ from, to }) => html('th', { scope: 'col' }, from < to ? `${from}–${to}` : `${to}`)))),
+      html('tbody', {}, ...members.map(member => this.#row(member, columns, moves))));
+    byId('logs').classList.toggle('long', columns.length > COLUMNS_MIN);
     byId('logs').classList.toggle('many', members.length > ROOMY_ROWS_MAX);
     this.showLast();
   }
@@ -51,23 +84,27 @@ export class Logs {
     byId('logs').parentElement.scrollLeft = byId('logs').scrollWidth;
   }
 
-  #row(member, indexes, moves) {
+  #row(member, columns, moves) {
     const leads = member.running && member.role === 'leader';
-    const role = leads ? texts.roles.leader : member.running ? '' : texts.roles.stopped;
+    const role = leads ? texts.roles.leader : member.running || member.isUnobserved || member.facts.isSilent ? '' : texts.roles.stopped;
     const choose = () => this.chooses(member.id);
+    const cells = member.isLogUnknown ? [html('td', { class: 'unknown', colspan: columns.length }, liveTexts.unknownLog)] : [
+      ...this.#snapshot(member, columns.filter(({ to }) => to <= member.snapshot).length),
+      ...columns.filter(({ to }) => to > member.snapshot).map(column => this.#cell(member, column, moves))];
     return html('tr', {}, html('th', { scope: 'row', class: leads ? 'leads' : '', onclick: choose },
-      `${member.id} `, html('small', {}, role)), ...this.#snapshot(member, indexes),
-    ...indexes.filter(index => index > member.snapshot).map(index => this.#cell(member, index, moves)));
+      `${member.name ?? member.id} `, html('small', {}, role)), ...cells);
   }
 
   /** What stands in place of the entries that a log no longer holds. */
-  #snapshot({ id, snapshot, values }, [first]) {
-    if (snapshot < first) return [];
+  #snapshot({ id, snapshot, values, isReal }, colspan) {
+    if (!colspan) return [];
+    /* The content of a real snapshot is not observed. */
+    if (isReal) return [html('td', { class: 'snapshot', colspan }, texts.snapshot)];
     const state = [...values].map(([key, value]) => `${key} = ${value}`).join(', ');
-    return [html('td', { class: 'snapshot', colspan: snapshot - first + 1, title: texts.snapshotOf(id, snapshot) }, state || texts.snapshot)];
+    return [html('td', { class: 'snapshot', colspan, title: texts.snapshotOf(id, snapshot) }, state || texts.snapshot)];
   }
 
-  #cell(member, index, moves) {
+  #cell(member, { from, to: index }, moves) {
     const entry = entryAt(member, index);
     const key = `${member.id}/${index}`;
     if (!entry) {
@@ -79,11 +116,12 @@ export class Logs {
     const isDurable = !member.running || index <= member.durable;
     const is = `${entry.term} ${entry.text} ${isCommitted}`;
     const looks = ['entry', colourOf(entry.term), isCommitted ? 'committed' : 'written', isDurable ? '' : 'unsynced',
-      moves && this.before.get(key) !== is ? 'fresh' : ''];
+      isInternal(entry) ? 'internal' : moves && this.before.get(key) !== is ? 'fresh' : ''];
     this.cells.set(key, is);
     return html('td', {
       class: looks.filter(look => look).join(' '),
-      title: texts.entry(index, entry, isCommitted, isDurable, member.id),
-    }, wordOf(entry), ' ', html('sup', {}, `${entry.term}`));
+      title: from < index ? liveTexts.internalEntries(index - from + 1)
+        : member.isReal ? liveTexts.entry(index, entry, isCommitted) : texts.entry(index, entry, isCommitted, isDurable, member.id),
+    }, wordOf(entry, Boolean(member.name)), ' ', html('sup', {}, `${entry.term}`));
   }
 }

@@ -7,10 +7,9 @@
 const KEPT_MICROS = 250_000;
 
 /** A longer log forgets its oldest entries, so that the model of a long run stays as small as that of a short one. */
-const ENTRIES_KEPT_MAX = 128;
-const ENTRIES_KEPT_MIN = 64;
+const ENTRIES_KEPT_MAX = 512;
+const ENTRIES_KEPT_MIN = 256;
 const KEYS_KEPT_MAX = 64;
-const LEADERS_KEPT_MAX = 16;
 /** How long the slowest write to a disk is remembered. */
 const SLOWEST_MICROS = 60_000_000;
 
@@ -29,7 +28,7 @@ export function unknownCluster(members) {
 
 const unknownMember = id => ({
   id, running: false, paused: false, role: 'follower', term: 0, vote: 0, leader: 0, commit: 0, durable: 0, last: 0,
-  deadline: 0, first: 1, snapshot: 0, log: [], writes: [], votes: [], leaders: [], values: new Map(), explained: [], facts: {},
+  deadline: 0, first: 1, snapshot: 0, log: [], writes: [], votes: [], values: new Map(), explained: [], facts: {},
   slowest: { micros: 0, took: 0 },
 });
 
@@ -48,6 +47,7 @@ export const leaderOf = state => membersOf(state)
 
 /** The voters as the leader knows them, else as the member with the newest change does; nothing while members never changed. */
 export function configurationOf(state) {
+  if (state.polledConfiguration) return state.polledConfiguration;
   const known = membersOf(state).map(member => member.configuration).filter(configuration => configuration);
   return leaderOf(state)?.configuration ?? known.sort((one, other) => other.index - one.index)[0];
 }
@@ -60,6 +60,16 @@ export function placeOf(state, id) {
   if (voters.includes(id) || outgoing.includes(id)) return 'votes';
   return learners.includes(id) || next.includes(id) ? 'learns' : 'out';
 }
+
+/** Returns why a member takes no part: `unobserved`, `silent`, `stopped` or `paused`; undefined if it is running. */
+export function absenceOf({ isUnobserved, running, paused, facts }) {
+  if (isUnobserved) return 'unobserved';
+  if (!running) return facts.isSilent ? 'silent' : 'stopped';
+  return paused ? 'paused' : undefined;
+}
+
+/** Returns whether an entry is a command that writes no key; a real node reports those as "(lease tick)" and the like. */
+export const isInternal = entry => entry.text.startsWith('(');
 
 export const isCandidate = member => member.running && member.role.endsWith('candidate');
 
@@ -84,6 +94,7 @@ export function commandOf(entry) {
 
 /** What a member's committed entries come to: the value of each key, the one written last at the end. */
 export function valuesOf(member) {
+  if (member.isReal) return member.stateFile ?? new Map();
   const values = new Map(member.values);
   apply(values, member.log.slice(0, Math.max(0, member.commit - member.first + 1)));
   return values;
@@ -105,7 +116,8 @@ export function fold(state, line) {
   if (line.kind === 'started') state.members[line.node] ??= unknownMember(line.node);
   const member = line.node ? state.members[line.node] : null;
   const change = CHANGES[line.kind];
-  if (change) change(state, line, member);
+  /* A page that connects late may have missed the event that added a member. */
+  if (change && [line.node, line.from, line.to].every(id => !id || !state.polledConfiguration || state.members[id])) change(state, line, member);
   forget(state);
 }
 
@@ -117,8 +129,7 @@ const lastKnown = member => member.first + member.log.length - 1;
 function write(member, entries) {
   for (const entry of entries) {
     const [index] = entry;
-    if (index < member.first || index > lastKnown(member) + 1) Object.assign(member, { first: index, log: [] });
-    member.log.length = index - member.first;
+    resizeLog(member, index - 1);
     member.log.push(entryOf(entry));
   }
   if (member.log.length > ENTRIES_KEPT_MAX) forgetEntries(member);
@@ -134,11 +145,20 @@ function forgetEntries(member, count = member.log.length - ENTRIES_KEPT_MIN) {
   }
 }
 
+/** Truncates the known entries to an index, or extends them with unknown (null) entries. */
+function resizeLog(member, last) {
+  if (last < member.first - 1 || last > lastKnown(member) + ENTRIES_KEPT_MIN) Object.assign(member, { first: last + 1, log: [] });
+  /* The writes that were missed may have replaced any uncommitted entry. */
+  if (last > lastKnown(member)) member.log.fill(null, Math.max(0, member.commit - member.first + 1));
+  while (last > lastKnown(member)) member.log.push(null);
+  member.log.length = last - member.first + 1;
+}
+
 /** Makes the known entries end where the log ends: a reader that came late has not seen them all. */
 function endLogAt(member, last) {
-  if (last > lastKnown(member) || last < member.first - 1) Object.assign(member, { first: last + 1, log: [] });
-  else member.log.length = last - member.first + 1;
+  resizeLog(member, last);
   member.last = last;
+  if (member.log.length > ENTRIES_KEPT_MAX) forgetEntries(member);
 }
 
 /** What a disk holds, after a start or a crash. */
@@ -147,17 +167,15 @@ function read(member, { entries, start = 0 }) {
   if (entries.length) [[member.first]] = entries;
 }
 
-function follow(member, leader) {
-  if (leader === member.leader) return;
-  member.leader = leader;
-  member.leaders.push(leader);
-  if (member.leaders.length > LEADERS_KEPT_MAX) member.leaders.shift();
-}
-
 const CHANGES = {
   started(state, line, member) {
-    Object.assign(member, { running: true, paused: false, writes: [] });
-    if (line.entries) read(member, line);
+    Object.assign(member, { running: true, paused: false, writes: [], isUnobserved: false });
+    if (line.entries && member.isReal) {
+      /* A real node reports only the end of its log. */
+      write(member, line.entries);
+      endLogAt(member, line.entries.at(-1)?.[0] ?? 0);
+      Object.assign(member, { commit: Math.min(member.commit, member.last), snapshot: Math.min(member.snapshot, member.last), isLogUnknown: false });
+    } else if (line.entries) read(member, line);
   },
   stopped(state, line, member) {
     Object.assign(member, { running: false, paused: false, role: 'follower', leader: 0, explained: [], facts: { isSilent: line.why === 'silent' } });
@@ -165,7 +183,12 @@ const CHANGES = {
     else endLogAt(member, member.durable);
   },
   state(state, line, member) {
-    if (line.running) follow(member, line.leader);
+    if (member.isReal) {
+      endLogAt(member, line.last);
+      /* The leader knows nothing about the log of a follower that has never responded to it. */
+      Object.assign(member, { isUnobserved: false, isLogUnknown: Boolean(line.inferred && !line.running && !line.last) });
+      if (line.inferred) member.facts = { isSilent: true };
+    }
     const { running, role, term, vote, leader, durable, last, deadline = 0 } = line;
     /* Applied entries stay applied, also while the core learns its commit index anew after a start. */
     const commit = Math.max(member.commit, line.commit);
@@ -175,12 +198,13 @@ const CHANGES = {
     endLogAt(member, last);
   },
   role(state, line, member) {
+    if (member.isUnobserved) Object.assign(member, { isUnobserved: false, running: true });
     if (member.role === 'leader') state.stepDowns++;
     if (line.role.endsWith('candidate')) member.votes = [member.id];
     Object.assign(member, { role: line.role, term: line.term });
   },
   leader(state, line, member) {
-    follow(member, line.leader);
+    member.leader = line.leader;
     member.term = Math.max(member.term, line.term);
   },
   persist(state, line, member) {
@@ -214,6 +238,31 @@ const CHANGES = {
   received(state, line, member) {
     if (line.granted && isCandidate(member) && !member.votes.includes(line.from)) member.votes.push(line.from);
   },
+  log(state, line, member) { write(member, line.entries); },
+  absent(state, line, member) {
+    if (member.isUnobserved) Object.assign(member, { isUnobserved: false, running: false, facts: { isSilent: line.why === 'silent' } });
+  },
+  unobserved(state, line, member) { Object.assign(member, { isUnobserved: true, isLogUnknown: true, isInferred: false, running: false }); },
+  members(state, { members }) {
+    const all = [null];
+    for (const { id, name, address } of members) {
+      const known = state.members[id]?.isReal ? state.members[id] : { ...unknownMember(id), isReal: true, isUnobserved: true, isLogUnknown: true };
+      all[id] = Object.assign(known, { name, address });
+    }
+    const idsWhere = isLearner => members.filter(({ learner }) => Boolean(learner) === isLearner).map(({ id }) => id);
+    const isBetweenMembers = ({ from, to }) => all[from] && all[to];
+    Object.assign(state, {
+      members: all, polledConfiguration: { voters: idsWhere(false), learners: idsWhere(true) },
+      flights: state.flights.filter(isBetweenMembers), losses: state.losses.filter(isBetweenMembers),
+    });
+  },
+  file(state, { name, keep = 0, text = '', tailBytes, error }, member) {
+    member.files ??= new Map();
+    const before = member.files.get(name)?.text ?? '';
+    const file = error || keep > before.length ? { error: error ?? 'unknown' } : { text: before.slice(0, keep) + text, tailBytes };
+    member.files.set(name, file);
+    if (name.endsWith('.state_machine')) member.stateFile = parseStateFile(file.text);
+  },
   paused(state, line, member) { member.paused = true; },
   resumed(state, line, member) { member.paused = false; },
   explained(state, line, member) { member.explained = line.lines; },
@@ -225,6 +274,14 @@ const CHANGES = {
   mended(state, line) { delete state.cuts[`${line.from}-${line.to}`]; },
   healed(state) { state.cuts = {}; },
 };
+
+function parseStateFile(json) {
+  try {
+    return new Map(Object.entries(JSON.parse(json)).map(([key, value]) => [key, typeof value === 'string' ? value : JSON.stringify(value)]));
+  } catch {
+    return undefined;
+  }
+}
 
 function forget(state) {
   const since = state.micros - KEPT_MICROS;

@@ -70,7 +70,7 @@ function toggleLink(one, other) {
   act({ what, one, two: other }, { what, one: other, two: one });
 }
 
-const mayAct = () => !teller.isEarly && !playback.run.isWhole;
+const mayAct = () => !teller.isEarly && !playback.run.isWhole && !playback.run.isReadOnly;
 
 const spanOf = ({ begin, end }) => Math.max(SPAN_MICROS_MIN, Math.ceil((end - begin) * 1.04 / 100_000) * 100_000);
 
@@ -109,7 +109,7 @@ function draw(all) {
   if (all || drawnPlace !== states.place) {
     drawnPlace = states.place;
     stage.draw(state, chosen, mayAct());
-    logs.draw(state, playing);
+    logs.draw(state, playing, run.texts);
     files.draw(state.members[chosen], playing, run);
     deeds.draw(state, chosen);
     changes.draw(state, chosen);
@@ -119,7 +119,7 @@ function draw(all) {
   if (all) drawFrame();
   if (playback.follows) drawPace();
   stage.drawMoving(state, flightMicros());
-  lanes.draw({ members: ids, now, begin: run.begin, end: run.end, span: spanOf(run), chosen });
+  lanes.draw({ members: ids, now, begin: run.begin, end: run.end, span: spanOf(run), chosen, nameOf: run.nameOf });
   byId('clock').textContent = texts.millis(now);
   byId('time').min = run.begin;
   byId('time').max = run.begin + spanOf(run);

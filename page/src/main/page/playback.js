@@ -52,7 +52,7 @@ export class Playback {
 
   #readAgain() {
     this.states = new States(this.run.lines, this.run.members);
-    this.narration = new Narration();
+    this.narration = this.run.newNarration?.() ?? new Narration();
     this.lanes = new Lanes();
     this.outages = new Outages();
     this.linesRead = 0;

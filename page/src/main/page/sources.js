@@ -12,7 +12,7 @@ const KEY_HEADER = 'X-Balsa-Key';
 const SOURCE_HEADER = 'X-Balsa-Source';
 
 /** What stands there before there is anything to show. */
-const NOTHING = Object.assign(new Tape({ members: [1, 2, 3].map(id => ({ id, address: `127.0.0.1:${7999 + id}` })) }), { isEmpty: true });
+const NOTHING = Object.assign(new Tape({ files: true, members: [1, 2, 3].map(id => ({ id, address: `127.0.0.1:${7999 + id}` })) }), { isEmpty: true });
 
 async function* linesOf(response) {
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -76,12 +76,13 @@ export class Sources {
   }
 
   async #follow(response) {
-    document.documentElement.classList.toggle('watched', response.headers.get(SOURCE_HEADER) === 'watched');
+    const isReadOnly = response.headers.get(SOURCE_HEADER) === 'watched';
+    document.documentElement.classList.toggle('watched', isReadOnly);
     let tape;
     try {
       for await (const lines of linesOf(response)) {
         const isFirst = !tape;
-        tape ??= new LiveTape(headOf(lines.shift()));
+        tape ??= Object.assign(new LiveTape(headOf(lines.shift())), { isReadOnly });
         tape.append(lines, performance.now());
         if (isFirst) {
           this.tapes.live = tape;

@@ -1,7 +1,7 @@
 /* The picture: machines in a ring, what each is, and the messages between them. */
-import { byId, colourOf, prefersCalm, shortened, svg } from './dom.js';
+import { byId, colourOf, prefersCalm, shortened, shortName, svg } from './dom.js';
 import { glyphOf } from './glyphs.js';
-import { isCandidate, isCut, majorityOf, membersOf, placeOf, valuesOf, votersOf } from './model.js';
+import { absenceOf, isCandidate, isCut, majorityOf, membersOf, placeOf, valuesOf, votersOf } from './model.js';
 import { liveTexts } from './texts-live.js';
 import { texts } from './texts.js';
 
@@ -102,7 +102,7 @@ export class Stage {
       const cut = isCut(state, one, other);
       const label = cut ? texts.mendLink(one, other) : texts.cutLink(one, other);
       group.classList.toggle('cut', cut);
-      title.textContent = label;
+      title.textContent = mayCut ? label : '';
       group.setAttribute('aria-label', label);
       /* With the keyboard one reaches the links of the chosen node. */
       group.setAttribute('tabindex', mayCut && (one === chosen || other === chosen) ? 0 : -1);
@@ -110,10 +110,13 @@ export class Stage {
   }
 
   #drawNode(body, member, isChosen, place) {
-    const { running, paused, role, term } = member;
-    const look = !running ? 'stopped' : paused ? 'paused' : role;
+    const { role, term, name } = member;
+    const look = absenceOf(member) ?? role;
     body.group.setAttribute('class', `node ${look} ${colourOf(term)}${isChosen ? ' picked' : ''}${member.isInferred ? ' inferred' : ''}`);
-    body.group.setAttribute('aria-label', `${texts.member(member)}${member.isInferred ? `, ${liveTexts.inferred}` : ''}`);
+    const label = name ? liveTexts.member(member, liveTexts.memberIs[look]) : texts.member(member);
+    body.number.textContent = name ? shortName(name) : member.id;
+    body.number.classList.toggle('name', name?.length > 2);
+    body.group.setAttribute('aria-label', `${label}${member.isInferred ? `, ${liveTexts.inferred}` : ''}`);
     body.group.setAttribute('aria-pressed', isChosen);
     body.number.setAttribute('y', term ? 5 : 9);
     body.term.textContent = term ? texts.term(term) : '';

@@ -1,29 +1,44 @@
-/* A run that other machines made: its lines are there, or come while one looks. Nothing can be done to it from here. */
+/* The events of a real cluster, either recorded or arriving live. Unlike a simulated run, a tape cannot be branched. */
 import { LineReader } from './recording.js';
+import { TapeNarration } from './tape-narration.js';
+import { clusterTexts } from './texts-live.js';
 
-/** The page is for the last ten minutes; older lines of a cluster that goes on are given up. */
+/** A live tape keeps the last ten minutes. */
 const LIVE_MICROS_MAX = 600_000_000;
 const LIVE_LINES_MAX = 200_000;
-/** The present is shown a little late, so that it moves evenly although lines come in bundles. */
+/** The present is shown with a delay, so that it advances evenly although lines arrive in batches. */
 const SMOOTHING_MICROS = 150_000;
 
 export class Tape {
   isWhole = true;
-  /** Whether it only stands there until there is something to show. */
+  /** Whether this is a placeholder until there is something to show. */
   isEmpty = false;
+  #names = new Map();
 
-  /** @param head what a recording says of itself; @param lines all of it, unless it grows */
+  /** @param head the header of the recording; `lines` are all its events, unless the tape is live */
   constructor(head, lines = []) {
-    Object.assign(this, { head, lines, begin: 0, end: lines.at(-1)?.micros ?? 0 });
+    Object.assign(this, { head, lines: [], begin: 0, end: lines.at(-1)?.micros ?? 0 });
     this.members = head.members.map(member => member.id);
     this.reader = new LineReader(head);
+    this.texts = clusterTexts(head.files, this.nameOf);
+    this.add({ kind: 'members', micros: 0, members: head.members });
+    for (const line of lines) this.add(line);
   }
 
-  /** Where the other members reach one. */
-  addressOf = id => this.head.members.find(member => member.id === id)?.address ?? '';
+  /** Returns the latest name of a member; lab nodes are known by their numbers. */
+  nameOf = id => this.#names.get(id) ?? `${id}`;
 
-  /** Where clients reach it. */
-  clientOf = id => this.head.members.find(member => member.id === id).client;
+  add(line) {
+    if (line.kind === 'members') {
+      if (this.head.files) line.members = line.members.map(member => ({ ...member, name: undefined }));
+      for (const { id, name } of line.members) this.#names.set(id, name);
+    }
+    this.lines.push(line);
+  }
+
+  newNarration() {
+    return new TapeNarration(this.texts);
+  }
 
   /** A recording does not grow. */
   advanceTo() {
@@ -43,7 +58,7 @@ export class LiveTape extends Tape {
       if (!line) continue;
       this.end = line.micros;
       if (line.kind === 'now') this.lagMicros = line.lag / 1000;
-      else this.lines.push(line);
+      else this.add(line);
     }
     this.heard = time;
   }

@@ -1,132 +1,175 @@
-/* The texts of the sources Live and Recorded. *Stars* make a word bold. Functions get what they need to know. */
+/* The text of the views of real nodes, live and recorded, and of the node panel. *Stars* make a word bold. */
 
 const listed = names => names.length < 2 ? `${names[0] ?? ''}` : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-const nodes = ids => `node${ids.length > 1 ? 's' : ''} ${listed(ids)}`;
 const upper = text => text[0].toUpperCase() + text.slice(1);
+const counted = (count, one, many = `${one}s`) => `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
 const span = micros => micros < 1e6 ? `${Math.round(micros / 1e3)} ms`
-  : micros < 6e7 ? `${(micros / 1e6).toFixed(1)} s` : `${Math.floor(micros / 6e7)} min ${Math.round(micros % 6e7 / 1e6)} s`;
+  : micros < 6e7 ? `${(micros / 1e6).toFixed(1)} s` : `${Math.floor(micros / 6e7)} min ${Math.floor(micros % 6e7 / 1e6)} s`;
 const shown = value => `“${String(value).slice(0, 40)}”`;
-const again = 'Record it again, or open another one.';
+const again = 'Record the run again, or open another file.';
+
+/**
+ * Returns the sentences about one cluster. The lab uses the paper's terms; operators get etcd's terms and member names.
+ *
+ * @param nameOf returns the name of a node
+ */
+export function clusterTexts(isLab, nameOf) {
+  const [noun, voter, majority] = isLab ? ['node', 'node', 'majority'] : ['member', 'voting member', 'quorum'];
+  const node = id => `${noun} ${nameOf(id)}`;
+  const Node = id => upper(node(id));
+  const nodes = ids => `${noun}${ids.length > 1 ? 's' : ''} ${listed(ids.map(nameOf))}`;
+  const are = ids => `${upper(nodes(ids))} ${ids.length > 1 ? 'are' : 'is'}`;
+  const leads = leader => `${Node(leader.id)} is the leader of term ${leader.term}.`;
+  const quorum = (needed, all) => `A ${majority} is ${needed} of ${counted(all, voter)}.`;
+  return {
+    members: `${upper(noun)}s`,
+    column: noun,
+    logs: isLab ? 'Every node’s log' : 'Raft log of each member',
+    title: Node,
+    whyOf: id => `reported by ${node(id)}`,
+    verdicts: {
+      unheard: () => [`No ${noun} is running`, `Each ${noun} appears here as soon as it responds.`],
+      electing: (micros, needed, all) => ['No leader', `Writes ${micros === undefined ? 'are unavailable' : `have been unavailable for ${span(micros)}`}. ${
+        quorum(needed, all)} An election succeeds only if that many can communicate.`],
+      down: (running, needed, all) => [`No ${majority}`, `Writes are unavailable with only ${counted(running, voter)} up. ${quorum(needed, all)}`],
+      partitioned: (needed, all) => [`No ${majority}`, `Writes are unavailable: the network partition leaves no ${majority} connected. ${quorum(needed, all)}`],
+      alone: (leader, reached, needed, all) => [`The leader has no ${majority}`,
+        `${Node(leader.id)} cannot commit writes: it reaches ${counted(reached, voter)}, including itself. ${quorum(needed, all)}`],
+      unobserved: (ids, leader) => [`${are(ids)} not observed`,
+        `${leader ? leads(leader) : 'No leader is known.'}${isLab ? '' : ' Add all members to --endpoints to see their state.'}`],
+      missing: (ids, leader, spare) => [`${are(ids)} unavailable`, `${leads(leader)} Writes continue, ${
+        spare ? `and the cluster can tolerate ${counted(spare, 'more failure')}` : `but one more failure would leave no ${majority}`}.`],
+      late: (id, behind, leader) => [`${Node(id)} is behind`, `It lacks ${behind} of ${leader.last} log entries. ${leads(leader)}`],
+      stray: (id, leader) => [`${Node(id)} is not following the leader`, leads(leader)],
+      well: (leader, voters, learners) => [`All ${noun}s are up`,
+        `${leads(leader)} The cluster has ${counted(voters, voter)}${learners ? ` and ${counted(learners, 'learner')}` : ''}.`],
+    },
+    outages: {
+      first: () => 'first election',
+      stopped: id => `${node(id)} stopped`,
+      silent: id => `${node(id)} stopped responding`,
+      paused: id => `${node(id)} was frozen`,
+      steppedDown: id => `${node(id)} stepped down`,
+    },
+    happened: {
+      started: id => `*${Node(id)}* has started.`,
+      restarted: id => `*${Node(id)}* has restarted with the log on its disk.`,
+      killed: id => `*${Node(id)}* has crashed.`,
+      interrupted: id => `*${Node(id)}* has shut down.`,
+      silent: id => `*${Node(id)}* is not responding.`,
+      paused: id => `*${Node(id)}* is frozen: it neither sends nor receives messages.`,
+      resumed: id => `*${Node(id)}* is running again.`,
+      'pre-candidate': id => `*${Node(id)}* has not heard from a leader and starts a PreVote round.`,
+      candidate: (id, term) => `*${Node(id)}* is a candidate in term ${term} and requests votes.`,
+      leader: (id, term) => `*${Node(id)}* is elected leader of term ${term}.`,
+      follows: (id, leader, term) => `*${Node(id)}* follows ${node(leader)} in term ${term}.`,
+      committed: index => `Entry ${index} is stored on a ${majority} and is *committed*.`,
+      restored: (id, index) => `*${Node(id)}* has installed a snapshot up to entry ${index}.`,
+      cut: () => 'A network partition drops the messages on the marked links.',
+      mended: () => 'A link is restored.',
+      learner: id => `*${Node(id)}* is a learner: it replicates the log but does not vote.`,
+      voter: id => `*${Node(id)}* is now a voting member.`,
+      removed: id => `*${Node(id)}* was removed from the cluster.`,
+      dropped: (id, count) => `${counted(count, 'event')} of *${node(id)}* could not be recorded here.`,
+      continued: () => 'The recording continues here after a pause.',
+    },
+  };
+}
 
 export const liveTexts = {
   span,
   sources: { simulated: 'Simulated', live: 'Live', recorded: 'Recorded' },
   mottos: {
-    simulated: 'The code that runs in production, running here, slowly.',
-    live: 'What these processes do, while they do it.',
-    recorded: 'What real processes did, from their own events.',
+    simulated: 'Balsa’s Raft implementation, running in your browser in slow motion.',
+    live: 'A real cluster, as it runs.',
+    recorded: 'A recording of a real cluster.',
   },
 
-  roles: { paused: 'frozen' },
-  tones: { good: 'Healthy', warn: 'Degraded', bad: 'Down', none: 'Nothing to show yet' },
-  verdicts: {
-    unheard: {
-      title: () => 'No node has answered yet',
-      text: all => `Perhaps they are still starting. As soon as one of the ${all} says something, it stands here.`,
-    },
-    down: {
-      title: () => 'Nobody can write',
-      text: (micros, running, all, majority) => `${micros === undefined ? 'There is no leader.' : `No leader for ${span(micros)}.`} ${
-        running} of ${all} nodes run, ${running >= majority ? 'so they will elect one.' : `and ${majority} are needed.`}`,
-    },
-    alone: {
-      title: () => 'Nobody can write',
-      text: (leader, reached, all, majority) =>
-        `Node ${leader.id} leads, but a majority is ${majority} of ${all} nodes, and it reaches ${reached > 1 ? reached - 1 : 'no'} other.`,
-    },
-    atTheLimit: {
-      title: () => 'One more would be too many',
-      text: (missing, leader, majority, all) =>
-        `Node ${leader.id} leads and writes go on without ${nodes(missing)}. A majority is ${majority} of ${all}.`,
-    },
-    missing: {
-      title: missing => `${upper(nodes(missing))} ${missing.length > 1 ? 'are' : 'is'} missing`,
-      text: (missing, leader, spare) => `Node ${leader.id} leads and writes go on. ${spare} more may fail.`,
-    },
-    late: {
-      title: id => `Node ${id} is catching up`,
-      text: (id, behind, leader) => `It lacks ${behind} of ${leader.last} entries. Node ${leader.id} leads term ${leader.term}.`,
-    },
-    stray: {
-      title: id => `Node ${id} hears no leader`,
-      text: (id, leader) => `Node ${leader.id} leads term ${leader.term} and writes go on, but node ${id} does not follow it.`,
-    },
-    well: {
-      title: () => 'All is well',
-      text: (leader, all) => `Node ${leader.id} leads term ${leader.term}, and all ${all} nodes follow.`,
-    },
-  },
+  roles: { paused: 'frozen', unobserved: 'unknown', silent: 'unreachable' },
+  tones: { good: 'Healthy', warn: 'Degraded', bad: 'Unavailable', unknown: 'Partly unknown', none: 'Nothing to show yet' },
+  happened: {},
 
-  happened: {
-    interrupted: id => `*Node ${id}* was stopped.`,
-    silent: id => `*Node ${id}* does not answer.`,
-    paused: id => `*Node ${id}* is frozen: it neither hears nor says anything.`,
-    resumed: id => `*Node ${id}* goes on, and knows nothing of the time between.`,
-    lostLines: (id, count) => `${count.toLocaleString('en')} lines of *node ${id}* were lost here.`,
-  },
+  unseenEntry: 'content not observed',
+  unseenEntryMark: '?',
+  unknownLog: 'log not observed',
+  internalEntries: count => `${counted(count, 'internal entry', 'internal entries')}, such as lease ticks and session renewals`,
+  entry: (index, { term, text }, isCommitted) => `Entry ${index}, term ${term}, ${isCommitted ? '' : 'not known to be '}committed: ${
+    text || '(no-op or membership change)'}`,
+  internal: 'internal',
+  deleted: 'deleted',
 
-  unseenEntry: 'an entry of which nothing was heard',
-  unseenEntryMark: '·',
-
-  explainCommand: address => `balsa explain --endpoints ${address}`,
-  why: 'Why',
-  whyOf: id => `as node ${id} explains it`,
-  withoutLeader: 'Without a leader',
-  inAll: (micros, count, drawn) => count > drawn ? `${span(micros)} in all, the ${drawn} longest` : `${span(micros)} in all`,
-  never: 'never yet',
-  outages: {
-    first: () => 'first election',
-    stopped: id => `node ${id} stopped`,
-    silent: id => `node ${id} fell silent`,
-    paused: id => `node ${id} was frozen`,
-    steppedDown: id => `node ${id} no longer heard a majority`,
-  },
+  why: 'Diagnosis',
+  withoutLeader: 'Time without a leader',
+  inAll: (micros, count, drawn) => count > drawn ? `${span(micros)}; longest ${drawn} shown` : `${span(micros)} in total`,
+  never: 'none observed',
   at: micros => `at ${(micros / 1e6).toFixed(1)} s`,
 
-  members: 'Nodes',
   memberIs: {
-    stopped: 'stopped', silent: 'does not answer', paused: 'frozen', leader: 'leads', follower: 'follows', waits: 'hears no leader',
-    'pre-candidate': 'asks whether it would win', candidate: 'wants votes',
+    stopped: 'stopped', silent: 'unreachable', paused: 'frozen', unobserved: 'state unknown', leader: 'leader', follower: 'follower',
+    learner: 'learner', waits: 'follower without a leader', 'pre-candidate': 'pre-candidate', candidate: 'candidate',
   },
+  member: ({ name, term }, role) => `Member ${name}, ${role}, term ${term}`,
   behind: count => `${count} entries behind`,
-  heard: millis => `heard a leader ${span(millis * 1e3)} ago`,
-  slowestSync: micros => `slowest sync ${(micros / 1e3).toFixed(1)} ms`,
-  diskFull: 'its disk is full',
-  inferred: 'as the others say',
+  heard: millis => `last heard from a leader ${span(millis * 1e3)} ago`,
+  slowestSync: micros => `slowest disk sync ${(micros / 1e3).toFixed(1)} ms`,
+  diskFull: 'disk full',
+  inferred: 'as reported by its peers',
+
+  panel: {
+    title: id => `Node ${id}`,
+    stopped: 'stopped; its disk is intact',
+    log: 'Client commands in the log',
+    noCommands: 'none',
+    earlierEntries: '…',
+    entry: (index, term, command) => `${index}  term ${term}  ${command}`,
+    persistent: 'Persistent state',
+    vote: (term, vote) => `currentTerm = ${term}, votedFor = ${vote ? `node ${vote}` : 'none'}`,
+    stateMachine: 'State machine',
+    noValues: 'empty',
+    files: 'Files',
+    unknownFiles: 'not observed at this time',
+    emptyFile: '(empty file)',
+    fileErrors: { missing: '(no such file)', unreadable: '(cannot be read)', unknown: '(content not observed)' },
+    status: 'Status',
+    lastStatus: 'Last known status',
+    noStatus: 'unknown',
+    statusOf: ({ term, commit, last }) => [`Raft term: ${term}`, `Commit index: ${commit}`, `Last log index: ${last}`],
+  },
 
   noLive: {
-    title: 'No cluster yet',
-    text: 'A browser may listen only to the program it got this page from. So let Balsa open the page:',
+    title: 'No cluster is connected',
+    text: 'This page can show a cluster only if Balsa serves it. Run one of these commands:',
     ways: [
-      ['./balsa lab --page', 'starts three nodes on this machine, which you may crash.'],
-      ['./balsa page --endpoints HOST:PORT', 'shows a cluster that runs already, and changes nothing in it.'],
+      ['./balsa lab --page', 'starts three nodes on this machine, with buttons to crash and restart them.'],
+      ['./balsa page balsa-lab', 'shows the nodes that you started by hand or in tmux.'],
+      ['./balsa page --endpoints HOST:PORT', 'shows any running cluster, read-only.'],
     ],
   },
   noRecording: {
-    title: 'No recording yet',
-    text: 'Each run of the lab leaves one in its folder, *run.ndjson*. Drop it here, or choose it:',
+    title: 'No recording is open',
+    text: 'Every run of the lab writes *run.ndjson* to its directory. Drop that file here, or choose it:',
     choose: 'Choose a recording',
-    ways: [['./balsa lab --auto', 'makes one in two minutes.'], ['./balsa page balsa-lab/run.ndjson', 'opens it from a terminal.']],
+    ways: [['./balsa lab --auto', 'records a run in about two minutes.'], ['./balsa page balsa-lab/run.ndjson', 'opens it from a terminal.']],
   },
 
   badRecording: {
     empty: () => `This file is empty. ${again}`,
-    noRecording: () => `This file is no recording: its first line does not say so. ${again}`,
-    otherSchema: (schema, known) => `This recording has schema ${shown(schema)}, and this page reads ${known}. Open it with the Balsa that made it.`,
-    noMembers: most => `This recording does not name its nodes, 1 to ${most} of them. ${again}`,
-    noJson: line => `Line ${line} of this recording is no JSON object. ${again}`,
+    noRecording: () => `This file is not a recording: it has no recording header. ${again}`,
+    otherSchema: (schema, known) => `This recording has schema ${shown(schema)}, but this page reads schema ${known}. Open it with the version of Balsa that wrote it.`,
+    noMembers: max => `This recording does not list 1 to ${max} nodes. ${again}`,
+    noJson: line => `Line ${line} of this recording is not a JSON object. ${again}`,
     missing: (line, name) => `Line ${line} of this recording has no ${shown(name)}. ${again}`,
-    wrong: (line, name, value) => `Line ${line} of this recording cannot be read: ${shown(name)} is ${shown(value)}. ${again}`,
-    tooLarge: bytes => `This recording is larger than ${bytes / 2 ** 20} MiB. Record a shorter time.`,
-    tooManyLines: lines => `This recording has more than ${lines.toLocaleString('en')} lines. Record a shorter time.`,
+    wrong: (line, name, value) => `Line ${line} of this recording is invalid: ${shown(name)} is ${shown(value)}. ${again}`,
+    tooLarge: bytes => `This recording is larger than ${bytes / 2 ** 20} MiB. Record a shorter run.`,
+    tooManyLines: lines => `This recording has more than ${lines.toLocaleString('en')} lines. Record a shorter run.`,
     longLine: (line, bytes) => `Line ${line} of this recording is longer than ${bytes} bytes. ${again}`,
   },
 
   faster: times => `${times} times faster`,
-  toNow: 'To now',
-  ended: 'Balsa does not answer any more. What it told stays here; to go on, start it again and open its new address.',
+  toNow: 'Go live',
+  ended: 'The connection to Balsa was lost, so this page no longer updates. Run the command again and open the address that it prints.',
   behindNow: micros => `live, ${(micros / 1e6).toFixed(1)} s behind`,
   interrupt: id => `Stop node ${id}`,
   pause: id => `Freeze node ${id}`,
-  resume: id => `Let node ${id} go on`,
+  resume: id => `Resume node ${id}`,
 };

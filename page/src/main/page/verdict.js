@@ -1,43 +1,49 @@
-/* The state of a cluster, in words that help an operator with an alarm. It says nothing that the members have not told. */
-import { isCut, leaderOf, majorityOf, membersOf } from './model.js';
-import { liveTexts } from './texts-live.js';
+/* Summarizes the health of a real cluster. It claims only what the observed events support. */
+import { isCut, leaderOf, majorityOf, membersOf, placeOf } from './model.js';
 
-/** A member that lacks fewer entries is only as far behind as the way there takes. */
+/** A smaller lag is just the entries that are in flight. */
 const BEHIND_MIN = 8;
 
 export const runs = member => member.running && !member.paused;
 
-/** How many entries a member lacks that its leader has, if they are more than a few. */
+/** Returns how many of the leader's entries a member lacks, or 0 if it lacks only a few. */
 export function behindOf(member, leader) {
-  const behind = leader ? leader.last - member.last : 0;
+  const behind = leader && !member.isLogUnknown ? leader.last - member.last : 0;
   return behind < BEHIND_MIN ? 0 : behind;
 }
 
 /**
- * @param outage the time without a leader that is going on, if it is known since when
- * @returns how bad it is (`good`, `warn`, `bad` or `none`), a title and a sentence
+ * @param outage the current period without a leader, if its start is known
+ * @param verdicts the sentences for this cluster
+ * @returns the severity (`good`, `warn`, `bad`, `unknown` or `none`), a title and a text
  */
-export function verdictOf(state, outage) {
-  const { verdicts } = liveTexts;
+export function verdictOf(state, outage, { verdicts }) {
+  const verdict = (tone, key, ...facts) => {
+    const [title, text] = verdicts[key](...facts);
+    return { tone, title, text };
+  };
   const members = membersOf(state);
-  const running = members.filter(runs);
-  const missing = members.filter(member => !runs(member));
-  const majority = majorityOf(members.length);
-  const leader = leaderOf({ members: running });
-  const say = (tone, key, ...facts) => ({ tone, key, title: verdicts[key].title(...facts), text: verdicts[key].text(...facts) });
-  if (members.every(({ running: isUp, term }) => !isUp && !term)) return say('none', 'unheard', members.length);
+  const voters = members.filter(member => placeOf(state, member.id) === 'votes');
+  const needed = majorityOf(voters.length);
+  const unobserved = members.filter(member => member.isUnobserved).map(member => member.id);
+  const mayRun = member => runs(member) || member.isUnobserved;
+  const reachedBy = ({ id }) => voters.filter(voter => mayRun(voter) && !isCut(state, id, voter.id)).length;
+  const leader = leaderOf({ members: members.filter(runs) });
+  if (members.every(member => !member.running && !member.term)) return verdict('none', 'unheard');
   if (!leader) {
-    return say('bad', 'down', outage && state.micros - outage.from, running.length, members.length, majority);
+    const up = voters.filter(mayRun);
+    if (up.length < needed) return verdict('bad', 'down', up.length, needed, voters.length);
+    if (up.every(voter => reachedBy(voter) < needed)) return verdict('bad', 'partitioned', needed, voters.length);
+    if (unobserved.length) return verdict('bad', 'unobserved', unobserved);
+    return verdict('bad', 'electing', outage && state.micros - outage.from, needed, voters.length);
   }
-  const reached = running.filter(member => !isCut(state, leader.id, member.id));
-  if (reached.length < majority) return say('bad', 'alone', leader, reached.length, members.length, majority);
-  const names = missing.map(member => member.id);
-  if (running.length <= majority && missing.length) return say('warn', 'atTheLimit', names, leader, majority, members.length);
-  if (missing.length) return say('warn', 'missing', names, leader, running.length - majority);
-  const late = members.filter(member => behindOf(member, leader))
-    .sort((one, other) => behindOf(other, leader) - behindOf(one, leader))[0];
-  if (late) return say('warn', 'late', late.id, behindOf(late, leader), leader);
+  if (reachedBy(leader) < needed) return verdict('bad', 'alone', leader, reachedBy(leader), needed, voters.length);
+  if (unobserved.length) return verdict('unknown', 'unobserved', unobserved, leader);
+  const missing = members.filter(member => !runs(member) || isCut(state, leader.id, member.id)).map(member => member.id);
+  if (missing.length) return verdict('warn', 'missing', missing, leader, reachedBy(leader) - needed);
+  const late = members.filter(member => behindOf(member, leader)).sort((one, other) => one.last - other.last)[0];
+  if (late) return verdict('warn', 'late', late.id, behindOf(late, leader), leader);
   const stray = members.find(member => member !== leader && member.leader !== leader.id);
-  if (stray) return say('warn', 'stray', stray.id, leader);
-  return say('good', 'well', leader, members.length);
+  if (stray) return verdict('warn', 'stray', stray.id, leader);
+  return verdict('good', 'well', leader, voters.length, members.length - voters.length);
 }

@@ -1,6 +1,6 @@
 /* Takes the story's place when the lines come from real members: their state, the reasons, and the times without a leader. */
 import { byId, html, rich } from './dom.js';
-import { leaderOf, membersOf } from './model.js';
+import { absenceOf, leaderOf, membersOf, placeOf } from './model.js';
 import { liveTexts } from './texts-live.js';
 import { behindOf, runs, verdictOf } from './verdict.js';
 
@@ -34,13 +34,13 @@ export class Watch {
       this.#drawEmpty();
       return;
     }
-    const outage = outages.at(now);
-    const verdict = verdictOf(state, outage);
+    this.run = playback.run;
+    const verdict = verdictOf(state, outages.at(now), this.run.texts);
     const all = outages.allUntil(playback.run.end);
     const drawn = longestOf(all, OUTAGES_DRAWN_MAX).map(each => ({
       ...each, isHere: now >= each.from - BEFORE_MICROS && now <= each.to + AFTER_MICROS,
     }));
-    const members = membersOf(state).map(member => this.#factsOf(member, leaderOf(state)));
+    const members = membersOf(state).map(member => this.#factsOf(member, leaderOf(state), placeOf(state, member.id) !== 'votes'));
     const why = verdict.tone === 'good' ? undefined : this.#whyOf(state);
     const is = JSON.stringify([verdict, drawn.map(each => ({ ...each, to: Math.floor(each.to / 1e5) })), members, why]);
     if (is === this.drawn && byId('story').querySelector('.verdict')) return;
@@ -58,14 +58,14 @@ export class Watch {
 
   /** The leader knows the members that hold it up; without a leader each says what it lacks. */
   #whyOf(state) {
-    const member = leaderOf(state) ?? membersOf(state).find(each => runs(each) && each.explained.length);
+    const member = [leaderOf(state), ...membersOf(state)].find(each => each && runs(each) && each.explained.length);
     return member?.explained.length ? { id: member.id, lines: member.explained } : undefined;
   }
 
   #drawWhy(why) {
     if (!why) return [];
     return [
-      html('h3', {}, html('b', {}, liveTexts.why), html('span', {}, liveTexts.whyOf(why.id))),
+      html('h3', {}, html('b', {}, liveTexts.why), html('span', {}, this.run.texts.whyOf(why.id))),
       html('ul', { class: 'why-lines' }, ...why.lines.map(line => html('li', {}, line))),
     ];
   }
@@ -77,34 +77,35 @@ export class Watch {
         html('span', {}, drawn.length ? inAll(all.reduce((sum, each) => sum + lengthOf(each), 0), all.length, drawn.length) : never)),
       html('ul', { class: 'outages' }, ...drawn.map(({ from, to, why: [key, ...facts], isHere }) => html('li', {}, html('button', {
         class: isHere ? 'here' : '', onclick: () => this.goesTo(Math.max(0, from - BEFORE_MICROS)),
-      }, html('b', {}, liveTexts.span(to - from)), html('span', {}, liveTexts.outages[key](...facts)), html('i', {}, liveTexts.at(from)))))),
+      }, html('b', {}, liveTexts.span(to - from)), html('span', {}, this.run.texts.outages[key](...facts)), html('i', {}, liveTexts.at(from)))))),
     ];
   }
 
-  #factsOf(member, leader) {
-    const { id, running, paused, role, facts } = member;
+  #factsOf(member, leader, isLearner) {
+    const { id, role, facts } = member;
     const behind = runs(member) ? behindOf(member, leader) : 0;
     const waits = runs(member) && role === 'follower' && !member.leader;
-    const look = !running ? facts.isSilent ? 'silent' : 'stopped' : paused ? 'paused' : waits ? 'waits' : role;
+    const look = absenceOf(member) ?? (isLearner ? 'learner' : waits ? 'waits' : role);
     const sayings = [
+      isLearner && look !== 'learner' && liveTexts.memberIs.learner,
       behind && liveTexts.behind(behind),
       facts.heardMillis > SILENT_MILLIS && liveTexts.heard(facts.heardMillis),
       member.slowest.took > SLOW_SYNC_MICROS && liveTexts.slowestSync(member.slowest.took),
       facts.isDiskFull && liveTexts.diskFull,
     ].filter(saying => saying);
-    const isOrdinary = !sayings.length && (look === 'leader' || look === 'follower');
+    const isOrdinary = !sayings.length && ['leader', 'follower', 'learner'].includes(look);
     if (member.isInferred) sayings.push(liveTexts.inferred);
-    return { id, look, sayings, isOrdinary };
+    return { id, name: this.run.nameOf(id), look, sayings, isOrdinary };
   }
 
   /** Members in trouble come first. */
   #drawMembers(members) {
     const inOrder = [...members].sort((one, other) => one.isOrdinary - other.isOrdinary);
     return [
-      html('h3', {}, html('b', {}, liveTexts.members)),
-      html('ul', { class: 'members' }, ...inOrder.map(({ id, look, sayings, isOrdinary }) => html('li', {}, html('button', {
+      html('h3', {}, html('b', {}, this.run.texts.members)),
+      html('ul', { class: 'members' }, ...inOrder.map(({ id, name, look, sayings, isOrdinary }) => html('li', {}, html('button', {
         class: isOrdinary ? 'ordinary' : '', onclick: () => this.chooses(id),
-      }, html('b', {}, `${id}`), html('span', {}, [liveTexts.memberIs[look], ...sayings].join(', ')))))),
+      }, html('b', {}, name), html('span', {}, [liveTexts.memberIs[look], ...sayings].join(', ')))))),
     ];
   }
 

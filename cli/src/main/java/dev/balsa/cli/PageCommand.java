@@ -1,9 +1,12 @@
 package dev.balsa.cli;
 
 import dev.balsa.cli.client.Endpoints;
+import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.BuiltPage;
 import dev.balsa.lab.page.ClusterEvents;
 import dev.balsa.lab.page.ClusterSearch;
+import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.ObservedMember;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
@@ -33,14 +36,16 @@ import picocli.CommandLine.Spec;
       "Opens a page on which the real protocol runs, slowly: five simulated nodes to crash, cut off"
           + " and ask.",
       "That needs no cluster and no network. The first time, making the page takes some 15 s.",
-      "With a recording it replays real nodes. With --endpoints, and only then, it asks a cluster"
-          + " and shows it live. To show their messages, start the members with"
+      "With a lab's directory it shows the nodes that run there and their files, and with a"
+          + " recording it replays a run. With --endpoints it shows a running cluster. None of"
+          + " these changes anything. To see a cluster's messages, start its members with"
           + " --enable-events (balsa node) or --balsa-enable-events (balsa etcd)."
     },
     footer = {
       "",
       "Examples:",
       "  balsa page                        # opens it in the browser; Ctrl-C ends it",
+      "  balsa page balsa-lab              # nodes started by hand or in tmux",
       "  balsa page balsa-lab/run.ndjson   # a recorded run of the lab",
       "  balsa page --endpoints 10.0.0.1:2379,10.0.0.2:2379  # only look",
       "  balsa page --write balsa.html     # one file, to keep or hand out"
@@ -50,9 +55,9 @@ final class PageCommand implements Callable<Integer> {
 
   @Parameters(
       arity = "0..1",
-      paramLabel = "RECORDING",
-      description = "The recording; each run of the lab leaves a run.ndjson in its folder.")
-  private @Nullable Path recording;
+      paramLabel = "PATH",
+      description = "The directory of a lab, or a recording such as its run.ndjson.")
+  private @Nullable Path path;
 
   @Mixin private Endpoints endpoints;
 
@@ -86,8 +91,12 @@ final class PageCommand implements Callable<Integer> {
       try (ClusterEvents events = follow()) {
         serve(page(), new PageServer.Source.Live(events, null));
       }
+    } else if (file == null && path != null && Files.isDirectory(path)) {
+      try (Observation observation = observe(path)) {
+        serve(page(), new PageServer.Source.Live(observation.events(), null));
+      }
     } else if (file == null) {
-      PageServer.Source source = recording == null ? null : recorded(recording);
+      PageServer.Source source = path == null ? null : recorded(path);
       serve(page(), source);
     } else {
       Files.write(file, page());
@@ -115,35 +124,42 @@ final class PageCommand implements Callable<Integer> {
     }
   }
 
+  private static Observation observe(Path directory) throws IOException {
+    if (!Files.isDirectory(directory.resolve(Layout.HIDDEN))) {
+      throw new Failure(
+          ExitCode.USAGE,
+          directory + " is not the directory of a lab. Start a node first: balsa node --node 1");
+    }
+    return Observation.readOnly(FolderSettings.read(directory).layout(directory));
+  }
+
   private ClusterEvents follow() throws IOException {
     ClusterSearch found = ClusterSearch.among(endpoints.addresses(), endpoints::impatientClient);
     Map<String, String> clusters = new LinkedHashMap<>();
     found.clusters().forEach((port, cluster) -> clusters.put(Endpoints.text(port), cluster));
     Endpoints.refuseDifferentClusters(clusters);
     String silent = String.join("\n", found.silent().values());
-    if (found.voters().isEmpty()) {
+    if (found.members().isEmpty()) {
       throw new Failure(ExitCode.UNAVAILABLE, "No member answers:\n" + silent);
     }
     PrintWriter out = spec.commandLine().getOut();
     if (!silent.isEmpty()) {
       out.println(silent + "\nMembers that answer later are shown from then on.");
     }
-    for (ObservedMember member : found.voters()) {
+    for (ObservedMember member : found.members()) {
       if (member.client() == null) {
         out.println(
             "Member "
-                + member.id()
+                + member.name()
                 + " at "
                 + member.address()
-                + " is shown as the others see it.");
+                + " is not among the endpoints and is shown as the leader reports it.");
       }
     }
     out.println(
         "Messages appear only for members on this machine that run with"
             + " --enable-events (balsa node) or --balsa-enable-events (balsa etcd).");
-    ClusterEvents events =
-        ClusterEvents.follow(
-            Recording.head(null, found.voters()), found.voters(), kept, endpoints::impatientClient);
+    ClusterEvents events = ClusterEvents.follow(found.members(), kept, endpoints::impatientClient);
     String cluster = found.clusters().values().iterator().next();
     found.silent().keySet().forEach(port -> events.await(port, cluster));
     return events;

@@ -4,8 +4,10 @@ import dev.balsa.lab.guide.GuidedRun;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.BuiltPage;
+import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.screen.Terminal;
 import dev.balsa.lab.screen.Watch;
 import dev.balsa.lab.script.AutoRun;
@@ -90,8 +92,12 @@ public final class LabCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, InterruptedException {
     if (page) {
+      Layout layout = options.settings(null).layout(options.chosenFolder());
+      if (!new ProcessRegistry(layout.folder()).alive().isEmpty()) {
+        return showRunning(layout);
+      }
       return act(
           options.plan(PAUSE_PERSON, false), options.settings(null).size(), true, this::show);
     }
@@ -103,6 +109,22 @@ public final class LabCommand implements Callable<Integer> {
           (plan, report) -> new AutoRun(plan, report).run());
     }
     return act(options.plan(PAUSE_PERSON, false), SIZE, false, GuidedRun::run);
+  }
+
+  /** Shows nodes that another process started, so the page cannot control them. */
+  private int showRunning(Layout layout) throws IOException, InterruptedException {
+    byte[] built = BuiltPage.read(ProcessBuilder.Redirect.INHERIT);
+    try (Observation observation = Observation.readOnly(layout);
+        PageServer server =
+            new PageServer(built, 0, new PageServer.Source.Live(observation.events(), null))) {
+      System.out.println("Nodes are already running. Start and stop them in their own terminals.");
+      System.out.println("The page is at " + server.address() + " until you press Ctrl-C.");
+      if (!noBrowser) {
+        BuiltPage.open(server.address());
+      }
+      new CountDownLatch(1).await();
+    }
+    return ExitCode.DONE.number();
   }
 
   private boolean show(RunPlan plan, Report report)

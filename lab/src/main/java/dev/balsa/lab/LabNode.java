@@ -8,6 +8,7 @@ import dev.balsa.lab.mirror.CommandText;
 import dev.balsa.lab.mirror.ConsoleWording;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.page.StandbyRecorder;
 import dev.balsa.lab.process.PortOwner;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
@@ -142,7 +143,7 @@ public final class LabNode implements AutoCloseable {
     // Closed from the last to the first: nothing is answered unseen, and nothing is said of leaders
     // while the member stops.
     open.add(mirrors);
-    EventHub events = new EventHub(node, CommandText::json);
+    EventHub events = new EventHub(node, CommandText::summary);
     Cluster cluster = arguments.rejoin ? layout.cluster().rejoining() : layout.cluster();
     MemberProcess process =
         MemberProcess.start(
@@ -179,6 +180,9 @@ public final class LabNode implements AutoCloseable {
     termination = member.terminated();
     if (arguments.supervised) {
       Thread.ofPlatform().name("supervision").daemon().start(this::obey);
+    } else {
+      // Closed last, so that the recording has the final content of this node's files.
+      open.addFirst(new StandbyRecorder(layout, node, assignment.variable()));
     }
   }
 

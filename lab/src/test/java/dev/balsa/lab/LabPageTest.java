@@ -58,7 +58,7 @@ class LabPageTest {
     try (ProcessCluster cluster =
             ProcessCluster.prepare(layout, LabNodeTest.launch(), List.of("--no-demo"));
         NodeClient first = new NodeClient(1, layout.client(1), Await.TIMEOUT.toMillis());
-        Observation seen = new Observation(cluster, "V", recording);
+        Observation seen = Observation.ofChildren(cluster, "V");
         PageServer server =
             new PageServer(
                 new byte[0],
@@ -79,6 +79,8 @@ class LabPageTest {
       awaitLine(recording, "\"persist\"", "soup");
       assertThat(ask("{\"what\":\"cut\",\"one\":1,\"two\":2}")).isEmpty();
       awaitLine(recording, "\"cut\"", "\"from\":1");
+      awaitLine(recording, "\"explained\"", "\"node\":1", "reaches 1 of 2 voters");
+      awaitLine(recording, "\"explained\"", "\"node\":2", "reaches 1 of 2 voters");
       assertThat(ask("{\"what\":\"heal\"},{\"what\":\"pause\",\"one\":2}")).isEmpty();
       awaitLine(recording, "\"mended\"");
       awaitLine(recording, "\"paused\"", "\"node\":2");

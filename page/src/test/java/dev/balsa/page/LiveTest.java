@@ -129,28 +129,28 @@ final class LiveTest {
   @Test
   void itShowsThePresentAndSaysHowFarBehindItIs() throws InterruptedException {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
-    untilShown("All is well");
+    untilShown("All nodes are up");
     untilShown("s behind");
     lines.add(
         """
         {"kind":"stopped","node":1,"nanos":3100000000,"why":"killed"}
         {"kind":"now","nanos":4000000000,"lag":300000000}
         """);
-    untilShown("Nobody can write");
+    untilShown("Writes have been unavailable");
     assertThat(chromium.value("balsa.playback.follows")).isEqualTo("true");
   }
 
   @Test
   void aLeaderThatReachesNoMajorityIsNoGoodNews() throws InterruptedException {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
-    untilShown("All is well");
+    untilShown("All nodes are up");
     lines.add(
         """
         {"kind":"cut","nanos":3100000000,"from":1,"to":2}
         {"kind":"stopped","node":3,"nanos":3100000000,"why":"killed"}
         {"kind":"now","nanos":4000000000,"lag":300000000}
         """);
-    untilShown("Node 1 leads, but a majority is 2 of 3 nodes, and it reaches no other.");
+    untilShown("Node 1 cannot commit writes: it reaches 1 node, including itself.");
   }
 
   /** What three idle nodes tell in a minute, with a write in each second. */
@@ -212,7 +212,7 @@ final class LiveTest {
   @Test
   void whoeverLooksAtThePastCanComeBackToThePresent() throws InterruptedException {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
-    untilShown("All is well");
+    untilShown("All nodes are up");
     chromium.value("balsa.playback.goTo(0)");
     assertThat(chromium.value("document.getElementById('write').inert")).isEqualTo("true");
     chromium.value("document.getElementById('present').click()");
@@ -242,8 +242,8 @@ final class LiveTest {
   void whenTheStreamEndsThePageSaysSoAndKeepsWhatItKnows() throws InterruptedException {
     untilShown("Crash node 1");
     lines.add("");
-    untilShown("Balsa does not answer any more");
-    untilShown("Node 1 leads term 4");
+    untilShown("The connection to Balsa was lost");
+    untilShown("Node 1 is the leader of term 4");
     chromium.value("new Promise(requestAnimationFrame)");
     assertThat(chromium.value("document.getElementById('write').inert")).isEqualTo("true");
   }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.BrowserTest;
 import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,11 +68,11 @@ final class RecordedTest {
   @Test
   void aVerdictSaysHowTheClusterWasAtEachMoment() throws InterruptedException {
     show(RUN);
-    assertThat(storyAt(250)).contains("All is well", "Node 1 leads term 1");
-    assertThat(storyAt(1300))
-        .contains("Nobody can write", "No leader for 300 ms", "node 1 stopped");
-    assertThat(storyAt(1700)).contains("One more would be too many", "without node 1");
-    assertThat(text("motto")).isEqualTo("What real processes did, from their own events.");
+    assertThat(storyAt(250)).contains("All nodes are up", "Node 1 is the leader of term 1");
+    assertThat(storyAt(1300)).contains("No leader", "unavailable for 300 ms", "node 1 stopped");
+    assertThat(storyAt(1700))
+        .contains("Node 1 is unavailable", "one more failure would leave no majority");
+    assertThat(text("motto")).isEqualTo("A recording of a real cluster.");
     assertThat(chromium.value("document.querySelector('[aria-pressed=true]').textContent"))
         .isEqualTo("Recorded");
   }
@@ -79,7 +81,7 @@ final class RecordedTest {
   void oneClickGoesToATimeWithoutALeader() throws InterruptedException {
     show(RUN);
     assertThat(storyAt(1900))
-        .contains("800 ms in all", "200 msfirst election", "600 msnode 1 stopped");
+        .contains("800 ms in total", "200 msfirst election", "600 msnode 1 stopped");
     chromium.value("document.querySelectorAll('.outages button')[1].click()");
     assertThat(chromium.value("balsa.playback.playing")).isEqualTo("true");
     assertThat(Double.parseDouble(chromium.value("balsa.playback.now"))).isBetween(9e5, 1.2e6);
@@ -94,7 +96,7 @@ final class RecordedTest {
                 {"kind":"send","node":1,"nanos":5900000000,"message":"AppendEntries","from":1,"to":2,"term":1}\
                 """)
             + "{\"kind\":\"stopped\",\"node\":1,\"nanos\":7000000000,\"why\":\"silent\"}\n");
-    assertThat(storyAt(1900)).contains("900 ms in all", "700 msnode 1 fell silent");
+    assertThat(storyAt(1900)).contains("900 ms in total", "700 msnode 1 stopped responding");
   }
 
   @Test
@@ -108,22 +110,119 @@ final class RecordedTest {
             "commit":2,"durable":2,"last":2}
             {"kind":"stopped","node":3,"nanos":60000000000}
             """);
-    assertThat(storyAt(60_000)).contains("never yet");
+    assertThat(storyAt(60_000)).contains("none observed");
+  }
+
+  private static String rows() throws InterruptedException {
+    return chromium.value(
+        """
+        [...document.querySelectorAll('#logs tr')]
+          .map(row => [...row.cells].map(cell => cell.textContent.trim()).join('|')).join('\\n')
+        """);
   }
 
   @Test
-  void logsAndFilesAreThoseThatTheLinesTellAndTheRestIsMarkedAsUnknown()
-      throws InterruptedException {
+  void whatWasNotObservedIsUnknownAndNotEmpty() throws InterruptedException {
     show(RUN);
-    chromium.value("balsa.playback.goTo(900000)");
-    assertThat(text("files"))
-        .contains("127.0.0.1_8000.log", "{\"term\": 1, \"command\": {\"lunch\": \"soup\"}}");
-    assertThat(chromium.value("document.querySelectorAll('#logs td.committed').length"))
-        .isEqualTo("2");
-    chromium.value("balsa.playback.goTo(2000000)");
-    assertThat(chromium.value("document.querySelectorAll('#logs td.unknown').length"))
-        .isEqualTo("40");
+    storyAt(2000);
+    assertThat(text("files")).contains("not observed").doesNotContain("$ cat", "empty", "{}");
+    assertThat(rows()).contains("node|1|2|3–40", "3|?|?|?");
     assertThat(chromium.value("balsa.playback.lanes.gaps.length")).isEqualTo("1");
+
+    show(HEAD + state(2, "follower", 0));
+    assertThat(storyAt(0)).contains("Nodes 1 and 3 are not observed").doesNotContain("stopped");
+    assertThat(rows()).contains("1|log not observed");
+  }
+
+  private static String state(int node, String role, int last) {
+    return """
+    {"kind":"state","node":%d,"nanos":0,"running":true,"role":"%s","term":1,"leader":1,\
+    "commit":%3$d,"durable":%3$d,"last":%3$d}
+    """
+        .formatted(node, role, last);
+  }
+
+  @Test
+  void aFileWhoseBeginningWasMissedIsUnknown() throws InterruptedException {
+    show(
+        HEAD
+            + """
+            {"kind":"file","node":1,"nanos":0,"name":"a","keep":5,"text":"rest"}
+            {"kind":"file","node":1,"nanos":0,"name":"b","error":"missing"}
+            {"kind":"file","node":1,"nanos":0,"name":"c","keep":0,"text":"end","tailBytes":3}
+            """);
+    assertThat(text("files"))
+        .isEqualTo("$ cat a(content not observed)$ cat b(no such file)$ tail -c 3 cend");
+  }
+
+  @Test
+  void aSimulatedNodeHasNoFilesToShow() throws InterruptedException {
+    assertThat(text("files")).contains("currentTerm").doesNotContain("$");
+  }
+
+  @Test
+  void internalEntriesShareOneColumn() throws InterruptedException {
+    String ticks =
+        IntStream.rangeClosed(2, 100)
+            .mapToObj(index -> ",[" + index + ",1,\"(lease tick)\"]")
+            .collect(Collectors.joining());
+    show(
+        HEAD
+            + """
+            {"kind":"log","node":1,"nanos":0,"entries":[[1,1,"{\\"k\\": {\\"a\\": 1}}"]%s]}
+            """
+                .formatted(ticks)
+            + state(1, "leader", 100));
+    assertThat(rows()).contains("node|1|2–100", "|{\"a\":1} 1|internal 1");
+  }
+
+  @Test
+  void aPartitionedClusterIsNotExpectedToElectALeader() throws InterruptedException {
+    show(
+        HEAD
+            + state(1, "pre-candidate", 0)
+            + state(2, "pre-candidate", 0)
+            + """
+            {"kind":"stopped","node":3,"nanos":0}
+            {"kind":"cut","nanos":0,"from":1,"to":2}
+            """);
+    assertThat(storyAt(0)).contains("the network partition leaves no majority connected");
+  }
+
+  @Test
+  void aContinuedRecordingSkipsThePauseEvenAfterAReboot() throws InterruptedException {
+    show(
+        RUN
+            + """
+            {"kind":"continued","nanos":7}
+            {"kind":"stopped","node":1,"nanos":7,"why":"killed"}
+            {"kind":"stopped","node":2,"nanos":500000007,"why":"killed"}
+            """);
+    assertThat(chromium.value("balsa.playback.run.end")).isEqualTo("3500000");
+    storyAt(3100);
+    assertThat(text("sentence")).contains("continues here");
+  }
+
+  @Test
+  void anOperatorSeesNamesLearnersAndMembershipChanges() throws InterruptedException {
+    String a = "{\"id\":1,\"name\":\"infra1\",\"address\":\"a:1\"}";
+    String b = "{\"id\":2,\"name\":\"infra2\",\"address\":\"b:1\",\"learner\":%s}";
+    String change = "{\"kind\":\"members\",\"nanos\":%d000000,\"members\":[%s]}\n";
+    show(
+        "{\"kind\":\"recording\",\"schema\":1,\"members\":[%s]}\n".formatted(a)
+            + state(1, "leader", 0)
+            + change.formatted(1, a + "," + b.formatted(true))
+            + state(2, "follower", 0)
+            + change.formatted(2, a + "," + b.formatted(false))
+            + change.formatted(3, a));
+    assertThat(storyAt(1)).contains("infra1 is the leader", "1 voting member and 1 learner");
+    assertThat(text("ring")).contains("infra2");
+    assertThat(chromium.value("document.querySelector('main').innerText"))
+        .doesNotContainIgnoringCase("node")
+        .doesNotContain("$ cat", "undefined");
+    assertThat(storyAt(2)).contains("has 2 voting members.");
+    assertThat(storyAt(3)).doesNotContain("infra2");
+    assertThat(text("sentence")).isEqualTo("Member infra2 was removed from the cluster.");
   }
 
   @ParameterizedTest
@@ -161,10 +260,10 @@ final class RecordedTest {
       textBlock =
           """
           ''                                                                    | This file is empty
-          {"kind":"role"}                                                       | is no recording
+          {"kind":"role"}                                                       | is not a recording
           {"kind":"recording","schema":2}                                       | schema “2”
-          {"kind":"recording","schema":1,"members":[]}                          | does not name its nodes
-          HEAD no                                                               | Line 2 of this recording is no JSON
+          {"kind":"recording","schema":1,"members":[]}                          | does not list 1 to 9 nodes
+          HEAD no                                                               | Line 2 of this recording is not a JSON
           HEAD {"kind":"role","node":1,"term":1}                                | has no “role”
           HEAD {"kind":"role","node":1,"role":"__proto__","term":1}             | “role” is “__proto__”
           HEAD {"kind":"commit","node":1,"index":"<b>"}                         | “index” is “<b>”
@@ -179,8 +278,8 @@ final class RecordedTest {
   @Test
   void aRecordingAboveTheLimitsIsRefusedByName() throws InterruptedException {
     String head = "`" + HEAD.strip() + "\\n`";
-    chromium.value("balsa.sources.openText(" + head + " + ' '.repeat(1025))");
-    assertThat(text("notice")).contains("Line 2 of this recording is longer than 1024 bytes");
+    chromium.value("balsa.sources.openText(" + head + " + ' '.repeat(4097))");
+    assertThat(text("notice")).contains("Line 2 of this recording is longer than 4096 bytes");
     chromium.value("balsa.sources.openText(" + head + " + '\\n'.repeat(1000000))");
     assertThat(text("notice")).contains("more than 1,000,000 lines");
     chromium.value("balsa.sources.openText(' '.repeat(2 ** 26 + 1))");

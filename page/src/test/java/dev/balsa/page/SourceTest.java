@@ -45,7 +45,7 @@ final class SourceTest {
     chromium.value("balsa.sources.openText(`" + RUN + "`)");
     assertThat(inSight()).contains("Recorded", "4 times slower", "Play");
     chromium.value("balsa.playback.goTo(950000)");
-    assertThat(inSight()).contains("1,234 lines of node 2 were lost here.");
+    assertThat(inSight()).contains("1,234 events of member 2 could not be recorded here.");
 
     // The page asks its server. Here it has none, so the test answers once.
     chromium.value(
@@ -66,7 +66,7 @@ final class SourceTest {
         .contains("Live", "Pause")
         .anyMatch(text -> text.matches("live, \\d+\\.\\d s behind"));
     chromium.value("balsa.playback.goTo(500000)");
-    assertThat(inSight()).contains("Live", "4 times slower", "Play", "To now");
+    assertThat(inSight()).contains("Live", "4 times slower", "Play", "Go live");
   }
 
   @Test
@@ -88,7 +88,7 @@ final class SourceTest {
                 """))
         .isEqualTo("false,false,true");
     assertThat(chromium.value("document.querySelectorAll('.node')[2].ariaLabel"))
-        .endsWith("as the others say");
+        .endsWith("as reported by its peers");
   }
 
   /**

@@ -43,7 +43,7 @@ final class EtcdMember {
     TlsFlags.warnOfSharedAuthority(clients.security().values(), peers, EtcdLog::warn);
     MemberIdentity identity = MemberIdentity.of(flags, peers);
     Cluster cluster = identity.cluster(flags, peers).settings(limits);
-    EventHub events = new EventHub(identity.number(), CommandText::json);
+    EventHub events = new EventHub(identity.number(), CommandText::summary);
     MemberProcess process =
         clients.listenFirst((address, security) ->
             MemberProcess.start(cluster, identity.number(), events, address, settings, security));

@@ -88,7 +88,7 @@ public final class MemberRun {
     security.check(arguments.clientAddress(), "clients");
     // A witness knows no users, so it cannot tell who may see the keys in its log.
     EventHub events =
-        new EventHub(arguments.id, arguments.witness ? command -> "" : CommandText::json);
+        new EventHub(arguments.id, arguments.witness ? command -> "" : CommandText::summary);
     MemberProcess process = null;
     InetSocketAddress address = arguments.clientAddress();
     try {

@@ -3,10 +3,14 @@ package dev.balsa.lab.mirror;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
@@ -32,6 +36,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The form of a command of the key-value store in the readable files. Stateless.
@@ -67,17 +72,48 @@ public final class CommandText {
   }
 
   /**
-   * Whether a command asks for something, and does not only open, keep alive or close a session.
+   * Returns a command as {@link #json} does if it writes keys, and otherwise its kind in
+   * parentheses, such as {@code (lease tick)}.
    */
+  public static String summary(Bytes command) {
+    String json = json(command);
+    if (!json.equals("{}")) {
+      return json;
+    }
+    return switch (request(command)) {
+      case null -> "(session)";
+      case TickRequest _ -> "(lease tick)";
+      case LeaseGrantRequest _ -> "(lease grant)";
+      case LeaseRenewRequest _ -> "(lease renewal)";
+      case LeaseRevokeRequest _ -> "(lease revocation)";
+      case CompactionRequest _ -> "(compaction)";
+      case AuthRequest _ -> "(authentication)";
+      case ControlRequest _ -> "(maintenance)";
+      default -> "(read)";
+    };
+  }
+
+  /** Returns whether a client sent a command; members send session commands and lease ticks. */
   public static boolean isRequest(Bytes command) {
     try {
-      return switch (SessionCommand.decode(command)) {
-        case SessionCommand.Plain _, SessionCommand.Numbered _ -> true;
-        case SessionCommand.Open _, SessionCommand.Close _, SessionCommand.KeepAlive _ -> false;
-      };
+      Request request = request(command);
+      return request != null && !(request instanceof TickRequest);
     } catch (IllegalArgumentException foreign) {
       return true;
     }
+  }
+
+  /**
+   * Returns the store's request in a command, or null for a session command.
+   *
+   * @throws IllegalArgumentException if the command is for another state machine
+   */
+  private static @Nullable Request request(Bytes command) {
+    return switch (SessionCommand.decode(command)) {
+      case SessionCommand.Plain plain -> Commands.decode(plain.command()).request();
+      case SessionCommand.Numbered numbered -> Commands.decode(numbered.command()).request();
+      case SessionCommand.Open _, SessionCommand.Close _, SessionCommand.KeepAlive _ -> null;
+    };
   }
 
   /** Applies a command to the fields, with the result that it had in the store. */

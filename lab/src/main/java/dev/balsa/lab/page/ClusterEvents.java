@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,187 +23,248 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the members of a cluster: reads their events, and asks for their status once a second.
- * Changes nothing in the cluster. Keeps the latest lines for readers that come later, and may write
- * all of them to a file. Safe for use by many threads.
+ * Follows the members of a cluster: streams their events, and polls their status and the membership
+ * once per second. It changes nothing in the cluster. It keeps the latest lines for readers that
+ * connect later, and can record all lines in a file. Thread-safe.
  */
 public final class ClusterEvents implements AutoCloseable {
-  /** How many lines are kept for readers that come later. */
-  static final int LINES_KEPT_MAX = 200_000;
+  /** The number of lines that are kept for readers that connect later. */
+  static final int LINES_KEPT = 200_000;
 
   private static final long RELEASE_MILLIS = 50;
   private static final long RETRY_MILLIS = 200;
-  private static final long ASK_MILLIS = 1_000;
+  private static final long POLL_MILLIS = 1_000;
 
-  /** A member on a busy machine may answer late, but one that still sends events runs. */
+  /** A member on a busy machine may respond late, but it is running as long as it sends events. */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Function<InetSocketAddress, GatewayClient> clients;
+  private final List<ObservedMember> initialMembers;
   private final String head;
+  private final int linesKept;
   private final @Nullable RecordingWriter file;
-  private final EventMerger merger = new EventMerger();
+  private final NodeNumbers numbers = new NodeNumbers();
+  private final EventMerger merger = new EventMerger(numbers);
+  private final MembershipEvents membership;
 
-  /** Members without a known client port. */
-  private final Set<Long> unasked = ConcurrentHashMap.newKeySet();
+  /** The client addresses of the members that are polled. */
+  private final Map<Long, InetSocketAddress> polled = new ConcurrentHashMap<>();
 
-  private final Set<Long> silent = ConcurrentHashMap.newKeySet();
+  /** The status of each member whose last poll succeeded. */
+  private final Map<Long, MemberStatus> statuses = new ConcurrentHashMap<>();
+
+  private final Set<Long> stopped = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> heardNanos = new ConcurrentHashMap<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final List<String> lines = new ArrayList<>();
-  private volatile boolean othersTellStops;
+  private volatile boolean reportsSilence;
   private long forgotten;
   private long releasedNanos;
-  private @Nullable String trouble;
+  private @Nullable String failure;
 
-  private ClusterEvents(
-      String head, @Nullable Path file, Function<InetSocketAddress, GatewayClient> clients)
+  /**
+   * Opens the recording, but contacts no member until {@link #start} is called.
+   *
+   * @param variable the key that a lab's leaders write, or null outside the lab
+   */
+  ClusterEvents(
+      @Nullable String variable,
+      List<ObservedMember> members,
+      @Nullable Path file,
+      int linesKept,
+      Function<InetSocketAddress, GatewayClient> clients)
       throws IOException {
-    this.head = head;
+    this.initialMembers = List.copyOf(members);
+    this.head = Recording.head(variable, members, numbers);
+    this.linesKept = linesKept;
     this.clients = clients;
+    this.membership = new MembershipEvents(members, numbers);
     this.file = file == null ? null : new RecordingWriter(file, head);
+    if (this.file != null) {
+      this.file.previousEndNanos().stream()
+          .filter(nanos -> nanos < System.nanoTime())
+          .forEach(merger::skipUntil);
+    }
   }
 
   /**
-   * Begins to follow.
+   * Starts following a cluster for its operator.
    *
-   * @param head the first line of a recording of these members, see {@link Recording#head}
-   * @param members all of the cluster; those without a client port are known from the others
-   * @param file where to write a recording, or null for nowhere
-   * @param clients makes a client of one port
+   * @param members all members; those without a client address are shown as the others report them
+   * @param file where to write a recording, or null for no recording
+   * @param clients creates a client for one address
    */
   public static ClusterEvents follow(
-      String head,
       List<ObservedMember> members,
       @Nullable Path file,
       Function<InetSocketAddress, GatewayClient> clients)
       throws IOException {
-    ClusterEvents events = new ClusterEvents(head, file, clients);
-    for (ObservedMember member : members) {
-      events.unasked.add(member.id());
-    }
-    for (ObservedMember member : members) {
-      if (member.client() != null) {
-        events.follow(member.id(), member.client());
-      }
-    }
-    events.begin("release events", events::release);
+    ClusterEvents events = new ClusterEvents(null, members, file, LINES_KEPT, clients);
+    events.start(true);
     return events;
   }
 
+  /**
+   * Starts the background threads.
+   *
+   * @param reportSilence whether a member that does not respond is reported as stopped
+   */
+  void start(boolean reportSilence) {
+    reportsSilence = reportSilence;
+    for (ObservedMember member : initialMembers) {
+      if (member.client() != null) {
+        follow(member.id(), member.client());
+      }
+    }
+    repeat("membership", POLL_MILLIS, this::pollMembership);
+    repeat("release events", RELEASE_MILLIS, () -> release(System.nanoTime()));
+  }
+
   private void follow(long member, InetSocketAddress client) {
-    if (unasked.remove(member)) {
-      silent.add(member);
-      begin("events of " + member, () -> listen(member, client));
-      begin("status of " + member, () -> ask(member, client));
+    if (polled.putIfAbsent(member, client) == null) {
+      repeat("events of " + member, RETRY_MILLIS, () -> stream(member, client));
+      repeat("status of " + member, POLL_MILLIS, () -> poll(member, client));
     }
   }
 
   /**
-   * Follows the member that answers at a client port, as soon as one does.
+   * Follows the member at a client address as soon as one responds there.
    *
-   * @param cluster id of the cluster that it must belong to
+   * @param cluster the ID of the cluster to which the member must belong
    */
   public void await(InetSocketAddress port, String cluster) {
-    begin(
+    repeat(
         "member at " + port,
+        POLL_MILLIS,
         () -> {
-          while (!closing.get()) {
-            try (GatewayClient client = clients.apply(port)) {
-              MemberStatus status = client.status(port);
-              if (status.cluster().equals(cluster)) {
-                follow(MemberId.number(status.member()), port);
-              }
-              return;
-            } catch (GatewayException none) {
-              pause(ASK_MILLIS);
+          if (polled.containsValue(port)) {
+            return;
+          }
+          // A member that is still joining has no cluster ID yet, so a mismatch is not final.
+          try (GatewayClient client = clients.apply(port)) {
+            MemberStatus status = client.status(port);
+            if (status.cluster().equals(cluster)) {
+              follow(MemberId.number(status.member()), port);
             }
+          } catch (GatewayException notStartedYet) {
+            return;
           }
         });
   }
 
-  private void begin(String name, Runnable task) {
-    threads.add(Thread.ofVirtual().name(name).start(task));
+  private void repeat(String name, long pauseMillis, Runnable task) {
+    Runnable loop =
+        () -> {
+          try {
+            while (!closing.get()) {
+              task.run();
+              Thread.sleep(pauseMillis);
+            }
+          } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+          }
+        };
+    threads.add(Thread.ofVirtual().name(name).start(loop));
   }
 
-  /** The first line of the recording, without its end. */
+  /** Returns the first line of the recording, without its terminator. */
   public String head() {
     return head;
   }
 
-  private void listen(long member, InetSocketAddress port) {
-    while (!closing.get()) {
-      AtomicBoolean isFirst = new AtomicBoolean(true);
-      try (GatewayClient client = clients.apply(port)) {
-        client.events(
-            port,
-            0,
-            true,
-            line -> {
-              if (isFirst.getAndSet(false)) {
-                merger.begins(member);
-              }
-              heardNanos.put(member, System.nanoTime());
-              merger.take(member, line, System.nanoTime(), System.currentTimeMillis());
-              return !closing.get();
-            });
-      } catch (GatewayException | JsonException unreachable) {
-        // The request for the status, once a second, reports the failure; this one only tries
-        // again.
-        isFirst.set(true);
-      }
-      pause(RETRY_MILLIS);
+  private void stream(long member, InetSocketAddress port) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    try (GatewayClient client = clients.apply(port)) {
+      client.events(
+          port,
+          0,
+          true,
+          line -> {
+            if (isFirst.getAndSet(false)) {
+              merger.begins(member);
+            }
+            heardNanos.put(member, System.nanoTime());
+            merger.take(member, line, System.nanoTime(), System.currentTimeMillis());
+            return !closing.get();
+          });
+    } catch (GatewayException | JsonException unreachable) {
+      // The status poll reports the failure.
+      return;
     }
   }
 
-  private void ask(long member, InetSocketAddress port) {
-    while (!closing.get()) {
-      try (GatewayClient client = clients.apply(port)) {
-        MemberStatus status = client.status(port);
-        silent.remove(member);
-        if (!merger.tellsState(member)) {
-          tell("state", member, StatusLines.state(status));
-        }
-        tell("facts", member, StatusLines.facts(status, merger.shiftNanos(member)));
-        StatusLines.ofOthers(status, unasked)
-            .forEach((other, state) -> tell("state", other, state));
-        tell("explained", member, StatusLines.explained(client.explain(port).lines()));
-      } catch (GatewayException none) {
-        Long heard = heardNanos.get(member);
-        boolean isGone = heard == null || System.nanoTime() - heard > SILENT_NANOS;
-        if (isGone && !othersTellStops && !silent.contains(member)) {
-          stopped(member, "silent");
-        }
+  private void poll(long member, InetSocketAddress port) {
+    try (GatewayClient client = clients.apply(port)) {
+      MemberStatus status = client.status(port);
+      statuses.put(member, status);
+      stopped.remove(member);
+      if (!merger.tellsState(member)) {
+        add("state", member, StatusLines.state(status));
       }
-      pause(ASK_MILLIS);
+      add("facts", member, StatusLines.facts(status, merger.shiftNanos(member)));
+      List<String> diagnosis = client.explain(port).lines();
+      add(
+          "explained",
+          member,
+          StatusLines.explained(diagnosis.stream().map(membership::withNames).toList()));
+    } catch (GatewayException unreachable) {
+      statuses.remove(member);
+      Long heard = heardNanos.get(member);
+      boolean isSilent = heard == null || System.nanoTime() - heard > SILENT_NANOS;
+      if (isSilent && reportsSilence && !stopped.contains(member)) {
+        stopped(member, "silent");
+      }
     }
   }
 
-  /** Takes silence no longer for a stop: the caller sees the processes and reports their ends. */
-  void leaveStopsToOthers() {
-    othersTellStops = true;
+  /** Uses one member's view, preferably the leader's, so that stale views cannot contradict it. */
+  private void pollMembership() {
+    Optional<MemberStatus> best =
+        statuses.values().stream()
+            .max(
+                Comparator.comparingLong(MemberStatus::term)
+                    .thenComparing(status -> status.role().equals("leader"))
+                    .thenComparingLong(MemberStatus::commitIndex));
+    InetSocketAddress port =
+        best.map(status -> polled.get(MemberId.number(status.member()))).orElse(null);
+    if (port != null) {
+      try (GatewayClient client = clients.apply(port)) {
+        membership
+            .update(ClusterSearch.members(client, client.members(), Map.of()), System.nanoTime())
+            .ifPresent(fields -> add("members", 0, fields));
+      } catch (GatewayException unreachable) {
+        best = Optional.empty();
+      }
+    }
+    for (long member : membership.ids()) {
+      if (!polled.containsKey(member)) {
+        best.flatMap(status -> StatusLines.inferred(status, member))
+            .ifPresentOrElse(
+                state -> add("state", member, state), () -> add("unobserved", member, Map.of()));
+      }
+    }
   }
 
   /**
    * Adds the event that a member has stopped.
    *
-   * @param why killed, interrupted, or silent if the reason is unknown
+   * @param why {@code killed}, {@code interrupted}, or {@code silent} if the reason is unknown
    */
   void stopped(long member, String why) {
-    silent.add(member);
-    tell("stopped", member, Map.of("why", new JsonValue.Text(why)));
+    stopped.add(member);
+    add("stopped", member, Map.of("why", new JsonValue.Text(why)));
   }
 
   /** Adds an event that no member can report. */
-  void tell(String kind, long member, Map<String, JsonValue> fields) {
-    merger.tell(kind, member, fields, System.nanoTime());
+  void add(String kind, long member, Map<String, JsonValue> fields) {
+    add(kind, member, List.of(fields));
   }
 
-  private void release() {
-    while (!closing.get()) {
-      pause(RELEASE_MILLIS);
-      release(System.nanoTime());
-    }
+  /** Adds several events with the same time, so that the page never shows only some of them. */
+  void add(String kind, long member, List<Map<String, JsonValue>> events) {
+    long nanos = System.nanoTime();
+    events.forEach(fields -> merger.tell(kind, member, fields, nanos));
   }
 
   /** Does nothing after {@link #close}, when the periodic thread may still make one last call. */
@@ -215,13 +278,13 @@ public final class ClusterEvents implements AutoCloseable {
     List<String> fresh = merger.release(nowNanos);
     releasedNanos = nowNanos - EventMerger.HOLD_NANOS;
     lines.addAll(fresh);
-    if (lines.size() > LINES_KEPT_MAX) {
-      int surplus = LINES_KEPT_MAX / 4;
+    if (lines.size() > linesKept) {
+      int surplus = lines.size() - linesKept / 4 * 3;
       lines.subList(0, surplus).clear();
       forgotten += surplus;
     }
     notifyAll();
-    if (file != null && trouble == null) {
+    if (file != null && failure == null) {
       try {
         file.write(fresh);
       } catch (IOException e) {
@@ -230,21 +293,21 @@ public final class ClusterEvents implements AutoCloseable {
     }
   }
 
-  /** A full disk ends the recording, not the cluster. */
+  /** A full disk stops the recording, but not the cluster. */
   private synchronized void fail(IOException e) {
-    trouble = "The recording is not whole: " + e.getMessage();
+    failure = "The recording is incomplete: " + e.getMessage();
   }
 
   /**
    * The next lines for a reader.
    *
-   * @param lines JSON without line ends
-   * @param next where to continue
-   * @param nanos all events until this time are complete
+   * @param lines JSON without line terminators
+   * @param next the position at which to continue
+   * @param nanos all events up to this time have been delivered
    */
   record Portion(List<String> lines, long next, long nanos) {}
 
-  /** The lines from a place on; waits for the next release if there are none yet. */
+  /** Returns the lines from a position on. If there are none, waits for the next release. */
   synchronized Portion from(long place) throws InterruptedException {
     long before = releasedNanos;
     while (place >= forgotten + lines.size() && releasedNanos == before) {
@@ -255,20 +318,12 @@ public final class ClusterEvents implements AutoCloseable {
     return new Portion(List.copyOf(lines.subList(first, lines.size())), next, releasedNanos);
   }
 
-  private void pause(long millis) {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException ending) {
-      Thread.currentThread().interrupt();
-    }
+  /** Returns why the recording is incomplete, or null if it is complete. */
+  public synchronized @Nullable String failure() {
+    return failure;
   }
 
-  /** Why the recording is not whole, or null if it is. */
-  public synchronized @Nullable String trouble() {
-    return trouble;
-  }
-
-  /** Stops following, and writes the waiting lines. */
+  /** Stops following and writes the pending lines. Idempotent. */
   @Override
   public void close() {
     if (closing.getAndSet(true)) {

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One event, in the form for the page.
@@ -20,6 +21,9 @@ import java.util.Map;
 record EventLine(
     long nanos, long order, String kind, long node, String pair, Map<String, JsonValue> fields)
     implements Comparable<EventLine> {
+  /** The fields that contain member IDs. */
+  static final Set<String> IDS = Set.of("from", "to", "leader", "vote");
+
   private static final String ENTRIES = "entries";
 
   /** Entries of a message that are shown; the picture has no room for more. */
@@ -41,8 +45,9 @@ record EventLine(
    * becomes several lines with the same meaning.
    *
    * @param more numbers to add
+   * @param numbers replaces the member IDs
    */
-  List<String> json(Map<String, Long> more) {
+  List<String> json(Map<String, Long> more, NodeNumbers numbers) {
     List<JsonValue> entries = fields.getOrDefault(ENTRIES, new JsonValue.Null()).elements();
     if (kind.equals("send")) {
       entries = entries.subList(0, Math.min(ENTRIES_SENT_MAX, entries.size()));
@@ -51,11 +56,11 @@ record EventLine(
     int from = 0;
     do {
       int to = entries.size();
-      String line = json(more, entries.subList(from, to));
+      String line = json(more, numbers, entries.subList(from, to));
       while (line.getBytes(StandardCharsets.UTF_8).length > Recording.LINE_BYTES_MAX
           && to > from + 1) {
         to = from + (to - from) / 2;
-        line = json(more, entries.subList(from, to));
+        line = json(more, numbers, entries.subList(from, to));
       }
       if (line.getBytes(StandardCharsets.UTF_8).length <= Recording.LINE_BYTES_MAX) {
         lines.add(line);
@@ -65,13 +70,18 @@ record EventLine(
     return lines;
   }
 
-  private String json(Map<String, Long> more, List<JsonValue> entries) {
+  private String json(Map<String, Long> more, NodeNumbers numbers, List<JsonValue> entries) {
     JsonWriter json = new JsonWriter().text("kind", kind).number("nanos", nanos);
     if (node != 0) {
-      json.number("node", node);
+      json.number("node", numbers.of(node));
     }
-    fields.forEach((name, value) ->
-        json.json(name, text(name.equals(ENTRIES) ? new JsonValue.Array(entries) : value)));
+    fields.forEach((name, value) -> {
+      if (IDS.contains(name)) {
+        json.number(name, numbers.of(value.number()));
+      } else {
+        json.json(name, text(name.equals(ENTRIES) ? new JsonValue.Array(entries) : value));
+      }
+    });
     more.forEach(json::number);
     return json.end();
   }

@@ -45,20 +45,21 @@ public final class EventMerger {
           Map.entry(
               "state",
               List.of("running", "role", "term", "vote", "leader", "commit", "durable", "last")),
+          Map.entry("restore-snapshot", List.of("index")),
           Map.entry("role", List.of("role", "term")),
           Map.entry("leader", List.of("leader", "term")),
           Map.entry("proposed", List.of("index")),
           Map.entry("refused", List.of("leader")),
           Map.entry("commit", List.of("index")),
-          Map.entry("persist", List.of("sequence", "entries")),
+          Map.entry("persist", List.of("sequence", "start", "entries")),
           Map.entry("persisted", List.of("sequence")),
           Map.entry("received", List.of("message", "from", "to", "term", "granted")),
           Map.entry(
               "send",
               List.of("message", "from", "to", "term", "granted", "success", "match", "entries")));
 
-  private static final Set<String> RARE = Set.of("started", "state", "role", "leader");
-  private static final Set<String> IDS = Set.of("from", "to", "leader", "vote");
+  private static final Set<String> RARE =
+      Set.of("started", "state", "role", "leader", "restore-snapshot");
 
   /** Longer texts of messages are cut by members, behind words of different length. */
   private static final int PAIR_LENGTH_MAX = 900;
@@ -89,6 +90,17 @@ public final class EventMerger {
 
   private long order;
   private long releasedNanos = Long.MIN_VALUE;
+  private long skippedUntilNanos = Long.MIN_VALUE;
+  private final NodeNumbers numbers;
+
+  EventMerger(NodeNumbers numbers) {
+    this.numbers = numbers;
+  }
+
+  /** Skips the events up to a time, because the recording already contains them. */
+  synchronized void skipUntil(long nanos) {
+    skippedUntilNanos = nanos;
+  }
 
   /** A member's stream begins, perhaps again: lines that it has already sent are skipped. */
   synchronized void begins(long member) {
@@ -132,7 +144,7 @@ public final class EventMerger {
     long nanos = Math.min(own + stream.shiftNanos, nowNanos);
     long before = stream.latestNanos;
     stream.latestNanos = Math.max(own, before);
-    if (nanos < nowNanos - HISTORY_NANOS) {
+    if (nanos < nowNanos - HISTORY_NANOS || nanos <= skippedUntilNanos) {
       return;
     }
     if (!RARE.contains(kind) && isTooMuch(stream, nanos)) {
@@ -150,6 +162,10 @@ public final class EventMerger {
     Map<String, JsonValue> fields = fields(json, names);
     if (kind.equals("state")) {
       stream.tellsState = true;
+      // A reader that connects after a restart has missed the writes that produced these entries.
+      if (!json.get("entries").elements().isEmpty()) {
+        tell("log", member, fields(json, List.of("entries")), nanos);
+      }
       // This line comes with each heartbeat because of a deadline that is not shown here.
       if (fields.equals(stream.state) && nanos < stream.stateNanos + SECOND_NANOS) {
         return;
@@ -192,7 +208,8 @@ public final class EventMerger {
       } else if (value instanceof JsonValue.Null) {
         continue;
       }
-      fields.put(name, IDS.contains(name) ? number(MemberId.number(value.number())) : value);
+      fields.put(
+          name, EventLine.IDS.contains(name) ? number(MemberId.number(value.number())) : value);
     }
     return fields;
   }
@@ -230,10 +247,10 @@ public final class EventMerger {
         early.add(line);
         // An arrival is shown with its message; of the others only votes are counted.
         yield line.fields().getOrDefault("granted", new JsonValue.Null()).isTrue()
-            ? line.json(Map.of())
+            ? line.json(Map.of(), numbers)
             : List.of();
       }
-      default -> line.json(Map.of());
+      default -> line.json(Map.of(), numbers);
     };
   }
 
@@ -253,16 +270,16 @@ public final class EventMerger {
       if (arrival.nanos() < line.nanos()) {
         shift(line.node(), arrival.node(), line.nanos() - arrival.nanos());
       }
-      return line.json(Map.of("arrives", Math.max(line.nanos(), arrival.nanos())));
+      return line.json(Map.of("arrives", Math.max(line.nanos(), arrival.nanos())), numbers);
     }
     long to = line.fields().getOrDefault("to", number(0)).number();
     if (!stream(to).begun) {
-      return line.json(Map.of());
+      return line.json(Map.of(), numbers);
     }
     Map<String, JsonValue> fields = new LinkedHashMap<>(line.fields());
     fields.put("why", new JsonValue.Text("unseen"));
     return new EventLine(line.nanos(), line.order(), "lost", line.node(), "", fields)
-        .json(Map.of());
+        .json(Map.of(), numbers);
   }
 
   private void forgetIfEmpty(String pair, Deque<EventLine> same) {

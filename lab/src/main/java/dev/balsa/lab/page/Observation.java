@@ -2,79 +2,176 @@ package dev.balsa.lab.page;
 
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Follows the nodes of a lab and the events of their processes, and records both. */
+/**
+ * Observes the nodes of a lab: their events, their processes and their files. The nodes need not be
+ * running yet. Thread-safe.
+ */
 public final class Observation implements AutoCloseable {
+  /** The file in the lab's hidden directory that the process that records has locked. */
+  private static final String LOCK_FILE = "recording.lock";
+
   private static final int STOP_MILLIS_MAX = 5_000;
-  private static final ClientSettings PATIENCE = new ClientSettings(1_000, 2_000, 1 << 20, true);
+  private static final int POLL_MILLIS = 10;
+  private static final int POLLS_PER_FILE_POLL = 4;
+  private static final int POLLS_PER_SEARCH = 20;
+  private static final ClientSettings TIMEOUTS = new ClientSettings(1_000, 2_000, 1 << 20, true);
 
   private final ClusterEvents events;
   private final ProcessEvents processes;
-  private final ProcessCluster cluster;
+  private final FileEvents files;
+  private final @Nullable ProcessCluster cluster;
+  private final @Nullable FileChannel lock;
+  private boolean closed;
 
-  /** Ctrl-C ends the nodes too; how they end belongs to the recording. */
-  private final Thread hook = new Thread(this::closeWhenAllStopped, "end of the recording");
+  /** Ctrl-C also stops the child nodes, and the recording should show that. */
+  private final Thread hook = new Thread(this::finishAfterChildren, "finish recording");
 
-  /**
-   * Begins to follow nodes that may not run yet.
-   *
-   * @param variable the variable that the leaders write
-   * @param file where the recording goes; replaced if it exists
-   */
-  public Observation(ProcessCluster cluster, String variable, Path file) throws IOException {
+  private Observation(
+      Layout layout,
+      String variable,
+      @Nullable ProcessCluster cluster,
+      @Nullable FileChannel lock,
+      int linesKept)
+      throws IOException {
     this.cluster = cluster;
-    Layout layout = cluster.layout();
+    this.lock = lock;
     List<ObservedMember> members =
         layout.nodes().stream()
-            .map(node -> new ObservedMember(node, layout.address(node), layout.client(node)))
+            .map(node ->
+                new ObservedMember(
+                    node, node.toString(), layout.address(node), false, layout.client(node)))
             .toList();
     this.events =
-        ClusterEvents.follow(
-            Recording.head(variable, members),
+        new ClusterEvents(
+            variable,
             members,
-            file,
-            port -> new GatewayClient(List.of(port), PATIENCE));
-    this.processes = new ProcessEvents(cluster, events);
-    Runtime.getRuntime().addShutdownHook(hook);
+            lock == null ? null : layout.folder().resolve(Recording.FILE),
+            linesKept,
+            port -> new GatewayClient(List.of(port), TIMEOUTS));
+    this.processes = new ProcessEvents(layout, cluster, events);
+    this.files = new FileEvents(layout, (node, change) -> events.add("file", node, change));
+    // The exits of children are known exactly, so a slow child must not count as stopped.
+    events.start(cluster == null);
+    if (cluster != null) {
+      Runtime.getRuntime().addShutdownHook(hook);
+    }
+    Thread.ofVirtual().name("observation").start(this::run);
   }
 
-  /** The events of the nodes. */
+  /**
+   * Observes and records nodes that are children of this process.
+   *
+   * @param variable the key that the leaders write
+   */
+  public static Observation ofChildren(ProcessCluster cluster, String variable) throws IOException {
+    return recording(cluster.layout(), variable, cluster, ClusterEvents.LINES_KEPT);
+  }
+
+  /** Observes nodes that were started by hand, and changes nothing in their directory. */
+  public static Observation readOnly(Layout layout) throws IOException {
+    return new Observation(layout, Assignment.VARIABLE, null, null, ClusterEvents.LINES_KEPT);
+  }
+
+  /**
+   * Blocks until no other process is recording the lab, and then continues its recording.
+   *
+   * @throws IOException if the thread is interrupted, or the recording cannot be opened
+   */
+  static Observation recording(
+      Layout layout, String variable, @Nullable ProcessCluster cluster, int linesKept)
+      throws IOException {
+    FileChannel lock =
+        FileChannel.open(
+            layout.hidden(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try {
+      lock.lock();
+      return new Observation(layout, variable, cluster, lock, linesKept);
+    } catch (IOException | RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  /** Returns the merged events. */
   public ClusterEvents events() {
     return events;
   }
 
-  private void closeWhenAllStopped() {
+  private void run() {
     try {
-      for (int i = 0; i < STOP_MILLIS_MAX / 10 && !cluster.aliveNodes().isEmpty(); i++) {
-        Thread.sleep(10);
+      for (long count = 0; poll(count); count++) {
+        Thread.sleep(POLL_MILLIS);
       }
-    } catch (InterruptedException leaving) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    end();
   }
 
-  private void end() {
-    processes.close();
+  private synchronized boolean poll(long count) {
+    if (closed) {
+      return false;
+    }
+    processes.poll();
+    if (count % POLLS_PER_SEARCH == 0) {
+      processes.search();
+    }
+    if (count % POLLS_PER_FILE_POLL == 0) {
+      files.poll(System.nanoTime());
+    }
+    return true;
+  }
+
+  private void finishAfterChildren() {
+    try {
+      for (int waited = 0; waited < STOP_MILLIS_MAX; waited += POLL_MILLIS) {
+        if (cluster == null || cluster.aliveNodes().isEmpty()) {
+          break;
+        }
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    finish();
+  }
+
+  private synchronized void finish() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    processes.poll();
+    files.flush(System.nanoTime());
     events.close();
-    if (events.trouble() != null) {
-      System.err.println(events.trouble());
+    if (events.failure() != null) {
+      System.err.println(events.failure());
+    }
+    try {
+      if (lock != null) {
+        lock.close();
+      }
+    } catch (IOException e) {
+      System.err.println("Cannot unlock the recording: " + e.getMessage());
     }
   }
 
-  /** Ends the recording. */
+  /** Stops observing and completes the recording. Idempotent. */
   @Override
   public void close() {
-    end();
+    finish();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
-      // The hook runs already and does the same.
+      // The hook is already running, and has nothing left to do.
       return;
     }
   }

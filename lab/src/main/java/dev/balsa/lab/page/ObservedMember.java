@@ -4,19 +4,13 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member that is looked at.
+ * A member of an observed cluster.
  *
- * @param id its number
- * @param address where the other members reach it
- * @param client its client port, or null if it is not known
+ * @param id the member ID, without the part that identifies a replaced data directory
+ * @param name the name that operators know it by
+ * @param address its peer address
+ * @param isLearner whether it replicates the log without voting
+ * @param client its client address, or null if that is unknown
  */
-public record ObservedMember(long id, String address, @Nullable InetSocketAddress client) {
-  /** The client port as one writes it on a command line. */
-  String clientText() {
-    if (client == null) {
-      return "";
-    }
-    String host = client.getHostString();
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + client.getPort();
-  }
-}
+public record ObservedMember(
+    long id, String name, String address, boolean isLearner, @Nullable InetSocketAddress client) {}

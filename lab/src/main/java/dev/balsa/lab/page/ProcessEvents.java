@@ -1,99 +1,128 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.NodeProcess;
 import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.ProcessRecord;
+import dev.balsa.lab.process.ProcessRegistry;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the events of a lab's processes that they cannot report themselves: that one ended, was
- * frozen, or was isolated. It looks at them every few milliseconds, so the cause does not matter.
+ * Reports what a lab's processes cannot report themselves: that one has exited, was paused or was
+ * partitioned. It polls them, so the cause does not matter. Not thread-safe.
  */
-final class ProcessEvents implements AutoCloseable {
-  private static final long LOOK_MILLIS = 10;
-  private static final int KILLED = 137;
+final class ProcessEvents {
+  private static final int KILLED_EXIT_CODE = 137;
 
   /** A link from one node to another. */
   private record Link(long from, long to) {}
 
-  private final ProcessCluster cluster;
+  private final Layout layout;
+  private final @Nullable ProcessCluster cluster;
+  private final ProcessRegistry registry;
   private final ClusterEvents events;
-  private final Set<Long> running = new HashSet<>();
+  private final Map<Long, NodeProcess> children = new HashMap<>();
+  private final Map<Long, ProcessHandle> startedByHand = new HashMap<>();
   private final Set<Long> paused = new HashSet<>();
   private final Set<Link> cut = new HashSet<>();
-  private final AtomicBoolean closing = new AtomicBoolean();
-  private final Thread thread;
+  private boolean isFirstSearch = true;
 
-  /** Begins to look. */
-  ProcessEvents(ProcessCluster cluster, ClusterEvents events) {
+  /**
+   * Watches the nodes of a lab.
+   *
+   * @param cluster the nodes that are children of this process, or null if there are none
+   */
+  ProcessEvents(Layout layout, @Nullable ProcessCluster cluster, ClusterEvents events) {
+    this.layout = layout;
     this.cluster = cluster;
+    this.registry = new ProcessRegistry(layout.folder());
     this.events = events;
-    events.leaveStopsToOthers();
-    this.thread = Thread.ofVirtual().name("processes").start(this::run);
   }
 
-  private void run() {
-    while (!closing.get()) {
-      look();
-      try {
-        Thread.sleep(LOOK_MILLIS);
-      } catch (InterruptedException ending) {
-        return;
-      }
-    }
-  }
-
-  private synchronized void look() {
+  /** Reports the changes to the known processes since the last call. */
+  void poll() {
     Set<Link> links = new HashSet<>();
-    for (long node : cluster.layout().nodes()) {
-      Optional<NodeProcess> process = cluster.process(node);
-      if (process.isPresent()) {
-        look(process.get());
-        for (long other : process.get().cutOff()) {
-          links.add(new Link(node, other));
-          links.add(new Link(other, node));
-        }
+    for (long node : layout.nodes()) {
+      ProcessHandle handle = startedByHand.get(node);
+      if (handle != null && !handle.isAlive()) {
+        startedByHand.remove(node);
+        reportExit(node);
+      }
+      NodeProcess child = children.get(node);
+      if (child != null && !child.alive()) {
+        children.remove(node);
+        paused.remove(node);
+        events.stopped(node, child.endedWith() == KILLED_EXIT_CODE ? "killed" : "interrupted");
+      }
+      if (cluster != null) {
+        cluster.process(node).filter(NodeProcess::alive).ifPresent(alive -> poll(alive, links));
       }
     }
-    tell("cut", links, cut);
-    tell("mended", cut, links);
+    report("cut", links, cut);
+    report("mended", cut, links);
     cut.clear();
     cut.addAll(links);
   }
 
-  private void look(NodeProcess process) {
+  private void poll(NodeProcess process, Set<Link> links) {
     long node = process.node();
-    if (process.alive()) {
-      running.add(node);
-      if (process.paused() ? paused.add(node) : paused.remove(node)) {
-        events.tell(process.paused() ? "paused" : "resumed", node, Map.of());
-      }
-    } else if (running.remove(node)) {
-      paused.remove(node);
-      events.stopped(node, process.endedWith() == KILLED ? "killed" : "interrupted");
+    children.put(node, process);
+    startedByHand.remove(node);
+    boolean isPaused = process.paused();
+    if (isPaused ? paused.add(node) : paused.remove(node)) {
+      events.add(isPaused ? "paused" : "resumed", node, Map.of());
+    }
+    for (long other : process.cutOff()) {
+      links.add(new Link(node, other));
+      links.add(new Link(other, node));
     }
   }
 
-  /** Reports the links that are in one set and not in another. */
-  private void tell(String kind, Set<Link> those, Set<Link> butThese) {
-    for (Link link : those) {
-      if (!butThese.contains(link)) {
-        events.tell(
+  /**
+   * Searches the registry for nodes that were started by hand. The first search also reports the
+   * nodes that are not running: the previous recorder may have been one of them.
+   */
+  void search() {
+    for (long node : layout.nodes()) {
+      if (!children.containsKey(node) && !startedByHand.containsKey(node)) {
+        Optional<ProcessHandle> handle = registered(node).flatMap(ProcessRecord::alive);
+        if (handle.isPresent()) {
+          startedByHand.put(node, handle.get());
+        } else if (isFirstSearch) {
+          reportExit(node);
+        }
+      }
+    }
+    isFirstSearch = false;
+  }
+
+  /** A node that shuts down removes its registry entry, and one that is killed cannot. */
+  private void reportExit(long node) {
+    events.stopped(node, registered(node).isPresent() ? "killed" : "interrupted");
+  }
+
+  private Optional<ProcessRecord> registered(long node) {
+    try {
+      return registry.find(node);
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private void report(String kind, Set<Link> links, Set<Link> except) {
+    for (Link link : links) {
+      if (!except.contains(link)) {
+        events.add(
             kind,
             0,
             Map.of("from", EventMerger.number(link.from()), "to", EventMerger.number(link.to())));
       }
     }
-  }
-
-  /** Looks once more, and then no longer. */
-  @Override
-  public void close() {
-    closing.set(true);
-    thread.interrupt();
-    look();
   }
 }

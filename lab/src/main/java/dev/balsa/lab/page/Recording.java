@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,18 +27,18 @@ public final class Recording {
   public static final int LINES_MAX = 1_000_000;
 
   /** The longest line, in bytes, without its end. */
-  public static final int LINE_BYTES_MAX = 1024;
+  public static final int LINE_BYTES_MAX = 4096;
 
   private static final int SCHEMA = 1;
 
   private Recording() {}
 
   /**
-   * The first line, without its end.
+   * Returns the first line, without its terminator.
    *
-   * @param variable the variable that a lab's leaders write; null outside the lab
+   * @param variable the key that a lab's leaders write, or null outside the lab
    */
-  public static String head(@Nullable String variable, List<ObservedMember> members) {
+  static String head(@Nullable String variable, List<ObservedMember> members, NodeNumbers numbers) {
     String build = Recording.class.getPackage().getImplementationVersion();
     JsonWriter head =
         new JsonWriter()
@@ -48,17 +49,20 @@ public final class Recording {
     if (variable != null) {
       head.text("variable", variable);
     }
-    return head.array(
-            "members",
-            members.stream()
-                .map(member ->
-                    new JsonWriter()
-                        .number("id", member.id())
-                        .text("address", member.address())
-                        .text("client", member.clientText())
-                        .end())
-                .toList())
-        .end();
+    return head.json("members", members(members, numbers)).end();
+  }
+
+  /** Returns the JSON array of members that the first line and {@code members} events contain. */
+  static String members(List<ObservedMember> members, NodeNumbers numbers) {
+    return members.stream()
+        .map(member ->
+            new JsonWriter()
+                .number("id", numbers.of(member.id()))
+                .text("name", member.name())
+                .text("address", member.address())
+                .truth("learner", member.isLearner())
+                .end())
+        .collect(Collectors.joining(",", "[", "]"));
   }
 
   /**

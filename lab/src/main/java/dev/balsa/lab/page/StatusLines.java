@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 
 /** Turns the members' status answers into lines for the page. */
 final class StatusLines {
   /** A follower that has not answered its leader for longer is taken for stopped. */
   private static final long HEARD_MILLIS_MAX = 3_000;
 
-  private static final int EXPLAINED_CHARACTERS_MAX = 700;
+  private static final int EXPLAINED_CHARACTERS_MAX = 2_000;
 
   private StatusLines() {}
 
@@ -35,7 +35,6 @@ final class StatusLines {
     fields.put("running", new JsonValue.Bool(running));
     fields.put("role", new JsonValue.Text(role));
     fields.put("term", EventMerger.number(from.term()));
-    fields.put("vote", EventMerger.number(0));
     fields.put("leader", EventMerger.number(MemberId.number(from.leader())));
     fields.put("commit", EventMerger.number(commit));
     fields.put("durable", EventMerger.number(durable));
@@ -44,29 +43,29 @@ final class StatusLines {
   }
 
   /**
-   * The state of members that are not asked, as another member sees them: its leader, or its
-   * followers.
+   * Returns the state of a member that is not polled, as far as another member's status reveals it.
+   * A leader knows about all members, and a follower only about its leader.
    */
-  static Map<Long, Map<String, JsonValue>> ofOthers(MemberStatus status, Set<Long> unasked) {
-    Map<Long, Map<String, JsonValue>> others = new LinkedHashMap<>();
-    long leader = MemberId.number(status.leader());
-    if (unasked.contains(leader)) {
+  static Optional<Map<String, JsonValue>> inferred(MemberStatus status, long member) {
+    Map<String, JsonValue> state;
+    if (member == MemberId.number(status.leader())) {
       long commit = status.commitIndex();
-      others.put(leader, state(true, "leader", status, commit, commit, commit));
+      state = state(true, "leader", status, commit, commit, commit);
+    } else if (status.role().equals("leader")) {
+      MemberStatus.Follower follower =
+          status.followers().stream()
+              .filter(each -> MemberId.number(each.member()) == member)
+              .findFirst()
+              .orElse(new MemberStatus.Follower(member, 0, -1));
+      boolean running = follower.heardMillis() >= 0 && follower.heardMillis() <= HEARD_MILLIS_MAX;
+      long match = follower.matchIndex();
+      state =
+          state(running, "follower", status, Math.min(match, status.commitIndex()), match, match);
+    } else {
+      return Optional.empty();
     }
-    for (MemberStatus.Follower follower : status.followers()) {
-      long id = MemberId.number(follower.member());
-      if (unasked.contains(id)) {
-        boolean running = follower.heardMillis() >= 0 && follower.heardMillis() <= HEARD_MILLIS_MAX;
-        long match = follower.matchIndex();
-        others.put(
-            id,
-            state(
-                running, "follower", status, Math.min(match, status.commitIndex()), match, match));
-      }
-    }
-    others.values().forEach(state -> state.put("inferred", new JsonValue.Bool(true)));
-    return others;
+    state.put("inferred", new JsonValue.Bool(true));
+    return Optional.of(state);
   }
 
   /** The facts that its events leave out. */

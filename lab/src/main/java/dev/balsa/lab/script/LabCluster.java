@@ -59,8 +59,7 @@ public final class LabCluster implements AutoCloseable {
     List<String> options = new ArrayList<>(plan.nodeOptions());
     options.addAll(moreOptions);
     ProcessCluster cluster = ProcessCluster.prepare(layout, Launch.current(), options);
-    Path file = layout.folder().resolve(Recording.FILE);
-    return new LabCluster(plan, cluster, new Observation(cluster, plan.variable(), file));
+    return new LabCluster(plan, cluster, Observation.ofChildren(cluster, plan.variable()));
   }
 
   /**

@@ -7,10 +7,12 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.machine.MachineCommand;
 import dev.balsa.node.sessions.SessionCommand;
@@ -94,5 +96,18 @@ class CommandTextTest {
     assertThat(CommandText.json(numbered)).isEqualTo("{\"VARIABLE\": 1}");
     assertThat(CommandText.json(new SessionCommand.Close(3).encode())).isEqualTo("{}");
     assertThat(CommandText.json(numbered.slice(0, 5))).startsWith("{\"unreadable\": ");
+  }
+
+  @Test
+  void aCommandThatWritesNoKeyIsSummarizedByItsKind() {
+    Bytes tick = command(new TickRequest(0, 500));
+    Bytes grant = command(new LeaseGrantRequest(7, 60));
+    assertThat(CommandText.summary(tick)).isEqualTo("(lease tick)");
+    assertThat(CommandText.summary(grant)).isEqualTo("(lease grant)");
+    assertThat(CommandText.summary(new SessionCommand.Close(3).encode())).isEqualTo("(session)");
+    assertThat(CommandText.summary(command(DeleteRangeRequest.of(KEY))))
+        .isEqualTo("{\"VARIABLE\": null}");
+    assertThat(CommandText.isRequest(tick)).isFalse();
+    assertThat(CommandText.isRequest(grant)).isTrue();
   }
 }

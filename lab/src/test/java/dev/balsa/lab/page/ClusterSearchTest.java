@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +34,7 @@ class ClusterSearchTest {
       """
       {"index":0,"changing":false,"members":[{"id":1,"address":"a:1","kind":"voter"},\
       {"id":2,"address":"a:2","kind":"voter"},{"id":3,"address":"a:3","kind":"voter"},\
-      {"id":4,"address":"a:4","kind":"learner"}]}\
+      {"id":17592186044416,"address":"a:4","kind":"learner"}]}\
       """;
 
   private final List<HttpServer> servers = new ArrayList<>();
@@ -68,9 +69,14 @@ class ClusterSearchTest {
   private InetSocketAddress leader() throws IOException {
     return serve(
         Map.of(
-            "/balsa/status", STATUS,
-            "/balsa/members", MEMBERS,
-            "/balsa/explain", "{\"member\":1,\"lines\":[\"This member leads term 3.\"]}"));
+            "/balsa/status",
+            STATUS,
+            "/balsa/members",
+            MEMBERS,
+            "/v3/cluster/member/list",
+            "{\"members\":[{\"ID\":\"1\",\"name\":\"infra1\"}]}",
+            "/balsa/explain",
+            "{\"member\":1,\"lines\":[\"Member 1 is the leader.\"]}"));
   }
 
   @Test
@@ -81,11 +87,12 @@ class ClusterSearchTest {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
     ClusterSearch found =
         ClusterSearch.among(List.of(nobody, other, one), ClusterSearchTest::client);
-    assertThat(found.voters())
+    assertThat(found.members())
         .containsExactly(
-            new ObservedMember(1, "a:1", one),
-            new ObservedMember(2, "a:2", null),
-            new ObservedMember(3, "a:3", null));
+            new ObservedMember(1, "infra1", "a:1", false, one),
+            new ObservedMember(2, "2", "a:2", false, null),
+            new ObservedMember(3, "3", "a:3", false, null),
+            new ObservedMember(1L << 44, "100000000000", "a:4", true, null));
     assertThat(found.clusters()).containsExactly(Map.entry(one, "00000000000000c1"));
     assertThat(found.silent()).containsOnlyKeys(nobody, other);
     assertThat(found.silent().get(nobody)).contains("refused");
@@ -96,22 +103,22 @@ class ClusterSearchTest {
   @SystemTest
   void whoAnswersLaterIsFollowedIfItIsOfThisCluster() throws Exception {
     List<ObservedMember> voters =
-        List.of(new ObservedMember(1, "a:1", null), new ObservedMember(2, "a:2", null));
-    try (ClusterEvents events =
-        ClusterEvents.follow(
-            Recording.head(null, voters), voters, null, ClusterSearchTest::client)) {
+        List.of(
+            new ObservedMember(1, "1", "a:1", false, null),
+            new ObservedMember(2, "2", "a:2", false, null));
+    try (ClusterEvents events = ClusterEvents.follow(voters, null, ClusterSearchTest::client)) {
       InetSocketAddress stranger =
           serve(
               Map.of("/balsa/status", STATUS.replace("00c1", "00c2").replace("er\":1", "er\":2")));
       events.await(stranger, "00000000000000c1");
       events.await(leader(), "00000000000000c1");
       List<Long> told = new ArrayList<>();
-      for (long place = 0; told.size() < 4; ) {
+      for (long place = 0; told.size() < 2; ) {
         ClusterEvents.Portion portion = events.from(place);
         place = portion.next();
         portion.lines().stream()
             .map(JsonValue::parse)
-            .filter(line -> !line.get("inferred").isTrue())
+            .filter(line -> line.get("kind").text().equals("facts"))
             .forEach(line -> told.add(line.get("node").number()));
       }
       assertThat(told).containsOnly(1L);
@@ -122,26 +129,37 @@ class ClusterSearchTest {
   @SystemTest
   void aMemberThatNobodyAsksIsShownAsItsLeaderSeesIt() throws Exception {
     ClusterSearch found = ClusterSearch.among(List.of(leader()), ClusterSearchTest::client);
-    String head = Recording.head(null, found.voters());
     try (ClusterEvents events =
-        ClusterEvents.follow(head, found.voters(), null, ClusterSearchTest::client)) {
-      List<JsonValue> states = new ArrayList<>();
-      for (long place = 0; states.size() < 3; ) {
+        ClusterEvents.follow(found.members(), null, ClusterSearchTest::client)) {
+      Map<Long, JsonValue> states = new HashMap<>();
+      for (long place = 0; states.size() < 4; ) {
         ClusterEvents.Portion portion = events.from(place);
         place = portion.next();
         portion.lines().stream()
             .map(JsonValue::parse)
             .filter(line -> line.get("kind").text().equals("state"))
-            .forEach(states::add);
+            .forEach(line -> states.put(line.get("node").number(), line));
       }
-      assertThat(states.subList(0, 3))
+      assertThat(states.values())
           .extracting(
               line -> line.get("node").number(),
               line -> line.get("running").isTrue(),
               line -> line.get("last").number(),
               line -> line.get("inferred").isTrue())
           .containsExactlyInAnyOrder(
-              tuple(1L, true, 9L, false), tuple(2L, true, 9L, true), tuple(3L, false, 4L, true));
+              tuple(1L, true, 9L, false),
+              tuple(2L, true, 9L, true),
+              tuple(3L, false, 4L, true),
+              tuple(4L, false, 0L, true));
     }
+  }
+
+  @Test
+  void aDiagnosisNamesMembersInsteadOfTheirIds() {
+    MembershipEvents membership =
+        new MembershipEvents(
+            List.of(new ObservedMember(1, "infra$1", "a:1", false, null)), new NodeNumbers());
+    assertThat(membership.withNames("Member 1 has 1 entry; member 1~0a has none, nor member 12."))
+        .isEqualTo("Member infra$1 has 1 entry; member infra$1 has none, nor member 12.");
   }
 }

@@ -16,7 +16,7 @@ class EventMergerTest {
   private static final long MILLI = 1_000_000;
   private static final long LATER = NOW + EventMerger.HOLD_NANOS;
 
-  private final EventMerger merger = new EventMerger();
+  private final EventMerger merger = new EventMerger(new NodeNumbers());
 
   @BeforeEach
   void begin() {
@@ -89,7 +89,7 @@ class EventMergerTest {
 
   @Test
   void nothingIsSaidOfAnArrivalWhereNobodyListens() {
-    EventMerger alone = new EventMerger();
+    EventMerger alone = new EventMerger(new NodeNumbers());
     alone.begins(1);
     String heard =
         message("received", "")
@@ -180,5 +180,29 @@ class EventMergerTest {
     take(1, 10, "\"kind\":\"commit\",\"index\":1");
     merger.tell("stopped", 1, Map.of("why", new JsonValue.Text("killed")), NOW + 1);
     assertThat(kinds(merger.release(LATER + 1))).containsExactly("commit", "stopped");
+  }
+
+  @Test
+  void theLogOfAMemberThatWasNotObservedIsPassedOn() {
+    take(1, 0, "\"kind\":\"state\",\"last\":7,\"entries\":[[7,2,\"x\"]]");
+    List<String> lines = merger.release(LATER);
+    assertThat(kinds(lines)).containsExactly("log", "state");
+    assertThat(lines.getFirst()).contains("[[7,2,\"x\"]]");
+  }
+
+  @Test
+  void eventsThatTheRecordingAlreadyContainsAreSkipped() {
+    merger.skipUntil(NOW - 5 * MILLI);
+    take(1, -5, "\"kind\":\"commit\",\"index\":1");
+    take(1, -2, "\"kind\":\"commit\",\"index\":2");
+    assertThat(merger.release(LATER)).singleElement().asString().contains("\"index\":2");
+  }
+
+  @Test
+  void aRandomMemberIdBecomesTheFirstFreeNumber() {
+    long random = 1L << 45;
+    take(1, -2, "\"kind\":\"leader\",\"leader\":2");
+    take(random, -1, "\"kind\":\"leader\",\"leader\":" + random);
+    assertThat(merger.release(LATER).getLast()).contains("\"node\":3,\"leader\":3");
   }
 }

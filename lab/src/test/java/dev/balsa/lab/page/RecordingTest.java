@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,9 +19,8 @@ class RecordingTest {
   private static final String HEAD =
       Recording.head(
           "VARIABLE",
-          List.of(
-              new ObservedMember(
-                  1, "127.0.0.1:8000", InetSocketAddress.createUnresolved("127.0.0.1", 9000))));
+          List.of(new ObservedMember(1, "1", "127.0.0.1:8000", false, null)),
+          new NodeNumbers());
 
   @TempDir private Path folder;
 
@@ -37,17 +35,41 @@ class RecordingTest {
         .hasLineCount(2);
   }
 
+  private static String event(long seconds) {
+    return "{\"kind\":\"healed\",\"nanos\":" + seconds * 1_000_000_000 + "}";
+  }
+
+  @ParameterizedTest
+  @CsvSource({"101, false", "111, true", "5, true"})
+  void aRecordingIsContinuedAfterItsLastWholeLine(long seconds, boolean isMarked) throws Exception {
+    Path file = Files.writeString(folder.resolve("run"), HEAD + "\n" + event(100) + "\n{\"kind\":");
+    try (RecordingWriter writer = new RecordingWriter(file, HEAD)) {
+      assertThat(writer.previousEndNanos()).hasValue(100_000_000_000L);
+      writer.write(List.of(event(seconds)));
+    }
+    String marker = isMarked ? event(seconds).replace("healed", "continued") + "\n" : "";
+    assertThat(file).hasContent(HEAD + "\n" + event(100) + "\n" + marker + event(seconds));
+  }
+
+  @Test
+  void aRecordingOfOtherNodesIsReplaced() throws Exception {
+    Path file = folder.resolve("run");
+    Files.writeString(file, HEAD.replace("8000", "7000") + "\n" + event(1) + "\n");
+    new RecordingWriter(file, HEAD).close();
+    assertThat(file).hasContent(HEAD);
+  }
+
   @Test
   void aReleaseAfterCloseDoesNotMarkTheRecordingAsIncomplete() throws Exception {
     Path file = folder.resolve("run.ndjson");
     ClusterEvents events =
-        ClusterEvents.follow(HEAD, List.of(), file, _ -> fail("there are no members to contact"));
+        ClusterEvents.follow(List.of(), file, _ -> fail("there are no members to contact"));
     events.stopped(1, "killed");
     events.close();
 
     events.release(System.nanoTime());
 
-    assertThat(events.trouble()).isNull();
+    assertThat(events.failure()).isNull();
     assertThat(Recording.read(file)).hasLineCount(2).contains("killed");
   }
 
@@ -58,6 +80,7 @@ class RecordingTest {
       writer.write(List.of("12345678", "1", "2"));
     }
     assertThat(Files.readAllLines(file)).containsExactly(HEAD, "12345678");
+    Files.delete(file);
     try (RecordingWriter writer = new RecordingWriter(file, HEAD, 1_000, 2)) {
       writer.write(List.of("1", "2"));
     }
@@ -80,7 +103,7 @@ class RecordingTest {
 
   @Test
   void moreThanTheLimitsIsRefused() throws IOException {
-    refused((HEAD + "\n" + " ".repeat(1025)).getBytes(UTF_8), "line 2 is longer than 1024 bytes");
+    refused((HEAD + "\n" + " ".repeat(4097)).getBytes(UTF_8), "line 2 is longer than 4096 bytes");
     refused((HEAD + "\n1".repeat(1_000_000)).getBytes(UTF_8), "more than 1000000 lines");
     refused(new byte[(64 << 20) + 1], "larger than 64 MiB");
   }

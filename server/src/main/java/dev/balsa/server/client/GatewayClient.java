@@ -1,5 +1,7 @@
 package dev.balsa.server.client;
 
+import static java.util.stream.Collectors.toMap;
+
 import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -164,6 +167,15 @@ public final class GatewayClient implements AutoCloseable {
       }
     }
     throw new GatewayException.NotDone(answered, String.join("; ", failures));
+  }
+
+  /** Returns the name of each member by its ID; a member that has published none has "". */
+  public Map<Long, String> memberNames() {
+    return wrote(
+        failover.ask("/v3/cluster/member/list", "{}", false),
+        text ->
+            JsonValue.parse(text).get("members").elements().stream()
+                .collect(toMap(each -> each.get("ID").number(), each -> each.get("name").text())));
   }
 
   /**

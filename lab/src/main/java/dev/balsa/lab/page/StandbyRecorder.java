@@ -1,0 +1,56 @@
+package dev.balsa.lab.page;
+
+import dev.balsa.lab.mirror.Layout;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records a lab whose nodes were started by hand. Every such node has one of these. The one that
+ * holds the recording's lock records all nodes, and when its process exits or is killed, another
+ * one continues (decision 0053). Thread-safe.
+ */
+public final class StandbyRecorder implements AutoCloseable {
+  private final long node;
+  private final Thread waiting;
+  private volatile @Nullable Observation observation;
+  private volatile boolean closed;
+
+  /**
+   * Starts waiting for the lock in the background.
+   *
+   * @param node the node that runs in this process
+   * @param variable the key that the leaders write
+   */
+  public StandbyRecorder(Layout layout, long node, String variable) {
+    this.node = node;
+    this.waiting =
+        Thread.ofPlatform().name("standby recorder").daemon().start(() -> record(layout, variable));
+  }
+
+  private void record(Layout layout, String variable) {
+    try {
+      observation = Observation.recording(layout, variable, null, 0);
+    } catch (IOException e) {
+      if (!closed) {
+        System.err.println("Node " + node + " cannot write " + Recording.FILE + ": " + e);
+      }
+    }
+  }
+
+  /** Records that this node has stopped, and passes the recording on to another node. */
+  @Override
+  public void close() {
+    closed = true;
+    waiting.interrupt();
+    try {
+      waiting.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    Observation active = observation;
+    if (active != null) {
+      active.events().stopped(node, "interrupted");
+      active.close();
+    }
+  }
+}
