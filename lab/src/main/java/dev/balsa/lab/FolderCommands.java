@@ -272,7 +272,7 @@ final class FolderCommands {
         try (NodeClient client = new NodeClient(each, layout.client(each))) {
           views.put(each, client.view());
         } catch (IOException silent) {
-          System.out.println("node " + each + " does not answer");
+          System.out.println("node " + each + " is not responding");
         }
       }
       NodeProgress.of(node, views).forEach(System.out::println);

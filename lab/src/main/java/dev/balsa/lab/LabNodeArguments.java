@@ -37,7 +37,8 @@ public final class LabNodeArguments {
       names = "--base-port",
       paramLabel = "PORT",
       description =
-          "Node K listens for peers on PORT+K-1 and for clients on that port + 1000 (default: as set by 'lab init', otherwise 8000).")
+          "Node K listens for peers on PORT+K-1 and for clients on that port + 1000"
+              + " (default: as set by 'lab init', otherwise 8000).")
   public @Nullable Integer basePort;
 
   @Option(

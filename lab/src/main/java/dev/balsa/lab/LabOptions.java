@@ -20,7 +20,8 @@ final class LabOptions {
       names = "--base-port",
       paramLabel = "PORT",
       description =
-          "Node K listens for peers on PORT+K-1 and for clients on that port + 1000 (default: as set by 'lab init', otherwise 8000).")
+          "Node K listens for peers on PORT+K-1 and for clients on that port + 1000"
+              + " (default: as set by 'lab init', otherwise 8000).")
   @Nullable Integer basePort;
 
   @Option(

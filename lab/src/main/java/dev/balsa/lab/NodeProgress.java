@@ -17,16 +17,15 @@ final class NodeProgress {
     NodeView self = views.get(node);
     if (self == null) {
       return List.of(
-          "Node "
-              + node
-              + " does not answer: it is not running, or it is frozen. Look with: balsa lab ps");
+          "Node " + node + " is not responding: it is stopped or paused. Check with: balsa lab ps");
     }
     List<String> lines = new ArrayList<>();
     lines.add("role          " + self.role() + " in term " + self.term());
-    lines.add("applied       " + self.appliedIndex() + "  (what its .state_machine shows)");
-    lines.add("commit        " + self.commitIndex() + "  (what it knows a majority has)");
     lines.add(
-        "log end       " + self.lastIndex() + "  (its match with the leader, once they agree)");
+        "applied       " + self.appliedIndex() + "  (the last entry applied to its state machine)");
+    lines.add(
+        "commit        " + self.commitIndex() + "  (the last entry that it knows to be committed)");
+    lines.add("last index    " + self.lastIndex() + "  (the last entry in its log)");
     lines.add("last contact  " + contact(self));
     NodeView leader = leader(views);
     if (leader != null) {
@@ -35,7 +34,7 @@ final class NodeProgress {
               + leader.node()
               + ", term "
               + leader.term()
-              + ", log end "
+              + ", last index "
               + leader.lastIndex()
               + ", commit "
               + leader.commitIndex());
@@ -77,11 +76,11 @@ final class NodeProgress {
           + ".";
     }
     if (self.lastContactMillis() < 0 || self.lastContactMillis() > SILENCE_MILLIS) {
-      return "It does not hear the leader: it is partitioned, or was started with other ports.";
+      return "It receives no heartbeats: it is partitioned, or was started with other ports.";
     }
     long behind = leader.commitIndex() - self.appliedIndex();
     return behind <= 0
         ? "It is not behind: it has applied everything the leader knows to be committed."
-        : "It is " + behind + " entries behind and being sent them; ask again in a moment.";
+        : "It is " + behind + " entries behind and catching up; check again in a moment.";
   }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tmux",
     mixinStandardHelpOptions = true,
-    description = "Opens the nodes and their console logs in six panes of tmux.")
+    description = "Opens the nodes and their console logs in six tmux panes.")
 final class TmuxCommand implements Callable<Integer> {
   /*
    * The session runs on a tmux server of its own, so it works from within another session and
@@ -40,10 +40,12 @@ final class TmuxCommand implements Callable<Integer> {
 
   @Option(
       names = "--size",
-      description = "Number of nodes (default: what the folder was made for, else 3).")
+      description = "Number of nodes (default: as set by 'lab init', otherwise 3).")
   private @Nullable Integer size;
 
-  @Option(names = "--detached", description = "Leave the session running and come back at once.")
+  @Option(
+      names = "--detached",
+      description = "Start the session in the background and return immediately.")
   private boolean detached;
 
   @Override
@@ -102,7 +104,7 @@ final class TmuxCommand implements Callable<Integer> {
       System.out.println(
           "Session "
               + session
-              + " is up. See it with: tmux -L "
+              + " is running. Attach with: tmux -L "
               + SERVER
               + " attach -t "
               + session);
@@ -167,7 +169,7 @@ final class TmuxCommand implements Callable<Integer> {
             + "trap : INT\n"
             + String.join(" ", quoted)
             + " --node \"$1\"\n"
-            + "echo \"Node $1 has ended. Arrow up and Enter start it again.\"\n");
+            + "echo \"Node $1 has exited. Press Up and Enter to restart it.\"\n");
     Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 

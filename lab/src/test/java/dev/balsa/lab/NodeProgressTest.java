@@ -23,9 +23,9 @@ class NodeProgressTest {
     assertThat(verdict(new NodeView(2, "follower", 3, 1, 5, 4, 4, 40)))
         .contains("5 entries behind");
     assertThat(verdict(new NodeView(2, "pre-candidate", 3, 0, 5, 4, 4, 9_000)))
-        .contains("does not hear the leader");
+        .contains("receives no heartbeats");
     assertThat(verdict(new NodeView(2, "leader", 2, 2, 10, 9, 9, 0))).contains("an earlier term");
-    assertThat(NodeProgress.of(2, Map.of(1L, LEADER)).getLast()).contains("does not answer");
+    assertThat(NodeProgress.of(2, Map.of(1L, LEADER)).getLast()).contains("is not responding");
     assertThat(
             NodeProgress.of(2, Map.of(2L, new NodeView(2, "follower", 3, 0, 5, 4, 4, -1)))
                 .getLast())
@@ -39,7 +39,7 @@ class NodeProgressTest {
                 2, Map.of(1L, LEADER, 2L, new NodeView(2, "follower", 3, 1, 7, 6, 5, 40))))
         .anySatisfy(line -> assertThat(line).startsWith("applied       5"))
         .anySatisfy(line -> assertThat(line).startsWith("commit        6"))
-        .anySatisfy(line -> assertThat(line).startsWith("log end       7"))
+        .anySatisfy(line -> assertThat(line).startsWith("last index    7"))
         .anySatisfy(line -> assertThat(line).startsWith("last contact  40 ms ago"));
   }
 }

@@ -154,9 +154,9 @@ public final class EvidencePage {
         .append(new Lanes(layout, inspection.moments(), from, to).svg(folder + " · step " + part))
         .append("<div class=\"logs\">\n");
     for (long node : layout.nodes()) {
-      out.append("<div><h3>")
-          .append(text(layout.address(node)))
-          .append(": committed entries</h3><pre>")
+      out.append("<div><h3>Committed on node ")
+          .append(node)
+          .append("</h3><pre>")
           .append(text(committed(node, to)))
           .append("</pre></div>\n");
     }

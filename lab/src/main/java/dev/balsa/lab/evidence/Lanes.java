@@ -66,7 +66,8 @@ final class Lanes {
     ticks(height);
     for (long node : layout.nodes()) {
       double y = TOP + LANE * (node - 1);
-      say(0, y + 16, "node", layout.address(node));
+      say(0, y + 16, "node", "node " + node);
+      say(0, y + 31, "value", layout.address(node));
       lane(moments.stream().filter(each -> each.node() == node).toList(), y);
     }
     return out.append("</svg>\n").toString();

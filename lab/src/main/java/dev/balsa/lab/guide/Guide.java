@@ -62,7 +62,7 @@ final class Guide {
               + " term $term, voted for itself, and sent RequestVote to the others. One more vote"
               + " gave it a majority. Timeouts are random so that candidates rarely split the"
               + " votes. The leader now sends regular heartbeats, which reset the followers'"
-              + " election timers.",
+              + " election timers. (A failed election also uses up a term.)",
           "Press Space to see how the value was written.",
           "");
 

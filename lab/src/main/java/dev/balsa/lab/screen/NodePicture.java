@@ -70,17 +70,20 @@ public record NodePicture(
     return "leader: node " + view.leader() + ", heard " + view.lastContactMillis() + " ms ago";
   }
 
-  /** The readable files, one after the other: of the log only the last lines if not all fit. */
+  /** Returns the readable files, with as many of the latest log entries as fit. */
   List<String> fileLines(int width, int height) {
     List<String> lines = new ArrayList<>();
     lines.addAll(Text.wrap(".storage " + files.storage().strip(), width));
     lines.addAll(Text.wrap(".state_machine " + files.state().strip(), width));
-    List<String> log = new ArrayList<>();
-    for (String line : files.log().lines().toList()) {
-      log.addAll(Text.wrap(line, width));
+    int logStart = lines.size();
+    for (String entry : files.log().lines().toList().reversed()) {
+      List<String> wrapped = Text.wrap(entry, width);
+      // The tail of a wrapped entry would be unreadable without its start.
+      if (lines.size() > logStart && lines.size() + wrapped.size() > height) {
+        break;
+      }
+      lines.addAll(logStart, wrapped);
     }
-    int room = Math.max(0, height - lines.size());
-    lines.addAll(log.subList(Math.max(0, log.size() - room), log.size()));
     return lines.subList(0, Math.min(lines.size(), height));
   }
 }

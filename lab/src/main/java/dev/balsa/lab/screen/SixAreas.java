@@ -73,13 +73,14 @@ public record SixAreas(
     if (height <= 0) {
       return List.of();
     }
-    String mark = node.node() == selected ? "> " : "";
+    String title = Text.rule(node.title(), left);
+    String marked = node.node() == selected ? "=>" + title.substring(2) : title;
     List<String> lines = new ArrayList<>();
     String rightTitle =
         showFiles
             ? "cat " + node.address().replace(':', '_') + ".*"
             : "tail -f node" + node.node() + "_CUSTOMLOG.log";
-    lines.add(Text.rule(mark + node.title(), left) + "+" + Text.rule(rightTitle, right));
+    lines.add(marked + "+" + Text.rule(rightTitle, right));
     List<String> facts = node.facts();
     List<String> shown =
         showFiles ? node.fileLines(right, height - 1) : node.files().consoleLines();

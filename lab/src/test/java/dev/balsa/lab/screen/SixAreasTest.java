@@ -78,6 +78,15 @@ class SixAreasTest {
   }
 
   @Test
+  void anOlderLogEntryIsShownCompletelyOrNotAtAll() {
+    NodeFiles files = new NodeFiles(1, "old entry\nnew entry\n", "", "", "");
+    NodePicture node = new NodePicture(1, "", "", null, files);
+    int otherFiles = node.fileLines(5, 99).size() - 4;
+    assertThat(node.fileLines(5, otherFiles + 3)).hasSize(otherFiles + 2).endsWith("new", "entry");
+    assertThat(node.fileLines(5, otherFiles + 4)).endsWith("old", "entry", "new", "entry");
+  }
+
+  @Test
   void everySizeIsFilledExactly() {
     List<NodePicture> nine = new ArrayList<>();
     for (int i = 0; i < 9; i++) {

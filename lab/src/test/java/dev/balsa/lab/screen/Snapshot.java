@@ -13,7 +13,7 @@ final class Snapshot {
       {"VARIABLE": "somerandomhack"}         |
       sending heartbeats                     |
                                              |
-      -- > node 2 127.0.0.1:8001 FOLLOWER ---+-- tail -f node2_CUSTOMLOG.log ---------
+      => node 2 127.0.0.1:8001 FOLLOWER -----+-- tail -f node2_CUSTOMLOG.log ---------
       running, pid 4712                      |Leader is now: 127.0.0.1:8000
       term 2, no vote                        |
       last index 3, commit 3, applied 3      |
