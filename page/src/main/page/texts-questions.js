@@ -85,7 +85,7 @@ export const questionTexts = {
     run: 'Node 1 times out repeatedly without winning. When node 2 starts, one of the two is elected.',
   },
   'higher-term': {
-    question: 'A leader was paused for a while. It resumes and receives a message with a higher term. What does it do?',
+    question: 'A leader was paused for a while. It resumes and receives AppendEntries with a higher term. What does it do?',
     options: {
       'step-down': 'It adopts that term and becomes a follower',
       'reject': 'It rejects the message, since it was elected first',
