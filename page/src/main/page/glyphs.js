@@ -4,6 +4,7 @@ import { texts } from './texts.js';
 
 const ENTRIES_DRAWN_MAX = 4;
 const ENTRY = 14;
+const LETTER = 7.3;
 
 const sign = (look, text) => [svg('circle', { r: 8.5, class: look }), svg('text', { y: 4, class: look }, text)];
 
@@ -30,17 +31,24 @@ function shapesOf({ message, entries = [], success, granted }) {
 
 export const glyphOf = message => svg('g', { class: `message ${colourOf(message.term)}` }, ...shapesOf(message));
 
-/** Samples with their names, and from which chapter on one may meet them. */
-const SAMPLES = [
-  [0, texts.legend.preVote, { message: 'PreVote' }],
-  [1, texts.legend.vote, { message: 'RequestVote' }],
-  [1, texts.legend.yes, { message: 'RequestVoteResponse', granted: true }],
-  [1, texts.legend.heartbeat, { message: 'AppendEntries' }],
-  [3, texts.legend.entry, { message: 'AppendEntries', entries: [[1, 0]] }],
-  [3, texts.legend.stored, { message: 'AppendEntriesResponse', success: true }],
-];
+/** A request or a response of a client: a word in a box. */
+export function wordGlyphOf(word) {
+  const width = (word.length + 2) * LETTER;
+  return svg('g', { class: 'word' }, svg('rect', { x: -width / 2, y: -10, width, height: 20, rx: 10 }), svg('text', { y: 4 }, word));
+}
 
-export const legendAt = chapter => SAMPLES.filter(([from]) => from <= chapter).map(([, name, message]) => {
+const ELECTION_SAMPLES = [
+  [texts.legend.preVote, { message: 'PreVote' }],
+  [texts.legend.requestVote, { message: 'RequestVote' }],
+  [texts.legend.granted, { message: 'RequestVoteResponse', granted: true }],
+  [texts.legend.rejected, { message: 'RequestVoteResponse', granted: false }],
+  [texts.legend.heartbeat, { message: 'AppendEntries' }],
+  [texts.legend.acknowledged, { message: 'AppendEntriesResponse', success: true }],
+];
+const ALL_SAMPLES = [...ELECTION_SAMPLES, [texts.legend.appendEntries, { message: 'AppendEntries', entries: [[1, 0]] }]];
+
+/** @param isEarly whether the story has not reached log replication yet */
+export const legendOf = isEarly => (isEarly ? ELECTION_SAMPLES : ALL_SAMPLES).map(([name, message]) => {
   const sample = svg('svg', { viewBox: '-10 -10 20 20' }, glyphOf({ ...message, term: 0 }));
   return html('span', {}, sample, name);
 });

@@ -13,7 +13,7 @@ export function listenToKeys({ togglePlay, step, choose, crash, cut, write, chan
   };
   addEventListener('keydown', event => {
     const { key, target } = event;
-    if (event.ctrlKey || event.metaKey || event.altKey || help.open || isTyping(target)) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog:modal') || isTyping(target)) return;
     const isSlider = target.matches('input[type=range]');
     if (key === ' ' && !target.matches('button, input')) {
       event.preventDefault();

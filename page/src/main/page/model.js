@@ -23,7 +23,7 @@ export const majorityOf = count => Math.floor(count / 2) + 1;
 export function unknownCluster(members) {
   const all = [null];
   for (const id of idsOf(members)) all[id] = unknownMember(id);
-  return { micros: 0, began: idsOf(members), members: all, cuts: {}, flights: [], losses: [], stepDowns: 0, overwritten: 0 };
+  return { micros: 0, began: idsOf(members), members: all, cuts: {}, flights: [], losses: [], requests: [], stepDowns: 0, overwritten: 0 };
 }
 
 const unknownMember = id => ({
@@ -192,7 +192,7 @@ const CHANGES = {
     const { running, role, term, vote, leader, durable, last, deadline = 0 } = line;
     /* Applied entries stay applied, also while the core learns its commit index anew after a start. */
     const commit = Math.max(member.commit, line.commit);
-    Object.assign(member, { running, role, term, vote, leader, commit, durable, deadline, isInferred: Boolean(line.inferred) });
+    Object.assign(member, { running, role, term, vote, leader, commit, commitIndex: line.commit, durable, deadline, isInferred: Boolean(line.inferred) });
     /* The first one that a node tells a reader says how its log ends, which the reader has not seen written. */
     if (line.entries) write(member, line.entries);
     endLogAt(member, last);
@@ -200,7 +200,7 @@ const CHANGES = {
   role(state, line, member) {
     if (member.isUnobserved) Object.assign(member, { isUnobserved: false, running: true });
     if (member.role === 'leader') state.stepDowns++;
-    if (line.role.endsWith('candidate')) member.votes = [member.id];
+    if (line.role !== 'leader') member.votes = line.role === 'candidate' ? [member.id] : [];
     Object.assign(member, { role: line.role, term: line.term });
   },
   leader(state, line, member) {
@@ -236,7 +236,9 @@ const CHANGES = {
     apply(member.values, entries.map(entryOf));
   },
   received(state, line, member) {
-    if (line.granted && isCandidate(member) && !member.votes.includes(line.from)) member.votes.push(line.from);
+    /* Neither a pre-vote nor a late response from an earlier term is a vote. */
+    const isVote = line.message === 'RequestVoteResponse' && line.granted && line.term === member.term;
+    if (isVote && member.role === 'candidate' && !member.votes.includes(line.from)) member.votes.push(line.from);
   },
   log(state, line, member) { write(member, line.entries); },
   absent(state, line, member) {
@@ -263,6 +265,8 @@ const CHANGES = {
     member.files.set(name, file);
     if (name.endsWith('.state_machine')) member.stateFile = parseStateFile(file.text);
   },
+  /** Only servers without consensus report this. */
+  stored(state, line, member) { apply(member.values, [line]); },
   paused(state, line, member) { member.paused = true; },
   resumed(state, line, member) { member.paused = false; },
   explained(state, line, member) { member.explained = line.lines; },

@@ -16,6 +16,7 @@ export class Narration {
     this.last = new Map();
     /** Followers with logs that differ from their leader's. */
     this.different = new Set();
+    this.leaders = new Set();
   }
 
   add(lines) {
@@ -31,9 +32,11 @@ export class Narration {
 
   #read(line) {
     if (line.kind === 'started') this.last.set(line.node, line.entries?.at(-1)?.[0] ?? line.start ?? 0);
+    if (line.kind === 'stopped') this.leaders.delete(line.node);
     switch (line.kind) {
       case 'role':
-        if (line.role === 'follower') return undefined;
+        if (line.role === 'follower') return this.leaders.delete(line.node) ? ['stepsDown', line.node] : undefined;
+        if (line.role === 'leader') this.leaders.add(line.node);
         return [line.role === 'pre-candidate' ? 'preCandidate' : line.role, line.node, line.term];
       case 'commit':
         if (line.index <= this.committed) return undefined;
@@ -41,7 +44,8 @@ export class Narration {
         return ['committed', line.index];
       case 'started': return line.micros > 0 ? [line.start || line.entries?.length !== 0 ? 'started' : 'empty', line.node] : undefined;
       case 'proposed': return ['proposed', line.node, line.index];
-      case 'refused': return ['refused', line.node, line.leader];
+      case 'refused': return line.reason === 'not-leader' ? ['notLeader', line.node, line.leader] : ['rejected', line.node];
+      case 'read-ready': return ['readConfirmed', line.node];
       case 'received': return line.message === 'AppendEntriesResponse' ? this.#readAnswer(line) : undefined;
       case 'persist': return this.#readWrite(line);
       case 'send': return this.#readSent(line);
@@ -74,7 +78,8 @@ export class Narration {
   #readConfiguration({ index, voters, outgoing, next }) {
     if (index <= this.configured) return undefined;
     this.configured = index;
-    if (next.length) return ['learns', next.filter(id => !voters.includes(id))];
+    const learners = next.filter(id => !voters.includes(id));
+    if (next.length) return learners.length ? ['learns', learners] : undefined;
     return outgoing.length ? ['joint', outgoing.length, voters.length] : ['vote', voters.length];
   }
 

@@ -4,13 +4,14 @@ import { Changes } from './changes.js';
 import { Deeds } from './deeds.js';
 import { byId, prefersCalm, rich } from './dom.js';
 import { Files } from './files.js';
-import { legendAt } from './glyphs.js';
+import { legendOf } from './glyphs.js';
 import { listenToKeys } from './keys.js';
 import { LinkError, linkOf, runOf } from './link.js';
 import { Logs } from './logs.js';
 import { isCut, membersOf } from './model.js';
 import { Playback } from './playback.js';
-import { stepOf } from './run.js';
+import { reachesCore, stepOf } from './run.js';
+import { scriptOf } from './script.js';
 import { Sources } from './sources.js';
 import { Speaker } from './speaker.js';
 import { Stage } from './stage.js';
@@ -49,7 +50,6 @@ let teller = story;
 
 function choose(id) {
   chosen = id;
-  if (teller.asksForNode) story.answer(id - 1);
   draw(true);
 }
 
@@ -72,6 +72,8 @@ function toggleLink(one, other) {
 
 const mayAct = () => !teller.isEarly && !playback.run.isWhole && !playback.run.isReadOnly;
 
+const isReading = () => teller === story && story.phase === 'story';
+
 const spanOf = ({ begin, end }) => Math.max(SPAN_MICROS_MIN, Math.ceil((end - begin) * 1.04 / 100_000) * 100_000);
 
 /** Shows another source. @param tape what real members did; none if the core is simulated here */
@@ -82,7 +84,7 @@ function showSource(tape) {
   byId('speed').value = tape ? SLOWER_OF_REAL.indexOf(4) : SLOWER.indexOf(25);
   drawSpeed();
   if (!tape) {
-    story.jumpTo(0);
+    story.open(story.address);
     return;
   }
   document.documentElement.classList.toggle('empty', tape.isEmpty);
@@ -113,12 +115,13 @@ function draw(all) {
     files.draw(state.members[chosen], playing, run);
     deeds.draw(state, chosen);
     changes.draw(state, chosen);
-    drawSentence(narration.at(now), playing);
+    drawSentence(run.core?.isModel ? { text: texts.onlyAModel } : narration.at(now), playing);
     teller.check(state, playback);
   }
   if (all) drawFrame();
   if (playback.follows) drawPace();
   stage.drawMoving(state, flightMicros());
+  stage.drawClients(state, teller.clients ?? []);
   lanes.draw({ members: ids, now, begin: run.begin, end: run.end, span: spanOf(run), chosen, nameOf: run.nameOf });
   byId('clock').textContent = texts.millis(now);
   byId('time').min = run.begin;
@@ -139,12 +142,15 @@ function drawFrame() {
   const { playing } = playback;
   byId('play').classList.toggle('playing', playing);
   byId('play').setAttribute('aria-label', playing ? texts.pause : texts.play);
-  byId('legend').replaceChildren(...legendAt(teller.chapterShown));
+  byId('legend').replaceChildren(...legendOf(teller.isEarly));
   drawPace();
   /* The past of real members cannot be changed. */
   byId('node').querySelectorAll('form, .deeds').forEach(part => { part.inert = teller === watch && !playback.follows; });
   const { classList } = document.documentElement;
   classList.toggle('free', teller === story && story.phase === 'free');
+  classList.toggle('reading', isReading());
+  classList.toggle('scripted', isReading() && story.isOnScript);
+  classList.toggle('model', Boolean(playback.run.core?.isModel));
   if (classList.contains('early') === teller.isEarly) return;
   const turn = () => {
     classList.toggle('early', teller.isEarly);
@@ -159,15 +165,17 @@ function notice(text) {
   byId('notice').hidden = !text;
 }
 
-async function share() {
+/** Returns the address of the run up to the moment that is shown. */
+function runAddress() {
   const { run, now } = playback;
   const at = stepOf(now);
+  const actions = run.actions.filter(action => action.micros <= at && reachesCore(action));
+  return linkOf({ build: core.BUILD, seed: run.seed, members: run.members, at, actions, digest: run.digestAt(at) });
+}
+
+async function share() {
   try {
-    const actions = run.actions.filter(action => action.micros <= at);
-    const link = linkOf({
-      build: core.BUILD, seed: run.seed, members: run.members, at, actions, digest: run.digestAt(at),
-    });
-    history.replaceState(null, '', `#${link}`);
+    history.replaceState(null, '', `#${isReading() ? story.address : runAddress()}`);
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
     notice(error.message);
@@ -191,12 +199,13 @@ function openAddress() {
   notice('');
   const link = location.hash.slice(1);
   if (sources.open(link)) return;
-  sources.choose('simulated');
+  if (sources.name !== 'simulated') sources.choose('simulated');
   try {
-    if (link) openLink(link);
+    if (link.includes('=')) openLink(link);
+    else if (!story.open(link)) throw new LinkError(texts.noSuchChapter(link));
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
-    story.jumpTo(0);
+    story.open('');
     notice(error.message);
   }
   draw(true);
@@ -226,13 +235,14 @@ const paceOf = slower => slower < 1 ? liveTexts.faster(Math.round(1 / slower)) :
 
 /** Says how fast time goes by, or that it shows the present and how far behind that is. */
 function drawPace() {
-  const { run, now, follows, slower } = playback;
-  byId('slower').textContent = follows ? liveTexts.behindNow(run.lagAt(now, performance.now())) : paceOf(slower);
+  const { run, now, follows, pace } = playback;
+  byId('slower').textContent = follows ? liveTexts.behindNow(run.lagAt(now, performance.now())) : paceOf(pace);
   byId('present').hidden = !run?.isLive || follows;
 }
 
 listenToKeys({
-  togglePlay, step: way => playback.step(way), choose: id => { if (playback.state.members[id]) choose(id); },
+  togglePlay, step: way => isReading() ? story.turn(way) : playback.step(way),
+  choose: id => { if (playback.state.members[id]) choose(id); },
   crash: () => deeds.crash(), cut: () => deeds.cut(), write: () => deeds.write(), changes, mayAct,
 });
 listenToTheme(() => { playback.lanes.forgetColours(); draw(true); });
@@ -242,7 +252,7 @@ openAddress();
 
 /** For tests: they ask the model, not the picture. */
 globalThis.balsa = {
-  playback, story, core, sources, chapters: CHAPTERS, questions: QUESTIONS,
+  playback, story, core, sources, chapters: CHAPTERS, questions: QUESTIONS, scriptOf,
   /** Plays scenarios with a seed, unseen; returns the places of those that did not hold. */
   broken(scenarios, seed) {
     playback.draws = () => {};

@@ -12,14 +12,14 @@ const SEARCHED_MICROS_MAX = 2_000_000;
 export class Playback {
   /** @param draws called after each change, with whether more than the time may have changed */
   constructor(core, draws) {
-    Object.assign(this, { core, draws, slower: 25, playing: false });
+    Object.assign(this, { core, draws, slower: 25, slowdown: 1, playing: false });
   }
 
   /** Begins a run, and goes to its end if actions are given with a time. */
-  open(seed, members, actions = [], end = 0) {
+  open(seed, members, actions = [], end = 0, core = this.core) {
     this.pause();
     this.#forgetAim();
-    this.run = new Run(this.core, seed, members, actions);
+    this.run = new Run(core, seed, members, actions);
     this.run.advanceTo(end);
     this.#readAgain();
   }
@@ -97,13 +97,30 @@ export class Playback {
     this.draws(true);
   }
 
+  /** Plays until a time that the run has not reached yet. @param slowdown multiplies `slower` until then */
+  playTo(micros, slowdown) {
+    this.slowdown = slowdown;
+    this.play(() => this.run.end >= micros, () => this.goTo(micros));
+  }
+
+  /** How many times slower than reality time goes by. */
+  get pace() {
+    return this.slowdown === 1 || this.slower < 1 ? this.slower : Math.max(1, Math.round(this.slower * this.slowdown));
+  }
+
+  /** Keeps the run, but not what the story had planned for it. */
+  leaveScript() {
+    this.#forgetAim();
+    this.run.cancelPlanned();
+  }
+
   pause() {
     this.playing = false;
   }
 
   /** Has no longer anything to reach. */
   #forgetAim() {
-    Object.assign(this, { isReached: undefined, then: undefined });
+    Object.assign(this, { isReached: undefined, then: undefined, slowdown: 1 });
   }
 
   #awaitFrame() {
@@ -116,7 +133,7 @@ export class Playback {
     const millis = Math.min(FRAME_MILLIS_MAX, time - (this.lastFrame ?? time));
     this.lastFrame = time;
     const { run } = this;
-    const next = this.follows ? run.presentAt(time) : this.now + millis * 1000 / this.slower;
+    const next = this.follows ? run.presentAt(time) : this.now + millis * 1000 / this.pace;
     const reached = this.#advanceTo(next);
     if (next >= run.end && run.isLive) this.isAtPresent = true;
     else if (next >= run.end && run.isWhole) this.pause();

@@ -2,6 +2,7 @@
  * A run of the real core. The seed and the list of actions are all there is to know about it: the same list gives the
  * same run. So time advances by fixed steps, never by what a frame took, and an action belongs to the beginning of a step.
  */
+import { isRequest, requestLine } from './clients.js';
 
 export const STEP_MICROS = 500;
 
@@ -21,12 +22,18 @@ function lineOf(json) {
 
 export const stepOf = micros => Math.floor(micros / STEP_MICROS) * STEP_MICROS;
 
+const beginOf = action => action.sent ?? action.micros;
+
+/** A local read is served by a node's state machine, so it changes nothing and belongs in no link. */
+export const reachesCore = action => action.what !== 'local-read';
+
 export class Run {
   begin = 0;
 
   /**
    * @param core the functions that the translated core exports; only the newest run may use them
-   * @param actions `{ micros, what, one, two, text }`, in order; carried out when their time comes
+   * @param actions `{ micros, what, one, two, text }`, in order; carried out when their time comes. A client request may also
+   *     have `client` and `sent`, the time at which it leaves the client.
    */
   constructor(core, seed, members, actions = []) {
     Object.assign(this, { core, seed, members, actions, lines: [] });
@@ -36,6 +43,8 @@ export class Run {
   #begin() {
     this.end = 0;
     this.carriedOut = 0;
+    /** The numbers of the requests that clients have sent, by action. */
+    this.sent = new Map();
     return this.#take(this.core.begin(this.seed, this.members, ELECTION_MILLIS, HEARTBEAT_MILLIS,
       ...DELAY_MICROS, ...SYNC_MICROS));
   }
@@ -47,12 +56,23 @@ export class Run {
   }
 
   #carryOutWhatIsDue() {
-    const news = [];
+    const known = this.lines.length;
+    this.#sendRequests();
     while (this.carriedOut < this.actions.length && this.actions[this.carriedOut].micros <= this.end) {
-      const { what, one = 0, two = 0, text = '' } = this.actions[this.carriedOut++];
-      news.push(...this.#take(this.core.act(what, one, two, text)));
+      const action = this.actions[this.carriedOut++];
+      const { what, one = 0, two = 0, text = '' } = action;
+      if (isRequest(action)) this.lines.push({ kind: 'request-arrived', micros: this.end, node: one, number: this.sent.get(action) });
+      if (reachesCore(action)) this.#take(this.core.act(what, one, two, text));
     }
-    return news;
+    return this.lines.slice(known);
+  }
+
+  #sendRequests() {
+    for (const action of this.actions.slice(this.carriedOut)) {
+      if (!isRequest(action) || beginOf(action) > this.end || this.sent.has(action)) continue;
+      this.sent.set(action, this.sent.size + 1);
+      this.lines.push({ ...requestLine(action, this.sent.size), micros: this.end });
+    }
   }
 
   /**
@@ -71,16 +91,23 @@ export class Run {
     return false;
   }
 
-  /** Does something at the end of the run. */
+  /** Does something at the end of the run. A request with `travel` reaches its node that many microseconds later. */
   act(...actions) {
-    this.actions.push(...actions.map(action => ({ ...action, micros: this.end })));
+    const { end } = this;
+    this.actions.push(...actions.map(({ travel, ...action }) => travel ? { ...action, sent: end, micros: end + travel } : { ...action, micros: end }));
+    this.actions.sort((one, other) => one.micros - other.micros);
     this.#carryOutWhatIsDue();
+  }
+
+  /** Drops the actions that have not begun yet. */
+  cancelPlanned() {
+    this.actions = this.actions.filter(action => beginOf(action) <= this.end);
   }
 
   /** The run up to a time, from which it may go on differently. This one must not be used any more. */
   branchAt(micros) {
     const at = stepOf(micros);
-    const branch = new Run(this.core, this.seed, this.members, this.actions.filter(action => action.micros <= at));
+    const branch = new Run(this.core, this.seed, this.members, this.actions.filter(action => beginOf(action) <= at));
     branch.advanceTo(at);
     return branch;
   }

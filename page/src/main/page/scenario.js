@@ -62,7 +62,7 @@ const rootOf = scenario => scenario.after ? rootOf(scenario.after) : scenario;
 const stepsBefore = ({ after, before = [] }) => after ? [...stepsBefore(after), ...after.play, ...before] : before;
 
 /** @returns whether each step came to its end in time */
-function playSteps(steps, { run, states }) {
+export function playSteps(steps, { run, states }) {
   return steps.every(([actionsOf, isOver]) => {
     const begun = run.end;
     run.act(...actionsOf(states.at(begun)));

@@ -1,7 +1,8 @@
 /* The picture: machines in a ring, what each is, and the messages between them. */
+import { appliedValuesOf, isCompleted } from './clients.js';
 import { byId, colourOf, prefersCalm, shortened, shortName, svg } from './dom.js';
-import { glyphOf } from './glyphs.js';
-import { absenceOf, isCandidate, isCut, majorityOf, membersOf, placeOf, valuesOf, votersOf } from './model.js';
+import { glyphOf, wordGlyphOf } from './glyphs.js';
+import { absenceOf, isCut, membersOf, placeOf, valuesOf, votersOf } from './model.js';
 import { liveTexts } from './texts-live.js';
 import { texts } from './texts.js';
 
@@ -14,13 +15,15 @@ const WAIT_MICROS_MAX = 300_000;
 const SOON = 0.12;
 const LOSS_SHOWN_MICROS = 22_000;
 
-const WIDE = { width: 620, height: 428, reachX: 232, reachY: 146 };
-const NARROW = { width: 440, height: 404, reachX: 160, reachY: 138 };
-/** More nodes than this need more room, so that none covers the text below another. */
-const NODES_WITH_ROOM = 7;
-/** More than this have room while values stand in the logs only. */
-const NODES_WITH_VALUES = 6;
-const ROOM_FOR_MORE = 62;
+/**
+ * The geometry for wide and narrow screens. `reachY` is the vertical radius of the ring for up to five, seven and nine nodes, so
+ * that no node covers the text below another. `zoom` enlarges messages where the picture is drawn small.
+ */
+const WIDE = { width: 620, top: 66, bottom: 74, reachX: 232, reachY: [146, 146, 208], zoom: 1 };
+const NARROW = { width: 600, top: 63, bottom: 68, reachX: 226, reachY: [114, 132, 232], zoom: 1.4 };
+const NODES_PER_SIZE = [5, 7, 9];
+/** The clients stand in the upper corners: A on the left, B on the right. */
+const CLIENT = { x: 34, y: 26, width: 60, height: 44 };
 const isNarrow = matchMedia('(max-width: 760px)');
 
 const roles = { ...texts.roles, ...liveTexts.roles };
@@ -31,8 +34,9 @@ export class Stage {
     Object.assign(this, { chooses, toggles, drawn: new Map() });
     this.links = svg('g');
     this.nodes = svg('g');
+    this.clients = svg('g');
     this.messages = svg('g');
-    byId('ring').append(this.links, this.nodes, this.messages);
+    byId('ring').append(this.links, this.clients, this.nodes, this.messages);
   }
 
   /** Places nodes. @param ids theirs */
@@ -42,16 +46,17 @@ export class Stage {
     Object.assign(this, { placed, ids });
     this.drawn.forEach(drawn => drawn.remove());
     this.drawn.clear();
-    const { width, height, reachX, ...usual } = isNarrow.matches ? NARROW : WIDE;
-    const more = ids.length > NODES_WITH_ROOM ? ROOM_FOR_MORE : 0;
-    const reachY = usual.reachY + more;
-    byId('ring').classList.toggle('many', more > 0);
-    byId('ring').classList.toggle('bare', more === 0 && ids.length > NODES_WITH_VALUES);
-    byId('ring').setAttribute('viewBox', `0 0 ${width} ${height + 2 * more}`);
-    this.places = [];
+    const { width, top, bottom, reachX, reachY: reaches, zoom } = isNarrow.matches ? NARROW : WIDE;
+    const size = NODES_PER_SIZE.findIndex(count => ids.length <= count);
+    const reachY = reaches.at(size);
+    Object.assign(this, { zoom, drawnClients: undefined, places: { A: [CLIENT.x, CLIENT.y], B: [width - CLIENT.x, CLIENT.y] } });
+    byId('ring').classList.toggle('many', size === 2);
+    byId('ring').classList.toggle('bare', size === 1);
+    byId('ring').setAttribute('viewBox', `0 0 ${width} ${top + 2 * reachY + bottom}`);
     ids.forEach((id, place) => {
       const angle = place * 2 * Math.PI / ids.length - Math.PI / 2;
-      this.places[id] = [width / 2 + reachX * Math.cos(angle), 62 + reachY + reachY * Math.sin(angle)];
+      const reach = ids.length > 1 ? 1 : 0;
+      this.places[id] = [width / 2 + reach * reachX * Math.cos(angle), top + reachY + reach * reachY * Math.sin(angle)];
     });
     this.lines = ids.flatMap(one => ids.filter(other => other > one).map(other => this.#link(one, other)));
     this.links.replaceChildren(...this.lines.map(line => line.group));
@@ -81,7 +86,7 @@ export class Stage {
       term: svg('text', { y: 20, class: 'term' }),
       role: svg('text', { y: 65, class: 'role' }),
       value: svg('text', { y: 82, class: 'value' }),
-      votes: svg('g', { transform: 'translate(0,-59)' }),
+      votes: svg('g', { transform: 'translate(0,-56)' }),
     };
     const choose = () => this.chooses(id);
     const group = svg('g', {
@@ -93,10 +98,10 @@ export class Stage {
 
   /** Draws what the nodes are. @param mayCut whether links can be cut already */
   draw(state, chosen, mayCut) {
-    this.needed = majorityOf(votersOf(state).length);
-    /* A member without a vote does not wait for an election. */
+    this.voters = votersOf(state).length;
+    /* Only the deadline of a voting follower is its election timeout. That of a candidate is the time of its next retry. */
     this.waiting = membersOf(state).filter(({ id, running, role, deadline }) =>
-      running && role !== 'leader' && deadline > 0 && placeOf(state, id) === 'votes').map(member => member.id);
+      running && role === 'follower' && deadline > 0 && placeOf(state, id) === 'votes').map(member => member.id);
     for (const body of this.bodies) this.#drawNode(body, state.members[body.id], body.id === chosen, placeOf(state, body.id));
     for (const { one, other, group, title } of this.lines) {
       const cut = isCut(state, one, other);
@@ -120,16 +125,51 @@ export class Stage {
     body.group.setAttribute('aria-pressed', isChosen);
     body.number.setAttribute('y', term ? 5 : 9);
     body.term.textContent = term ? texts.term(term) : '';
-    body.role.textContent = roles[look !== 'follower' ? look : place !== 'votes' ? place : member.leader ? look : 'waits'];
-    const [key, value] = [...valuesOf(member)].at(-1) ?? [];
+    body.role.textContent = roles[look !== 'follower' ? look : place !== 'votes' ? place : look];
+    const [key, value] = [...this.#valuesOf(member)].at(-1) ?? [];
     body.value.textContent = key ? `${shortened(key)} = ${shortened(String(value))}` : '';
     const waits = this.waiting.includes(member.id);
     body.track.classList.toggle('none', !waits);
     body.wait.classList.toggle('none', !waits);
-    const needed = isCandidate(member) ? this.needed : 0;
-    body.votes.replaceChildren(...Array.from({ length: needed }, (_, place) => svg('circle', {
-      r: 4, cx: (place - (needed - 1) / 2) * 12, class: place < member.votes.length ? 'vote yes' : 'vote',
+    const ballots = look === 'candidate' ? this.voters : 0;
+    body.votes.replaceChildren(...Array.from({ length: ballots }, (_, place) => svg('circle', {
+      r: 4 * this.zoom, cx: (place - (ballots - 1) / 2) * 12 * this.zoom, class: place < member.votes.length ? 'vote yes' : 'vote',
     })));
+  }
+
+  /** A simulated node keeps its state machine in memory, so it loses it in a crash. */
+  #valuesOf(member) {
+    if (member.isReal || member.role === 'server') return valuesOf(member);
+    return member.running ? appliedValuesOf(member) : [];
+  }
+
+  /** Draws each client with its last requests and their outcomes. @param idle the clients to draw even without a request */
+  drawClients({ requests, micros }, idle) {
+    const clients = ['A', 'B'].map(name => [name, requests.filter(request => request.client === name)])
+      .filter(([name, sent]) => sent.length || idle.includes(name))
+      .map(([name, sent]) => ({
+        name,
+        targets: sent.map(request => [request.to, isCompleted(request, micros) ? 'completed' : '']),
+        request: sent.length ? texts.client.request(sent.at(-1)) : '',
+        outcome: texts.client.outcomes(sent.map(request => isCompleted(request, micros) ? request.outcome : undefined)),
+      }));
+    const drawn = JSON.stringify(clients);
+    if (drawn === this.drawnClients) return;
+    this.drawnClients = drawn;
+    this.clients.replaceChildren(...clients.map(client => this.#client(client)));
+  }
+
+  #client({ name, targets, request, outcome }) {
+    const [x, y] = this.places[name];
+    const { width, height } = CLIENT;
+    const beside = { x: x + (name === 'A' ? 1 : -1) * (width / 2 + 8), 'text-anchor': name === 'A' ? 'start' : 'end' };
+    return svg('g', { class: 'client' },
+      ...targets.map(([id, look]) => svg('line', { class: look, x1: x, y1: y, x2: this.places[id][0], y2: this.places[id][1] })),
+      svg('rect', { x: x - width / 2, y: y - height / 2, width, height, rx: 9 }),
+      svg('text', { x, y: y - 5, class: 'kind' }, texts.client.kind),
+      svg('text', { x, y: y + 15, class: 'name' }, name),
+      svg('text', { ...beside, y: y - 5, class: 'request' }, request),
+      svg('text', { ...beside, y: y + 15, class: 'outcome' }, outcome));
   }
 
   /**
@@ -149,6 +189,14 @@ export class Stage {
       const took = Math.max(flight.arrives - flight.micros, flightMicros);
       const done = (state.micros - flight.micros) / took;
       if (done >= 0 && done <= 1) shown.add(this.#drawFlight(flight, done));
+    }
+    for (const request of state.requests) {
+      const { client, to, micros, arrives, responded, completes, outcome } = request;
+      const now = state.micros;
+      if (now < arrives) shown.add(this.#drawWord(texts.client.sent(request), client, to, (now - micros) / (arrives - micros)));
+      else if (now >= responded && now < completes) {
+        shown.add(this.#drawWord(texts.client.response(outcome), to, client, (now - responded) / (completes - responded)));
+      }
     }
     for (const loss of state.losses) {
       if (state.micros - loss.micros < LOSS_SHOWN_MICROS) shown.add(this.#drawLoss(loss, state.micros));
@@ -170,7 +218,8 @@ export class Stage {
   }
 
   #drawFlight(flight, done) {
-    const key = `flight ${flight.seq}`;
+    /* Another run has the same numbers for other messages. */
+    const key = `flight ${flight.seq} ${flight.micros} ${flight.arrives}`;
     const [x, y, degrees] = this.#onTheWay(flight, prefersCalm.matches ? 0.5 : done);
     const glyph = this.#once(key, () => {
       const made = glyphOf(flight);
@@ -178,12 +227,19 @@ export class Stage {
       if (prefersCalm.matches) made.prepend(svg('path', { d: 'M11,-4l7,4l-7,4z', class: 'arrow', transform: `rotate(${degrees})` }));
       return made;
     });
-    glyph.setAttribute('transform', `translate(${x.toFixed(1)},${y.toFixed(1)})`);
+    glyph.setAttribute('transform', `translate(${x.toFixed(1)},${y.toFixed(1)}) scale(${this.zoom})`);
+    return key;
+  }
+
+  #drawWord(word, from, to, done) {
+    const key = `word ${word} ${from} ${to}`;
+    const [x, y] = this.#onTheWay({ from, to }, prefersCalm.matches ? 0.5 : done);
+    this.#once(key, () => wordGlyphOf(word)).setAttribute('transform', `translate(${x.toFixed(1)},${y.toFixed(1)}) scale(${this.zoom})`);
     return key;
   }
 
   #drawLoss(loss, micros) {
-    const key = `loss ${loss.seq}`;
+    const key = `loss ${loss.seq} ${loss.micros}`;
     const [x, y] = this.#onTheWay(loss, loss.why === 'cut' ? 0.5 : 0.96);
     const cross = this.#once(key, () => svg('path', { d: `M${x - 4},${y - 4}l8,8m0,-8l-8,8`, class: 'lost' }));
     cross.setAttribute('opacity', (1 - (micros - loss.micros) / LOSS_SHOWN_MICROS).toFixed(2));

@@ -1,4 +1,5 @@
 /* The state of a cluster at any time: found from the nearest one that was kept, and the lines after it. */
+import { foldRequests } from './clients.js';
 import { fold, unknownCluster } from './model.js';
 
 const LINES_BETWEEN_KEPT = 400;
@@ -19,7 +20,9 @@ export class States {
   at(micros) {
     if (micros < this.state.micros) this.#goBack(micros);
     while (this.place < this.lines.length && this.lines[this.place].micros <= micros) {
-      fold(this.state, this.lines[this.place++]);
+      const line = this.lines[this.place++];
+      fold(this.state, line);
+      foldRequests(this.state, line);
       if (this.place >= this.kept.at(-1).place + this.between) this.#keep();
     }
     this.state.micros = micros;

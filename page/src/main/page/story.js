@@ -1,200 +1,329 @@
-/*
- * The chapters of the story: scenarios that ask first and then show the answer. `right` is the place of the right answer;
- * where the nodes are the answers, `nodeAsked` finds it.
- */
-import { configurationOf, isCandidate, isCut, leaderOf, majorityOf, membersOf, votersOf } from './model.js';
+/* What happens in each chapter of the story, and what its sentences claim. script.js describes the format. */
+import { isCompleted, TRAVEL_MICROS } from './clients.js';
+import { configurationOf, entryAt, majorityOf, membersOf, votersOf } from './model.js';
 import {
-  aLeaderIsElected, all, countOf, crashLeader, cutOff, everyNode, everyoneHas, followersOf, has, heal, isOnDisk, kill,
-  leaderHas, lunchOf, millisPass, nothing, settled, start, startAll, writes,
+  aLeaderIsElected, all, countOf, crashLeader, cutOff, everyNode, everyoneHas, followersOf, has, heal, isOnDisk, kill, lunchIs,
+  lunchOf, millisPass, nothing, settled, startAll,
 } from './scenario.js';
 import { chapterTexts } from './texts-story.js';
 
-/** All rings have run out by then. */
-const LONGEST_WAIT_MILLIS = 320;
-/** An entry that fills a message. */
-const LONG_BYTES = 1000;
-const UNWANTED = ['pho', 'dal', 'pie', 'ham', 'egg', 'bun', 'tea'];
-const WANTED = ['rye', 'nut', 'pea', 'fig', 'jam', 'soy'];
+/** Longer than any election timeout. */
+const PAST_TIMEOUT_MILLIS = 320;
+/** Longer than an election takes. */
+const STALL_MILLIS = 480;
+/** An entry of this size fills a message, so it travels without the entry that follows it. */
+const MESSAGE_BYTES = 1000;
 
-const isJoint = configuration => configuration?.outgoing.length > 0;
+const chapterOf = (id, chapter) => ({ id, clients: [], steps: {}, ...chapterTexts[id], ...chapter });
 
-const waitsShortest = state => membersOf(state).sort((one, other) => one.deadline - other.deadline)[0].id;
+/* Actions. Nodes are given by their names in the facts. */
+const sentBy = (client, action, travel = TRAVEL_MICROS) => ({ ...action, client, travel });
+const writeTo = (name, value, client = 'A') => (state, facts) => [sentBy(client, lunchIs(facts[name], value))];
+const writeToAll = value => state => membersOf(state).map(({ id }) => sentBy('A', lunchIs(id, value)));
+const readLocally = (...ids) => () => ids.map(one => sentBy('A', { what: 'local-read', one }));
+const readFromLeader = (state, { leader }) => [sentBy('A', { what: 'read', one: leader })];
+const doTo = (what, name, two) => (state, facts) => [{ what, one: facts[name], two }];
+const isolate = (...names) => (state, facts) => cutOff(state, names.map(name => facts[name]));
 
-export const firstWait = {
-  ...chapterTexts.firstWait,
-  nodeAsked: waitsShortest,
-  play: [[nothing, (state, { news }) => news.some(line => line.kind === 'role')]],
-  holds: (state, before) => isCandidate(state.members[waitsShortest(before)]),
-};
+/* Conditions. */
+const allCompleted = state => state.requests.every(request => isCompleted(request, state.micros));
+const onLine = matches => (state, facts) => facts.news.some(line => matches(line, facts));
+const aNodeBecomes = role => onLine(line => line.kind === 'role' && line.role === role);
+const outcomesOf = (state, client = 'A') => state.requests.filter(request => request.client === client)
+  .map(({ outcome }) => outcome?.value ?? outcome?.kind ?? 'open').join();
+const clientSees = (outcomes, client) => state => outcomesOf(state, client) === outcomes;
+const withRole = (state, role) => membersOf(state).filter(member => member.running && member.role === role);
+const isJoint = state => configurationOf(state)?.outgoing.length > 0;
+const moment = millisPass(4);
 
-export const threeVotes = {
-  ...chapterTexts.threeVotes,
-  right: 1,
-  after: firstWait,
-  play: [[nothing, aLeaderIsElected], [nothing, millisPass(24)]],
-  holds: state => leaderOf(state).votes.length >= 3,
-};
+const oneServer = chapterOf('one-server', {
+  isModel: true,
+  members: 1,
+  clients: ['A'],
+  steps: {
+    write: { play: [[writeToAll('soup'), allCompleted]], holds: clientSees('ok') },
+    read: { play: [[readLocally(1), allCompleted]], holds: clientSees('soup') },
+    crash: { play: [[all('kill'), millisPass(10)], [readLocally(1), allCompleted]], holds: clientSees('unanswered') },
+  },
+});
 
-export const nobodyWins = {
-  ...chapterTexts.nobodyWins,
-  right: 2,
-  before: [
-    [all('pause', { two: LONGEST_WAIT_MILLIS }), state => everyNode(state, member => member.role === 'candidate')],
-    [nothing, millisPass(20)],
-  ],
-  play: [[nothing, aLeaderIsElected], [nothing, millisPass(24)]],
-  holds: state => leaderOf(state).term > 1,
-};
+/** Each write reaches the servers that are near its client first. */
+const racingWrites = () => [[1, 14, 34], [2, 34, 14], [3, 14, 34]].flatMap(([id, soupMillis, pizzaMillis]) =>
+  [sentBy('A', lunchIs(id, 'soup'), soupMillis * 1000), sentBy('B', lunchIs(id, 'pizza'), pizzaMillis * 1000)]);
 
-export const firstWrite = {
-  ...chapterTexts.firstWrite,
-  right: 1,
-  after: threeVotes,
-  play: [[writes('soup'), everyoneHas('soup')]],
-  holds: state => everyNode(state, member => lunchOf(member) === 'soup'),
-};
+const threeServers = chapterOf('three-servers', {
+  isModel: true,
+  members: 3,
+  clients: ['A', 'B'],
+  steps: {
+    first: { play: [[racingWrites, millisPass(15)]], holds: state => `${membersOf(state).map(lunchOf)}` === 'soup,pizza,soup' },
+    second: { play: [[nothing, allCompleted]], holds: state => ['A', 'B'].every(client => outcomesOf(state, client) === 'ok,ok,ok') },
+    read: { play: [[readLocally(1, 2), allCompleted]], holds: clientSees('pizza,soup') },
+  },
+});
 
-/* Figure 8 of the Raft paper. A long entry travels alone, so that there is a time when it is on three disks, and nothing after it. */
-export const countingIsNotEnough = {
-  ...chapterTexts.countingIsNotEnough,
-  right: 1,
-  before: [
-    [nothing, settled],
-    [state => cutOff(state, [leaderOf(state).id, followersOf(state)[0]]), millisPass(1)],
-    [state => writes('soup')(state).map(write => ({ ...write, two: LONG_BYTES })), state => countOf(state, has('soup')) === 2],
-    [crashLeader, aLeaderIsElected],
-    [state => cutOff(state, [leaderOf(state).id]), millisPass(1)],
-    [writes('pizza'), millisPass(20)],
-    [state => [...crashLeader(state), ...heal(), ...start(membersOf(state).filter(has('soup')))], aLeaderIsElected],
-    [nothing, state => countOf(state, isOnDisk('soup')) >= 3],
-  ],
-  play: [
-    [state => kill(membersOf(state).filter(member => member.log.at(-1)?.term === leaderOf(state).term)), millisPass(30)],
-    [state => start(membersOf(state).filter(has('pizza'))), state => leaderHas('pizza')(state) && settled(state)],
-    [startAll, settled],
-  ],
-  holds: state => everyNode(state, member => lunchOf(member) === 'pizza' && !has('soup')(member)),
-};
+const oldValue = chapterOf('old-value', {
+  isModel: true,
+  clients: ['A'],
+  before: [[writeToAll('soup'), allCompleted]],
+  cast: () => ({ absent: 5 }),
+  steps: {
+    five: { holds: everyoneHas('soup') },
+    crash: { play: [[doTo('kill', 'absent'), moment]] },
+    write: { play: [[writeToAll('pizza'), allCompleted]], holds: clientSees('ok,ok,ok,ok,unanswered') },
+    read: { play: [[startAll, millisPass(10)], [readLocally(5), allCompleted]], holds: clientSees('soup') },
+  },
+});
 
-export const leaderCrash = {
-  ...chapterTexts.leaderCrash,
-  right: 1,
-  after: firstWrite,
-  play: [[crashLeader, aLeaderIsElected], [nothing, settled]],
-  holds: (state, before) => leaderOf(state).id !== leaderOf(before).id && lunchOf(leaderOf(state)) === 'soup',
-};
+const election = chapterOf('election', {
+  cast: state => ({ first: membersOf(state).sort((one, other) => one.deadline - other.deadline)[0].id }),
+  steps: {
+    timeout: { play: [[nothing, millisPass(100)]], holds: state => withRole(state, 'follower').length === 5 },
+    preVote: {
+      play: [[nothing, aNodeBecomes('pre-candidate')], [nothing, millisPass(7)]],
+      holds: (state, { first }) => state.members[first].role === 'pre-candidate',
+    },
+    candidate: { play: [[nothing, aNodeBecomes('candidate')]], holds: (state, { first }) => state.members[first].vote === first },
+    requestVote: {
+      play: [[nothing, (state, { first }) => everyNode(state, member => member.vote === first)]],
+      holds: (state, { leader }) => !leader,
+    },
+    elected: { play: [[nothing, aLeaderIsElected]], holds: (state, { first, leader, term }) => leader === first && term === 1 },
+    heartbeats: { play: [[nothing, millisPass(108)]], holds: settled },
+  },
+});
 
-export const leaderReturn = {
-  ...chapterTexts.leaderReturn,
-  right: 1,
+const splitVote = chapterOf('split-vote', {
+  before: [[all('pause', { two: PAST_TIMEOUT_MILLIS }), millisPass(PAST_TIMEOUT_MILLIS - 4)]],
+  steps: {
+    candidates: {
+      play: [[nothing, state => withRole(state, 'candidate').length === 5]],
+      holds: state => everyNode(state, member => member.term === 1 && member.vote === member.id),
+    },
+    rejected: { play: [[nothing, millisPass(26)]], holds: state => everyNode(state, member => member.votes.length === 1) },
+    retry: { play: [[nothing, aLeaderIsElected], [nothing, millisPass(24)]], holds: (state, { term }) => term === 2 },
+  },
+});
+
+const replication = chapterOf('replication', {
+  after: election,
+  clients: ['A'],
+  steps: {
+    noOp: { holds: state => everyNode(state, member => member.last === 1 && !entryAt(member, 1).text) },
+    append: { play: [[writeTo('leader', 'soup'), state => countOf(state, has('soup')) === 1]] },
+    replicate: { play: [[nothing, state => everyNode(state, isOnDisk('soup'))]], holds: clientSees('open') },
+    commit: { play: [[nothing, (state, { leader }) => state.members[leader].commit === 2]] },
+    apply: { play: [[nothing, allCompleted]], holds: clientSees('ok') },
+    followers: { play: [[nothing, everyoneHas('soup')]] },
+  },
+});
+
+const leaderCrash = chapterOf('leader-crash', {
+  after: replication,
+  cast: (state, { leader }) => ({ old: leader }),
+  steps: {
+    crash: { play: [[crashLeader, millisPass(100)]], holds: state => withRole(state, 'follower').length === 4 },
+    elected: { play: [[nothing, aLeaderIsElected]], holds: (state, { term }) => term === 2 },
+    noOp: { play: [[nothing, settled]], holds: state => everyoneHas('soup')(state) && withRole(state, 'leader')[0].last === 3 },
+    write: { play: [[writeTo('leader', 'pizza'), state => allCompleted(state) && settled(state)]], holds: clientSees('ok') },
+  },
+});
+
+const leaderReturn = chapterOf('restart', {
   after: leaderCrash,
-  play: [[writes('pizza'), settled], [startAll, settled]],
-  holds: (state, before) => leaderOf(state).id === leaderOf(before).id
-    && everyNode(state, member => member.running && lunchOf(member) === 'pizza'),
-};
+  focus: 'old',
+  steps: {
+    disk: { holds: (state, { old }) => state.members[old].term === 1 && !has('pizza')(state.members[old]) },
+    restart: { play: [[startAll, millisPass(1)]], holds: (state, { old }) => state.members[old].role === 'follower' },
+    term: { play: [[nothing, (state, { old, term }) => state.members[old].term === term]], holds: (state, { term }) => term === 2 },
+    catchUp: { play: [[nothing, settled]], holds: everyoneHas('pizza') },
+    redirect: { play: [[writeTo('old', 'tacos'), allCompleted]], holds: (state, { leader }) => state.requests[0].outcome.leader === leader },
+  },
+});
 
-/* Figure 7 of the Raft paper. */
-export const sevenEntries = {
-  ...chapterTexts.sevenEntries,
-  right: 0,
+/* A leader that runs steps down before the others elect a new one, so only a stalled leader overlaps with its successor. */
+const partition = chapterOf('partition', {
+  after: leaderReturn,
+  clients: ['A', 'B'],
+  cast: (state, { leader }) => ({ old: leader, ally: followersOf(state).reduce((one, other) =>
+    Math.abs(other - leader) < Math.abs(one - leader) ? other : one) }),
+  steps: {
+    cut: { play: [[isolate('old', 'ally'), millisPass(15)]] },
+    write: { play: [[writeTo('old', 'tacos'), state => countOf(state, isOnDisk('tacos')) === 2]] },
+    minority: { play: [[nothing, millisPass(30)]], holds: clientSees('open') },
+    stall: { play: [[doTo('pause', 'old', STALL_MILLIS), moment]] },
+    elected: { play: [[nothing, aLeaderIsElected], [nothing, millisPass(40)]] },
+    majority: { play: [[writeTo('leader', 'curry', 'B'), state => isCompleted(state.requests.at(-1), state.micros)]], holds: clientSees('ok', 'B') },
+    twoLeaders: {
+      play: [[nothing, onLine(line => line.kind === 'resumed')], [nothing, millisPass(10)]],
+      holds: state => `${withRole(state, 'leader').map(member => member.term).sort()}` === '2,3',
+    },
+    heal: {
+      play: [[heal, state => withRole(state, 'leader').length === 1]],
+      holds: (state, { old, term }) => state.members[old].term === term,
+    },
+    overwrite: {
+      play: [[nothing, settled]],
+      holds: state => everyoneHas('curry')(state) && !countOf(state, has('tacos')) && outcomesOf(state) === 'unanswered',
+    },
+  },
+});
+
+const proposeAll = (client, values) => (state, { leader }) => values.map(value => ({ ...lunchIs(leader, value), client }));
+const responseOfOld = matches => onLine((line, { old }) =>
+  line.kind === 'send' && line.message === 'AppendEntriesResponse' && line.from === old && matches(line));
+
+/* Figure 7 of the paper. Without conflict hints the leader goes back one entry at a time, as in Figure 2. */
+const logRepair = chapterOf('log-repair', {
+  focus: 'old',
   before: [
     [nothing, settled],
-    [state => cutOff(state, [leaderOf(state).id]), millisPass(1)],
-    [state => UNWANTED.flatMap(value => writes(value)(state)), aLeaderIsElected],
-    [state => WANTED.flatMap(value => writes(value)(state)), state => countOf(state, member => lunchOf(member) === WANTED.at(-1)) === 4],
+    [isolate('leader'), millisPass(1)],
+    [proposeAll('A', ['pho', 'dal', 'pie']), aLeaderIsElected],
+    [proposeAll('A', ['rye', 'fig']), state => countOf(state, member => lunchOf(member) === 'fig') === 4],
     [crashLeader, aLeaderIsElected],
-    [startAll, state => countOf(state, member => member.commit === leaderOf(state)?.last) === 4],
+    [startAll, (state, { leader }) => countOf(state, member => member.commit === state.members[leader]?.last) === 4],
   ],
-  play: [[() => [{ what: 'withhold-hints' }, ...heal()], settled]],
-  holds: state => everyNode(state, member => lunchOf(member) === WANTED.at(-1) && !UNWANTED.some(value => has(value)(member))),
-};
+  cast: state => ({ old: membersOf(state).find(has('pho')).id }),
+  steps: {
+    diverged: { holds: (state, { old }) => state.members[old].last === 4 && state.members[old].commit === 1 },
+    reject: {
+      play: [[() => [{ what: 'withhold-hints' }, ...heal()], responseOfOld(line => !line.success && line.prev === 4)], [nothing, millisPass(6)]],
+      holds: (state, { old, leader }) => entryAt(state.members[old], 4).term === 1 && entryAt(state.members[leader], 4).term === 2,
+    },
+    retry: {
+      play: [[nothing, responseOfOld(line => !line.success && line.prev === 3)], [nothing, responseOfOld(line => !line.success && line.prev === 2)],
+        [nothing, millisPass(6)]],
+      holds: state => countOf(state, has('pho')) === 1,
+    },
+    match: { play: [[nothing, settled]], holds: state => everyoneHas('fig')(state) && !countOf(state, has('pho')) },
+  },
+});
 
-export const cutInTwo = {
-  ...chapterTexts.cutInTwo,
-  right: 1,
-  after: leaderReturn,
-  play: [
-    [state => cutOff(state, [leaderOf(state).id, followersOf(state)[0]]), millisPass(15)],
-    [writes('tacos'), aLeaderIsElected],
-    [writes('curry'), leaderHas('curry')],
-    [nothing, millisPass(70)],
-    [heal, settled],
-  ],
-  holds: state => everyNode(state, member =>
-    lunchOf(member) === 'curry' && !member.log.some(entry => entry.text.includes('tacos'))),
-};
+const electionRestriction = chapterOf('election-restriction', {
+  after: replication,
+  focus: 'behind',
+  cast: state => ({ behind: followersOf(state)[0] }),
+  steps: {
+    write: {
+      play: [[isolate('behind'), moment], [writeTo('leader', 'pizza'), allCompleted],
+        [nothing, (state, { behind }) => state.members[behind].role === 'pre-candidate']],
+      holds: state => outcomesOf(state) === 'ok' && countOf(state, has('pizza')) === 4,
+    },
+    crash: { play: [[state => [...crashLeader(state), ...heal()], millisPass(7)]] },
+    rejected: {
+      play: [[nothing, onLine((line, { behind }) =>
+        line.kind === 'send' && line.message === 'PreVoteResponse' && line.to === behind && !line.granted)], [nothing, millisPass(7)]],
+      holds: (state, { leader }) => !leader,
+    },
+    elected: {
+      play: [[nothing, aLeaderIsElected], [nothing, settled]],
+      holds: (state, { leader, behind }) => leader !== behind && everyoneHas('pizza')(state),
+    },
+  },
+});
 
-export const oldValue = {
-  ...chapterTexts.oldValue,
-  right: 0,
-  after: firstWrite,
-  before: [[state => kill([state.members[followersOf(state)[0]]]), millisPass(20)], [writes('pizza'), settled]],
-  play: [
-    [startAll, state => countOf(state, member => member.running && lunchOf(member) === 'soup') === 1],
-    [nothing, millisPass(10)],
-    [nothing, state => settled(state) && everyoneHas('pizza')(state)],
-  ],
-  holds: everyoneHas('pizza'),
-};
+const figure8 = chapterOf('figure-8', {
+  before: [[nothing, settled]],
+  cast: (state, { leader }) => ({ first: leader, ally: followersOf(state)[0] }),
+  steps: {
+    soup: {
+      play: [[isolate('first', 'ally'), moment],
+        [(state, { first }) => [sentBy('A', { ...lunchIs(first, 'soup'), two: MESSAGE_BYTES })], state => countOf(state, isOnDisk('soup')) === 2]],
+    },
+    second: {
+      play: [[crashLeader, aLeaderIsElected]],
+      cast: (state, { leader }) => ({ second: leader }),
+      holds: (state, { second, term }) => term === 2 && !has('soup')(state.members[second]),
+    },
+    pizza: {
+      play: [[isolate('second'), moment], [writeTo('second', 'pizza', 'B'), state => countOf(state, isOnDisk('pizza')) === 1]],
+      holds: (state, { second }) => entryAt(state.members[second], 2).term === 2,
+    },
+    third: {
+      play: [[(state, { first }) => [...crashLeader(state), ...heal(), { what: 'start', one: first }], aLeaderIsElected]],
+      holds: (state, { leader, term }) => term === 3 && has('soup')(state.members[leader]),
+    },
+    majority: { play: [[nothing, state => countOf(state, isOnDisk('soup')) >= 3]] },
+    uncommitted: { holds: state => everyNode(state, member => member.commit < 2) },
+    crash: {
+      play: [[state => kill(membersOf(state).filter(member => member.log.at(-1).term === 3)), millisPass(30)]],
+      holds: state => countOf(state, member => member.running) === 2,
+    },
+    fourth: { play: [[doTo('start', 'second'), aLeaderIsElected]], holds: (state, { leader, second }) => leader === second },
+    overwrite: {
+      play: [[nothing, settled], [startAll, settled]],
+      holds: state => everyoneHas('pizza')(state) && !countOf(state, has('soup')),
+    },
+  },
+});
 
-export const asksFirst = {
-  ...chapterTexts.asksFirst,
-  right: 1,
-  after: oldValue,
-  before: [[state => cutOff(state, followersOf(state).slice(-1)), millisPass(600)]],
-  play: [[heal, settled], [nothing, millisPass(100)]],
-  holds: (state, before) => leaderOf(state).id === leaderOf(before).id && leaderOf(state).term === leaderOf(before).term,
-};
+const reads = chapterOf('reads', {
+  after: replication,
+  clients: ['A', 'B'],
+  cast: state => ({ behind: followersOf(state)[0] }),
+  steps: {
+    write: { play: [[isolate('behind'), moment], [writeTo('leader', 'pizza', 'B'), allCompleted]], holds: clientSees('ok', 'B') },
+    stale: { play: [[(state, { behind }) => readLocally(behind)(), allCompleted]], holds: clientSees('soup') },
+    confirm: { play: [[readFromLeader, millisPass(22)]], holds: clientSees('open') },
+    fresh: { play: [[nothing, allCompleted]], holds: clientSees('pizza') },
+    isolated: { play: [[isolate('leader'), moment], [readFromLeader, allCompleted]], holds: clientSees('rejected') },
+  },
+});
 
-export const newcomers = {
-  ...chapterTexts.newcomers,
-  right: 2,
-  after: firstWrite,
-  before: [[() => [{ what: 'join' }, { what: 'join' }], millisPass(10)]],
-  play: [
-    [state => [{ what: 'change', one: leaderOf(state).id, text: `${membersOf(state).map(member => member.id)}` }],
-      state => isJoint(configurationOf(state))],
-    [nothing, state => !isJoint(configurationOf(state)) && settled(state)],
-  ],
-  holds: state => configurationOf(state).voters.length === 7 && everyoneHas('soup')(state),
-};
+const preVote = chapterOf('pre-vote', {
+  after: replication,
+  focus: 'away',
+  cast: (state, { leader }) => ({ old: leader, away: followersOf(state)[0] }),
+  steps: {
+    cut: { play: [[isolate('away'), aNodeBecomes('pre-candidate')]] },
+    term: { play: [[nothing, millisPass(310)]], holds: state => everyNode(state, member => member.term === 1) },
+    heal: { play: [[heal, settled], [nothing, millisPass(40)]], holds: (state, { old, leader, term }) => leader === old && term === 1 },
+  },
+});
 
-export const shortLogs = {
-  ...chapterTexts.shortLogs,
-  right: 1,
-  after: firstWrite,
-  before: [
-    [state => kill([state.members[followersOf(state)[0]]]), millisPass(20)],
-    ...['pizza', 'tacos', 'curry'].map(value => [writes(value), settled]),
-  ],
-  play: [
-    [state => membersOf(state).filter(member => member.running).map(member => ({ what: 'snapshot', one: member.id })),
-      state => countOf(state, member => member.snapshot > 0) === 4],
-    [nothing, millisPass(20)],
-    [startAll, state => everyNode(state, member => member.snapshot > 0) && settled(state)],
-    [nothing, millisPass(40)],
-  ],
-  holds: state => everyNode(state, member => lunchOf(member) === 'curry' && !has('pizza')(member)),
-};
+const snapshots = chapterOf('snapshots', {
+  after: replication,
+  focus: 'behind',
+  cast: state => ({ behind: followersOf(state)[0] }),
+  steps: {
+    grow: {
+      play: [[doTo('kill', 'behind'), moment],
+        ...['pizza', 'tacos', 'curry'].map(value => [writeTo('leader', value), state => allCompleted(state) && settled(state)])],
+    },
+    compact: {
+      play: [[state => membersOf(state).filter(member => member.running).map(({ id }) => ({ what: 'snapshot', one: id })),
+        state => countOf(state, member => member.snapshot === 5) === 4]],
+    },
+    send: { play: [[startAll, onLine(line => line.message === 'InstallSnapshot')], [nothing, millisPass(7)]] },
+    restore: { play: [[nothing, state => everyNode(state, member => member.snapshot === 5) && settled(state)]], holds: everyoneHas('curry') },
+  },
+});
+
+const membership = chapterOf('membership', {
+  after: replication,
+  steps: {
+    join: { play: [[() => [{ what: 'join' }, { what: 'join' }], moment]] },
+    catchUp: {
+      play: [[(state, { leader }) => [{ what: 'change', one: leader, text: '1,2,3,4,5,6,7' }], state => everyNode(state, has('soup'))]],
+      holds: state => votersOf(state).length === 5,
+    },
+    joint: { play: [[nothing, isJoint], [nothing, millisPass(7)]], holds: isJoint },
+    done: { play: [[nothing, state => !isJoint(state) && settled(state)]], holds: state => votersOf(state).length === 7 },
+  },
+});
+
+const summary = chapterOf('summary', { after: replication });
 
 export const CHAPTERS = [
-  firstWait, threeVotes, nobodyWins, firstWrite, countingIsNotEnough, leaderCrash, leaderReturn, sevenEntries, cutInTwo, oldValue,
-  asksFirst, newcomers, shortLogs,
+  oneServer, threeServers, oldValue, election, splitVote, replication, leaderCrash, leaderReturn, partition, logRepair,
+  electionRestriction, figure8, reads, preVote, snapshots, membership, summary,
 ];
 
-/** What the texts of a chapter may say about a state. */
-export function factsOf(state) {
-  const leader = leaderOf(state);
-  const candidate = membersOf(state).find(isCandidate) ?? membersOf(state).find(member => member.votes.length);
-  const ids = membersOf(state).map(member => member.id);
-  return {
-    leader: leader?.id, term: leader?.term, candidate: candidate?.id,
-    stopped: membersOf(state).find(member => !member.running)?.id,
-    away: ids.find(id => ids.every(other => other === id || isCut(state, id, other))),
-  };
-}
+/** The first chapter that shows logs and files. */
+export const FIRST_WITH_LOGS = CHAPTERS.indexOf(replication);
 
-/** Things to achieve in free play; each is asked of the state now and of that at the beginning. */
+/** The goals of free play. Each is checked against the current state and the state in which free play began. */
 export const GOALS = [
   (state, before) => state.stepDowns > before.stepDowns,
   (state, before) => state.overwritten > before.overwritten,

@@ -1,91 +1,152 @@
-/* Leads through the chapters: asks, plays the answer, says why. Beside the story there are the quiz and free play. */
+/* The panel beside the picture: the story, one sentence at a time, and the quiz and free play. Each has an address after the `#`. */
 import { byId, html, rich, rowOf } from './dom.js';
 import { Quiz } from './quiz.js';
-import { openScenario, playWatched } from './scenario.js';
-import { CHAPTERS, factsOf, GOALS } from './story.js';
+import { scriptOf } from './script.js';
+import { CHAPTERS, FIRST_WITH_LOGS, GOALS } from './story.js';
 import { texts } from './texts.js';
 
-/** From this chapter on there is something to see in logs and files. */
-const FIRST_WRITE = 3;
+const PAPER_URL = 'https://raft.github.io/raft.pdf';
+/** A chapter, and optionally the number of a step in it. */
+const CHAPTER_ADDRESS = /^([a-z\d-]+)(?:\/(\d+))?$/;
+const PART_ADDRESSES = { quiz: 'quiz', free: 'free-play', breakRaft: 'break-raft' };
+/** A step that covers more time than this plays faster, so that none takes long to watch. */
+const STEP_MICROS_WATCHED = 200_000;
+/** A short step plays up to this many times slower, so that single messages can be followed. */
+const STEP_SLOWDOWN_MAX = 2;
+
+const filledIn = (text, facts) => typeof text === 'function' ? text(facts) : text;
 
 export class Storyteller {
-  /** @param picks called with the node that a chapter is about */
+  /** @param picks called with the node that the reader should look at */
   constructor(playback, picks) {
-    Object.assign(this, { playback, picks, phase: 'ask', place: 0, reached: new Set() });
+    Object.assign(this, { playback, picks, phase: 'story', place: 0, step: 0, reached: new Set(), scripts: new Map() });
     this.quiz = new Quiz({ playback, picks, changed: () => { if (this.phase === 'quiz') this.draw(); } });
+    this.#fillContents();
   }
 
-  /** Nodes that can be chosen are the answers of some questions. */
-  get asksForNode() {
-    return this.phase === 'ask' && CHAPTERS[this.place].nodeAsked;
+  get chapter() {
+    return CHAPTERS[this.place];
   }
 
-  /** What a beginner does not need yet is not there yet. */
-  get chapterShown() {
-    return this.phase === 'free' || this.phase === 'quiz' ? CHAPTERS.length : this.place;
-  }
-
+  /** Whether logs, files and controls are still hidden, because the story has not explained them yet. */
   get isEarly() {
-    return this.chapterShown < FIRST_WRITE;
+    return this.phase === 'story' && this.place < FIRST_WITH_LOGS;
   }
 
-  /** Opens any chapter: what comes before it is played unseen. */
-  jumpTo(place) {
-    openScenario(CHAPTERS[place], this.playback);
-    this.#open(place);
+  /** The clients that are drawn even before they send a request. */
+  get clients() {
+    return this.phase === 'story' ? this.chapter.clients : [];
   }
 
-  #goOn() {
-    const { place, playback, end } = this;
-    /* A chapter that follows this one goes on with the run that the visitor has seen. */
-    if (CHAPTERS[place + 1].after === CHAPTERS[place] && playback.run.end === end) this.#open(place + 1);
-    else this.jumpTo(place + 1);
+  /** Whether the picture shows what the current sentence describes, and not another moment that the reader has moved to. */
+  get isOnScript() {
+    if (this.phase !== 'story') return false;
+    const { now, playing } = this.playback;
+    const { begin, end } = this.#script.steps[this.step];
+    return now === end || (playing && now >= begin && now < end);
   }
 
-  #open(place) {
-    const { run } = this.playback;
-    this.playback.goTo(run.end);
-    this.begin = { seed: run.seed, members: run.members, actions: [...run.actions], end: run.end, facts: factsOf(this.playback.state) };
-    Object.assign(this, { place, phase: 'ask', chosen: undefined });
+  /** The address of the current step. */
+  get address() {
+    return this.step ? `${this.chapter.id}/${this.step + 1}` : this.chapter.id;
+  }
+
+  get #script() {
+    return this.#scriptOf(this.chapter);
+  }
+
+  #scriptOf(chapter) {
+    if (!this.scripts.has(chapter)) this.scripts.set(chapter, scriptOf(chapter, this.playback.core));
+    return this.scripts.get(chapter);
+  }
+
+  /** Shows what an address names: a chapter, the quiz or free play. Returns false for any other address. */
+  open(address) {
+    if (address === PART_ADDRESSES.quiz || address === PART_ADDRESSES.free) {
+      this.#openCluster();
+      if (address === PART_ADDRESSES.quiz) this.ask();
+      else this.#beginFreePlay();
+      return true;
+    }
+    const [, id, number = 1] = CHAPTER_ADDRESS.exec(address || CHAPTERS[0].id) ?? [];
+    const place = CHAPTERS.findIndex(chapter => chapter.id === id);
+    if (place < 0) return false;
+    this.#show(place, Math.max(0, Math.min(number, Object.keys(CHAPTERS[place].sentences).length) - 1));
+    return true;
+  }
+
+  /** Opens an address and adds it to the browser's history. */
+  #visit(address) {
+    this.#record(address);
+    this.open(address);
+    scrollTo(0, 0);
+  }
+
+  #record(address) {
+    if (location.hash !== `#${address}`) history.pushState(null, '', `#${address}`);
+  }
+
+  /** Goes one step forward (1) or back (-1). @param chosen the reader's answer, if the current step is a question */
+  turn(way, chosen) {
+    const step = this.step + way;
+    const neighbor = CHAPTERS[this.place + way];
+    if (this.#script.steps[step]) {
+      const isRight = chosen === undefined ? undefined : chosen === this.#sentence.right;
+      this.#show(this.place, step, { plays: way > 0, isRight });
+      history.replaceState(null, '', `#${this.address}`);
+    } else if (neighbor) {
+      this.#visit(way > 0 ? neighbor.id : `${neighbor.id}/${Object.keys(neighbor.sentences).length}`);
+    }
+    this.#focus(way < 0 ? '.previous:enabled' : '.go');
+  }
+
+  #show(place, step, { plays = false, isRight } = {}) {
+    Object.assign(this, { phase: 'story', place, step, isRight });
+    const { playback, chapter } = this;
+    const { begin, end, facts } = this.#script.steps[step];
+    const moves = plays && end > begin;
+    this.#replay(this.#script, moves ? begin : end);
+    this.picks(facts[chapter.focus] ?? facts.leader ?? 1);
     this.draw();
-    this.playback.draws(true);
+    if (moves) playback.playTo(end, Math.min(STEP_SLOWDOWN_MAX, STEP_MICROS_WATCHED / (end - begin)));
+    else playback.draws(true);
   }
 
-  /** Plays the answer, from where the chapter began, whatever the visitor has looked at since. */
-  answer(chosen) {
-    const { playback, begin } = this;
-    const chapter = CHAPTERS[this.place];
-    if (playback.run.end !== begin.end) playback.open(begin.seed, begin.members, begin.actions, begin.end);
-    playback.goTo(begin.end);
-    Object.assign(this, { chosen, phase: 'watch', right: chapter.nodeAsked ? chapter.nodeAsked(playback.state) - 1 : chapter.right });
+  #replay({ core, seed, members, actions }, micros) {
+    this.playback.open(seed, members, [...actions], micros, core);
+  }
+
+  /** Shows a healthy cluster that has committed one write. */
+  #openCluster() {
+    const script = this.#scriptOf(CHAPTERS[FIRST_WITH_LOGS]);
+    const { end, facts } = script.steps.at(-1);
+    this.#replay(script, end);
+    this.picks(facts.leader);
+  }
+
+  /** Shows the quiz, where the reader left it. */
+  ask() {
+    this.phase = 'quiz';
     this.draw();
-    playWatched(chapter.play, playback, this.picks, () => this.#tell());
+    this.playback.goTo(this.playback.now);
   }
 
-  #tell() {
+  /** Starts free play in the run that is shown. @param sent the verdict on a run that came from a link */
+  setFree(sent) {
+    if (this.phase === 'free' && !sent) return;
+    if (!sent) this.#record(PART_ADDRESSES.free);
+    this.#beginFreePlay(sent);
+  }
+
+  #beginFreePlay(sent) {
     const { playback } = this;
-    Object.assign(this, { phase: 'told', facts: factsOf(playback.state), end: playback.run.end });
+    playback.leaveScript();
+    Object.assign(this, { phase: 'free', sent, reached: new Set(), before: structuredClone(playback.state) });
     this.draw();
     playback.draws(true);
   }
 
-  /** Asks the questions of the quiz, from where the visitor left it. */
-  ask() {
-    this.playback.goTo(this.playback.now);
-    this.phase = 'quiz';
-    this.draw();
-    this.playback.draws(true);
-  }
-
-  /** The visitor does what comes to mind. @param sent what to say of a run that came by a link */
-  setFree(sent) {
-    if (this.phase === 'free' && !sent) return;
-    const { playback } = this;
-    Object.assign(this, { phase: 'free', sent, reached: new Set(), before: structuredClone(playback.state) });
-    this.draw();
-  }
-
-  /** Ticks off what was reached. */
+  /** Checks off the goals that were reached. */
   check(state) {
     if (this.phase !== 'free') return;
     const { size } = this.reached;
@@ -100,54 +161,84 @@ export class Storyteller {
     const hadFocus = panel.contains(document.activeElement);
     const drawn = { free: () => this.#drawFree(), quiz: () => this.quiz.draw() }[this.phase]?.() ?? this.#drawChapter();
     panel.replaceChildren(this.#drawParts(), ...drawn);
-    /* The keyboard focus moves on with the story. */
-    if (hadFocus) (panel.querySelector('.go') ?? panel.querySelector('.question')).focus({ preventScroll: true });
+    if (hadFocus) this.#focus('.go');
+  }
+
+  /** The panel is drawn anew for each step, so the keyboard focus has to be restored. */
+  #focus(selector) {
+    const panel = byId('story');
+    (panel.querySelector(selector) ?? panel.querySelector('.go') ?? panel.querySelector('.question')).focus({ preventScroll: true });
   }
 
   #drawParts() {
     const { parts } = texts;
     const current = { quiz: 1, free: 2 }[this.phase] ?? 0;
     return rowOf({ class: 'parts', 'aria-label': parts.all }, current, [
-      { text: parts.story, onclick: () => this.jumpTo(this.place) },
-      { text: parts.quiz, onclick: () => this.ask() },
-      { text: parts.free, onclick: () => { this.setFree(); this.playback.draws(true); } },
+      { text: parts.story, onclick: () => this.#visit(this.address) },
+      { text: parts.quiz, onclick: () => this.#visit(PART_ADDRESSES.quiz) },
+      { text: parts.free, onclick: () => { if (this.phase !== 'free') this.#visit(PART_ADDRESSES.free); } },
+      { text: parts.breakRaft, onclick: () => { location.hash = PART_ADDRESSES.breakRaft; } },
     ]);
   }
 
+  #fillContents() {
+    const item = (address, text) => html('li', {}, html('a', { href: `#${address}`, onclick: () => byId('contents').close() }, text));
+    byId('chapters').append(...CHAPTERS.map(({ id, title }) => item(id, title)));
+    byId('exercises').append(...Object.entries(PART_ADDRESSES).map(([part, address]) => item(address, texts.parts[part])));
+  }
+
+  get #sentence() {
+    return this.chapter.sentences[this.#script.steps[this.step].name];
+  }
+
   #drawChapter() {
-    const chapter = CHAPTERS[this.place];
+    const { chapter, place, step } = this;
+    const { story } = texts;
+    const { steps } = this.#script;
     return [
-      rowOf({ class: 'places' }, this.place, CHAPTERS.map(({ title }, place) => ({
-        'aria-label': `${place + 1}. ${title}`, title, look: place < this.place ? 'done' : '', onclick: () => this.jumpTo(place),
-      }))),
-      html('h2', {}, chapter.title),
-      html('p', {}, ...rich(chapter.text(this.begin.facts))),
-      html('p', { class: 'question', tabindex: -1 }, chapter.question),
-      html('div', { class: chapter.nodeAsked ? 'answers few' : 'answers', role: 'group', 'aria-label': chapter.question },
-        ...chapter.answers.map((answer, place) => this.#drawAnswer(chapter, answer, place))),
-      ...this.phase === 'told' ? this.#drawWhy(chapter) : [],
+      html('div', { class: 'heading' }, html('h2', {}, chapter.title), html('button', {
+        class: 'plain contents', 'aria-haspopup': 'dialog', 'aria-label': story.contents(place + 1, CHAPTERS.length),
+        onclick: () => byId('contents').showModal(),
+      }, story.chapter(place + 1, CHAPTERS.length))),
+      html('p', { class: 'topic' }, chapter.topic),
+      html('div', { class: 'progress', role: 'img', 'aria-label': story.step(step + 1, steps.length) },
+        ...steps.map((_, each) => html('i', { class: each <= step ? 'done' : '' }))),
+      ...this.#sentence.answers ? this.#drawQuestion(steps[step].facts) : this.#drawSentence(steps[step].facts),
+      html('p', { class: 'citation' },
+        ...chapter.paper ? [html('a', { href: PAPER_URL, target: '_blank', rel: 'noreferrer' }, story.paper(chapter.paper))] : [],
+        ...chapter.note ? [html('span', {}, chapter.note)] : []),
     ];
   }
 
-  #drawAnswer(chapter, answer, place) {
-    const told = this.phase === 'told';
-    const isChosen = place === this.chosen;
-    const isRight = told && place === this.right;
-    return html('button', {
-      class: `${isChosen ? 'chosen' : ''} ${isRight ? 'right' : ''}`, disabled: this.phase !== 'ask',
-      'aria-label': answer, hidden: told && !chapter.nodeAsked && !isChosen && !isRight,
-      onclick: () => this.answer(place),
-    }, chapter.nodeAsked ? `${place + 1}` : answer);
+  #drawControls(...controls) {
+    const isFirst = this.place === 0 && this.step === 0;
+    return html('div', { class: 'controls' },
+      html('button', {
+        class: 'other previous', disabled: isFirst, 'aria-label': texts.story.back, 'aria-describedby': 'step', onclick: () => this.turn(-1),
+      }, '←'),
+      ...controls);
   }
 
-  #drawWhy(chapter) {
-    const isRight = this.chosen === this.right;
-    const isLast = this.place === CHAPTERS.length - 1;
-    const verdict = html('b', { class: isRight ? 'yes' : 'no' }, isRight ? texts.yes : texts.no);
+  #drawQuestion(facts) {
+    const { question, answers } = this.#sentence;
     return [
-      html('p', { class: 'why', id: 'why' }, verdict, ' ', ...rich(chapter.why(this.facts))),
-      html('button', { class: 'go', 'aria-describedby': 'why', onclick: () => isLast ? this.ask() : this.#goOn() },
-        isLast ? texts.toTheQuiz : texts.goOn),
+      html('p', { class: 'step question', id: 'step', tabindex: -1 }, filledIn(question, facts)),
+      this.#drawControls(html('div', { class: 'answers', role: 'group', 'aria-labelledby': 'step' },
+        ...answers.map((answer, chosen) => html('button', { onclick: () => this.turn(1, chosen) }, answer)))),
+    ];
+  }
+
+  #drawSentence(facts) {
+    const { isRight } = this;
+    const verdict = isRight === undefined ? [] : [html('b', { class: isRight ? 'yes' : 'no' }, isRight ? texts.correct : texts.incorrect), ' '];
+    const endsChapter = this.step === this.#script.steps.length - 1;
+    const next = html('button', { class: 'go', 'aria-describedby': 'step', onclick: () => this.turn(1) },
+      endsChapter ? texts.story.nextChapter : texts.story.next);
+    const exercises = Object.entries(PART_ADDRESSES).map(([part, address], place) =>
+      html('a', { class: place ? 'other' : 'go', href: `#${address}`, 'aria-describedby': 'step' }, texts.parts[part]));
+    return [
+      html('p', { class: 'step', id: 'step' }, ...verdict, ...rich(filledIn(this.#sentence, facts))),
+      this.#drawControls(...endsChapter && this.chapter === CHAPTERS.at(-1) ? exercises : [next]),
     ];
   }
 

@@ -1,121 +1,288 @@
 /*
- * The texts of the chapters. *Stars* make a word bold, _underscores_ mark speech and the words of the Raft paper. What a text
- * needs to know is in `factsOf`.
+ * The text of the story, by the address of each chapter. A step is one sentence, or a question whose `right` answer the next
+ * sentence explains. *Stars* mark a term where it is defined. Functions receive the facts at the end of their step (script.js).
+ * `paper` cites the extended Raft paper, and `note` says what comes from elsewhere.
  */
+const MODEL_NOTE = 'These servers are a simplified model. The real Raft code starts in chapter 4.';
+
 export const chapterTexts = {
-  firstWait: {
-    title: 'Who speaks first?',
-    text: () => 'Five machines, called nodes, want to agree on one thing: where to have lunch. They have no leader yet. '
-      + 'Each waits for one, and the *ring* around it shows how much longer.',
-    question: 'Whose ring runs out first?',
-    answers: [1, 2, 3, 4, 5].map(id => `Node ${id}`),
-    why: ({ candidate }) => `Node ${candidate} had drawn the shortest wait, its _election timeout_. The waits are random, `
-      + 'so two nodes seldom speak at once.',
+  'one-server': {
+    title: 'One server',
+    topic: 'What happens when a server crashes?',
+    paper: '§1',
+    note: MODEL_NOTE,
+    sentences: {
+      client: 'Before we look at Raft, let us see why it is needed: here a *client* uses one server to store what the team will have for lunch.',
+      write: 'The client sends a *write* request, and the server stores the value and responds with OK.',
+      read: 'A *read* request returns the value that was written last.',
+      ask: { question: 'Now the server crashes. What does the next read return?', answers: ['Soup', 'An empty value', 'No response'], right: 2 },
+      crash: 'While its only server is down, the client gets no response at all: the server is a *single point of failure*.',
+      replication: 'To keep working through a crash, we need copies of the data on several servers, which is called *replication*.',
+    },
   },
-  threeVotes: {
-    title: 'Three of five',
-    text: ({ candidate }) => `Node ${candidate} asks around before it disturbs the others: _would I win?_ Only then does it `
-      + 'stand for election, in a new *term*, and ask for votes. A node has one vote in each term.',
-    question: 'How many of the five must say yes?',
-    answers: ['Two', 'Three', 'All five'],
-    why: () => 'Three, its own vote included. Any two groups of three have a node in common, and that one votes only once. '
-      + 'So a term never has two leaders.',
+  'three-servers': {
+    title: 'Three servers',
+    topic: 'Is it enough to keep copies?',
+    paper: '§2',
+    note: MODEL_NOTE,
+    sentences: {
+      design: 'Let us try the obvious design: there are three servers, and each client sends every write to all of them.',
+      ask: {
+        question: 'Client A writes soup while client B writes pizza. Will the three copies end up equal?',
+        answers: ['Always', 'Not necessarily'],
+        right: 1,
+      },
+      first: 'Network delays vary, so soup reaches servers 1 and 3 first, while pizza reaches server 2 first.',
+      second: 'Each server then overwrites its value with the write that arrives second, and both clients get an OK from all three.',
+      read: 'Nothing has failed, and yet a read now returns pizza from server 1 and soup from server 2.',
+      order: 'To keep the copies equal, we need every server to apply the same writes in the same order.',
+    },
   },
-  nobodyWins: {
-    title: 'Nobody wins',
-    text: () => 'This time all five nodes slept, and woke at the same moment. Each found its ring empty, stood for election in '
-      + 'term 1, and voted for itself. That is one vote for each: a _split vote_.',
-    question: 'What happens now?',
-    answers: ['The cluster stands still for good', 'The node with the lowest number leads', 'They try again in the next term'],
-    why: ({ leader, term }) => `They try again. Each draws a new random wait, so one is first this time: node ${leader} leads `
-      + `term ${term}. A term without a leader costs nothing but a moment.`,
+  'old-value': {
+    title: 'An old value returns',
+    topic: 'What does a server miss while it is down?',
+    paper: '§1 and §2',
+    note: MODEL_NOTE,
+    sentences: {
+      five: 'Crashes cause trouble even with a single client: here five servers have all stored soup on their disks.',
+      crash: 'Server 5 crashes, but the other four keep the service available.',
+      write: 'The client changes lunch to pizza, and four servers store the new value.',
+      ask: { question: 'Server 5 restarts, and the client reads from it. What does it get?', answers: ['Soup', 'Pizza', 'An error'], right: 0 },
+      read: 'Server 5 returns soup, because nothing tells it that it has missed a write.',
+      consensus: 'The servers must agree on one sequence of writes despite crashes and lost messages; this problem is called *consensus*.',
+      raft: '*Raft* is a consensus algorithm: the servers elect one of them to put the writes in order, and the others copy that order.',
+    },
   },
-  firstWrite: {
-    title: 'Written is not yet agreed',
-    text: () => 'A guest tells the leader: _lunch is soup._ The leader writes that into its log and sends it to the others. '
-      + 'A *striped* square is written, but may still be lost.',
-    question: 'When may the leader answer “done”?',
-    answers: ['At once', 'When three nodes have it on disk', 'When all five have it on disk'],
-    why: () => 'With three. The next leader needs three votes, and one of them comes from a node that has the soup. '
-      + 'The squares are full now: the entry is *committed*, and stays.',
+  election: {
+    title: 'Leader election',
+    topic: 'Who puts the writes in order?',
+    paper: '§5.1 and §5.2',
+    note: 'PreVote comes from Ongaro’s dissertation, §9.6.',
+    sentences: {
+      cluster: 'From here on you are watching Balsa’s real Raft code on five simulated servers, called *nodes*, which form a *cluster*.',
+      roles: 'The node in charge is the *leader* and the others are *followers*; every node starts as a follower, so there is no leader yet.',
+      timeout: 'The shrinking ring is a follower’s *election timeout*: a random time, here 150 to 300 ms, for which it waits to hear from a leader.',
+      preVote: ({ first }) => `Node ${first} times out first and, as a pre-candidate, checks whether the others would support it; chapter 14 explains this optional step.`,
+      candidate: ({ first }) => `Node ${first} becomes a *candidate*: it starts a new *term*, a numbered period that begins with an election, and votes for itself.`,
+      requestVote: 'It sends *RequestVote* to the other nodes, and each of them moves to term 1 and grants its one vote for that term.',
+      ask: { question: 'How many votes does the candidate need, including its own?', answers: ['Two', 'Three', 'All five'], right: 1 },
+      elected: ({ leader }) => `Three of five votes are a *majority*, also called a *quorum*, so node ${leader} becomes the leader of term 1.`,
+      safety: 'Any two majorities have a node in common, and that node votes only once per term, so a term can never have two leaders.',
+      heartbeats: 'The leader now sends regular *heartbeats*; each one resets a follower’s election timeout, so no new election starts.',
+    },
   },
-  countingIsNotEnough: {
-    title: 'Counting is not enough',
-    text: ({ leader, term, stopped }) => `A leader wrote _soup_ in term 1 and crashed. Node ${stopped} wrote _pizza_ in term 2 and `
-      + `crashed, too. Now node ${leader} leads term ${term} and copies the soup on.`,
-    question: 'Is soup on three disks safe?',
-    answers: ['Yes, three are a majority', 'No, it can still be lost'],
-    why: ({ leader }) => `It was lost. The log of node ${leader} ends in a *later* term, so it won, and put its pizza there. `
-      + 'A leader therefore counts copies only of entries of its own term. These secure all before them.',
+  'split-vote': {
+    title: 'A split vote',
+    topic: 'What if nobody wins the election?',
+    paper: '§5.2',
+    sentences: {
+      paused: 'To provoke the worst case, we have frozen a new cluster until all five election timeouts have expired.',
+      candidates: 'The nodes resume at the same moment, so all five become candidates in term 1, and each votes for itself.',
+      rejected: 'Every RequestVote is rejected because its receiver has already voted, so nobody gets a majority: this is a *split vote*.',
+      ask: { question: 'How does Raft break the tie?', answers: ['Lowest ID wins', 'Another election', 'It cannot'], right: 1 },
+      retry: ({ leader, term }) => `Each candidate waits for a new random timeout and tries again, and this time node ${leader} is ahead and wins term ${term}.`,
+      random: 'Term 1 simply had no leader; because the timeouts are random, split votes are rare and seldom repeat.',
+    },
   },
-  leaderCrash: {
-    title: 'The leader falls silent',
-    text: ({ leader }) => `Back to the first cluster, where all have the soup. Now node ${leader} crashes. The rings of the other `
-      + 'four run down, because no leader fills them up again.',
-    question: 'What becomes of the soup?',
-    answers: ['It is lost with its leader', 'It stays', 'The next leader decides'],
-    why: ({ leader, term }) => `It stays. No node votes for another with an older log, so node ${leader} could win `
-      + `only because it has the soup. It begins term ${term} with an empty entry.`,
+  replication: {
+    title: 'Log replication',
+    topic: 'When is a write safe?',
+    paper: '§2, §5.3 and §8',
+    sentences: {
+      log: 'Back in our first cluster, each node keeps a *log*: a list of *entries*, numbered by their *index* and shown as one row of the table.',
+      noOp: 'The small number in an entry is the term in which it was created; entry 1 is a *no-op*, an empty entry that a new leader always adds.',
+      append: 'The client sends its write to the leader, which appends it to its own log at index 2.',
+      replicate: 'Next comes *log replication*: the leader sends the entry in *AppendEntries* messages, and each follower stores it on disk and acknowledges it.',
+      ask: { question: 'How many nodes must have stored the entry before the leader may respond with OK?', answers: ['One', 'Three', 'All five'], right: 1 },
+      commit: 'Once a majority has stored the leader’s new entry, it is *committed*, which means that it is permanent; its cell turns solid.',
+      apply: 'The leader applies the entry to its *state machine*, the data that clients see (lunch = soup), and responds with OK.',
+      followers: 'Every AppendEntries, even a heartbeat, carries the *commit index*, the highest index known to be committed, so the followers apply the entry too.',
+      order: 'All nodes apply the same entries in the same order, so their state machines go through the same states.',
+    },
   },
-  leaderReturn: {
-    title: 'The old leader returns',
-    text: ({ leader }) => `Node ${leader} writes _pizza_. Then the old leader starts again. On its disk it is still term 1, `
-      + 'and lunch is soup.',
-    question: 'Which node will lead?',
-    answers: ['The old leader again', 'The new one, as before', 'They hold an election'],
-    why: () => 'The new one. The higher term always wins, so the old leader follows, and is sent what it has missed.',
+  'leader-crash': {
+    title: 'The leader crashes',
+    topic: 'Does the cluster survive without it?',
+    paper: '§5.2 and §8',
+    sentences: {
+      start: ({ old }) => `Every write goes through node ${old}, so let us check that we have not built another single point of failure.`,
+      crash: ({ old }) => `Node ${old} crashes and its heartbeats stop, so the election timeouts run down; for now, no write can succeed.`,
+      elected: ({ leader, term }) => `The first timeout starts a new election, in which node ${leader} collects a majority of the votes and becomes the leader of term ${term}.`,
+      ask: { question: 'The soup was committed by the old leader. What happens to it?', answers: ['It is lost', 'It stays', 'Nodes vote on it'], right: 1 },
+      noOp: 'The soup stays: it is in the new leader’s log, and a leader only ever appends to its own log, starting with its no-op.',
+      write: 'The client sends pizza to the new leader, and the write commits because the running nodes still form a majority.',
+      tolerance: 'Five nodes tolerate two failures; after a third, the cluster would stop committing writes until a majority is back.',
+    },
   },
-  sevenEntries: {
-    title: 'Seven lost wishes',
-    text: ({ leader, away }) => `Node ${away} led term 1 and was cut off. Seven guests still told it their wishes. Now it returns, and `
-      + `node ${leader}, which leads, looks for the last entry that both logs share.`,
-    question: 'Which entry is it?',
-    answers: ['Entry 1', 'Entry 4', 'Entry 8'],
-    why: () => 'Entry 1. The leader asked for entry 8, then 7, and so on. Its own entries take the place of the seven, which were '
-      + 'never committed.',
+  restart: {
+    title: 'The leader returns',
+    topic: 'How does a node catch up?',
+    paper: '§5.1, §5.3 and §8',
+    note: 'A Balsa server forwards such a request to the leader on the client’s behalf.',
+    sentences: {
+      disk: ({ old }) => `A node keeps its term, its vote and its log on disk, so node ${old} still has term 1 and the soup, but it knows nothing of the pizza.`,
+      ask: { question: 'The old leader restarts. Which role does it take?', answers: ['Leader', 'Candidate', 'Follower'], right: 2 },
+      restart: 'A node always restarts as a follower, whatever its role was before the crash.',
+      term: ({ old }) => `Every message carries its sender’s term, and a node that sees a higher term adopts it, so node ${old} moves to term 2.`,
+      catchUp: ({ old }) => `The leader sends the missing entries, and node ${old} applies them; unlike the server in chapter 3, it ends up with pizza.`,
+      redirect: ({ old, leader }) => `If the client still sends a write to node ${old}, the node rejects it and names the current leader, node ${leader}.`,
+    },
   },
-  cutInTwo: {
-    title: 'Cut in two',
-    text: () => 'Cut the leader and one other node off from the rest, and tell this leader: _lunch is tacos._ On the other '
-      + 'side, three nodes soon have a leader of their own, and it hears: _lunch is curry._',
-    question: 'What becomes of the tacos?',
-    answers: ['Both sides are right', 'They are thrown away', 'The older leader wins'],
-    why: () => 'Two nodes are no majority, so the tacos were never committed, and no client was told “done”. When the links '
-      + 'work again, the two take over the curry, and five logs are equal.',
+  partition: {
+    title: 'A network partition',
+    topic: 'Can there be two leaders?',
+    paper: '§5.1 to §5.3',
+    note: 'Stepping down without a majority comes from Ongaro’s dissertation, §6.2.',
+    sentences: {
+      start: 'Networks fail too: in a *network partition*, the nodes keep running, but some of them cannot reach the others.',
+      cut: ({ old, ally }) => `We cut the leader, node ${old}, and node ${ally} off from the other three; clients can still reach every node.`,
+      write: ({ old, ally }) => `Client A sends tacos to node ${old}, which appends the entry and replicates it to node ${ally}.`,
+      ask: { question: 'Both nodes on this side have stored the entry. What does client A get?', answers: ['OK', 'No response yet'], right: 1 },
+      minority: 'Two of five nodes are not a majority, so the entry stays uncommitted and the client keeps waiting.',
+      stall: ({ old }) => `Node ${old} would soon notice that it has no majority and give up, so we also freeze it, as a long garbage collection pause might.`,
+      elected: ({ leader, term }) => `The three nodes on the other side are a majority, and they elect node ${leader} as the leader of term ${term}.`,
+      majority: 'Client B sends curry to the new leader, which commits the entry with its two followers and responds with OK.',
+      twoLeaders: ({ old }) => `When node ${old} resumes, there are two leaders, but in different terms, and only the newer one can reach a majority and commit.`,
+      heal: ({ old, term }) => `The partition heals, and as soon as node ${old} sees term ${term}, it *steps down*: it becomes a follower.`,
+      overwrite: 'The new leader’s entries replace the tacos, which breaks no promise, because client A never received an OK.',
+    },
   },
-  oldValue: {
-    title: 'Away for lunch',
-    text: ({ stopped }) => `Node ${stopped} crashed while lunch was soup. Then the others agreed on _pizza_. Now node ${stopped} starts `
-      + 'again, and you ask it at once: where is lunch?',
-    question: 'What does it answer?',
-    answers: ['Soup', 'Pizza', 'Nothing at all'],
-    why: ({ leader }) => 'Soup, until it hears from the leader. So there are two ways to read. A _local_ read asks one node, and may be '
-      + `old. A _linearizable_ read goes to the leader, node ${leader}, which first makes sure that a majority still follows it.`,
+  'log-repair': {
+    title: 'Log repair',
+    topic: 'How do conflicting logs become equal?',
+    paper: '§5.3 and Figure 7',
+    note: 'Balsa normally skips many entries per rejection, as the end of §5.3 suggests. That is turned off here.',
+    sentences: {
+      diverged: ({ old }) => `In this new cluster, node ${old} was cut off while it led term 1, and it appended three entries that were never committed.`,
+      check: 'Every AppendEntries names the index and term of the entry that precedes the new ones, and the follower must have that entry: the *consistency check*.',
+      ask: {
+        question: ({ old }) => `We reconnect node ${old}, and the leader names index 4, term 2. What does node ${old} do?`,
+        answers: ['It accepts', 'It rejects'],
+        right: 1,
+      },
+      reject: ({ old }) => `Node ${old} does have an entry at index 4, but that entry is from term 1, not term 2, so it rejects the request.`,
+      retry: 'The leader goes back one entry and tries again, but the terms also differ at index 3 and at index 2.',
+      match: ({ old }) => `At index 1 the terms match, so node ${old} deletes its conflicting entries and stores the leader’s entries instead.`,
+      property: 'This check gives us *Log Matching*: if two logs have an entry with the same index and term, they are identical up to that entry.',
+    },
   },
-  asksFirst: {
-    title: 'A nuisance returns',
-    text: ({ away, leader }) => `Node ${away} was cut off for a long time. It hears no leader, so it asks again and again: _would I win?_ `
-      + `Now the links work again, and node ${leader} still leads.`,
-    question: 'Does the leader have to go?',
-    answers: ['Yes, there is a new election', 'No, nothing changes'],
-    why: () => 'Nothing changes. Nodes that hear a leader answer no. This question is called _PreVote_. Without it, the node would '
-      + 'return with a high term and depose a healthy leader.',
+  'election-restriction': {
+    title: 'Who may be elected',
+    topic: 'Can a new leader erase a committed entry?',
+    paper: '§5.4.1',
+    note: 'Balsa already compares the logs in the PreVote round (chapter 14), so that is where you see the rejection.',
+    sentences: {
+      danger: 'Followers copy their leader’s log, so a leader that lacked a committed entry would erase it everywhere.',
+      write: ({ behind }) => `Let us try it in our first cluster: we cut off node ${behind}, and the other four nodes commit pizza without it.`,
+      crash: ({ behind }) => `Now the leader crashes and the network heals, and node ${behind}, which has already timed out, is the first to seek support.`,
+      ask: { question: ({ behind }) => `Node ${behind} has a head start. Can it win the election?`, answers: ['It can', 'It cannot'], right: 1 },
+      rejected: ({ behind }) => `Node ${behind} is rejected, because no node votes for a candidate whose log is behind its own: the *election restriction*.`,
+      upToDate: 'Of two logs, the one whose last entry has the higher term is more *up-to-date*; only if those terms are equal does the longer log win.',
+      elected: ({ leader }) => `Node ${leader}, which has the pizza, wins instead and brings the lagging log up to date.`,
+      property: 'Every majority of voters includes a node that has the committed entry, so every later leader has it too: *Leader Completeness*.',
+    },
   },
-  newcomers: {
-    title: 'Two newcomers',
-    text: () => 'Nodes 6 and 7 want to join. First they only get the log, and have no vote. Then seven nodes shall decide '
-      + 'instead of five, but not all of them hear of it at the same moment.',
-    question: 'Who decides in between?',
-    answers: ['The old five', 'All seven', 'Both: a majority of each'],
-    why: () => 'Both: three of the five and four of the seven. This is _joint consensus_. If nodes simply switched, three '
-      + 'old ones could decide one thing, and the other four another.',
+  'figure-8': {
+    title: 'Figure 8',
+    topic: 'Is a majority always enough to commit?',
+    paper: '§5.4.2 and Figure 8',
+    note: 'The soup entry is padded to fill a message, so that it travels without the no-op that follows it.',
+    sentences: {
+      start: 'The subtlest rule of Raft is explained by Figure 8 of the paper, which we now replay in a new cluster; watch index 2.',
+      soup: ({ first, ally }) => `Node ${first}, the leader of term 1, appends soup at index 2, but a partition lets the entry reach only node ${ally}.`,
+      second: ({ first, second }) => `Node ${first} crashes, and the three nodes that never saw the soup elect node ${second} for term 2.`,
+      pizza: ({ second }) => `Node ${second} puts its no-op at index 2 and pizza at index 3, but it is cut off before it can replicate either.`,
+      third: ({ first, second, leader }) => `Node ${second} crashes, node ${first} restarts, the network heals, and node ${leader}, which has the soup, wins term 3.`,
+      majority: 'The new leader continues to replicate the soup from term 1, until a majority of the nodes has stored it.',
+      ask: { question: 'The soup is now on a majority of the disks. Is it committed?', answers: ['It is', 'Not yet'], right: 1 },
+      uncommitted: 'The leader does not commit it yet, because an entry from an earlier term can still be overwritten, as we are about to see.',
+      crash: 'The two nodes that have the no-op of term 3 crash, and the logs of the two remaining nodes end in term 1.',
+      fourth: ({ second, term }) => `Node ${second} restarts, and because its log ends in term 2, it is more up-to-date than theirs and wins term ${term}.`,
+      overwrite: 'It overwrites index 2 on every node, so the soup is gone, although a majority had stored it.',
+      rule: 'This is why a leader counts replicas only for entries of its *current term*; committing one of those commits all earlier entries with it.',
+      noOp: ({ second }) => `Had the no-op of term 3 reached a majority, it would have committed the soup, and node ${second} could not have been elected.`,
+    },
   },
-  shortLogs: {
-    title: 'Logs cannot grow for ever',
-    text: ({ stopped }) => `Node ${stopped} was away for three entries. Meanwhile the other four write down what lunch _is_, a _snapshot_, `
-      + 'and delete the entries that led there. Then the node starts again.',
-    question: 'What does it get?',
-    answers: ['The three entries', 'The snapshot', 'Nothing, it came too late'],
-    why: () => 'The snapshot: not how lunch has changed, but what it is now. After it, new entries follow as always.',
+  reads: {
+    title: 'Reads',
+    topic: 'Which node may answer a read?',
+    paper: '§8',
+    note: 'Ongaro’s dissertation has the details in §6.4. Balsa offers both kinds of read; linearizable is the default.',
+    sentences: {
+      start: 'A read changes nothing, so it is tempting to let any node answer it from its own state machine.',
+      write: ({ behind }) => `In our first cluster, we cut off node ${behind}, and client B changes lunch to pizza and receives an OK.`,
+      ask: {
+        question: ({ behind }) => `Client A now reads from the state machine of node ${behind}. What does it get?`,
+        answers: ['Soup', 'Pizza', 'An error'],
+        right: 0,
+      },
+      stale: ({ behind }) => `Node ${behind} returns soup, although a newer write has already completed: this is a *stale read*.`,
+      linearizable: 'A *linearizable* read reflects every write that completed before the read began, as if there were only one server.',
+      leader: 'Asking the leader is not quite enough, because it may have been replaced without knowing it, as in chapter 9.',
+      confirm: 'So the leader, which must have committed an entry in its term, notes its commit index and sends a round of heartbeats.',
+      fresh: 'A majority responds, which confirms its leadership, so it returns the value as of that commit index: pizza.',
+      isolated: 'A leader that is cut off gets no such confirmation, so it rejects the read rather than risk returning a stale value.',
+    },
+  },
+  'pre-vote': {
+    title: 'PreVote',
+    topic: 'Can a returning node disrupt the cluster?',
+    note: 'PreVote is not in the Raft paper. It is an extension from Ongaro’s dissertation, §9.6.',
+    sentences: {
+      start: 'Our first cluster is healthy again, and we can now explain the extra step that you saw before each election.',
+      cut: ({ away }) => `We cut off node ${away}, so it hears no heartbeats and its election timeout expires.`,
+      basic: 'In basic Raft it would start a new term at every timeout, and on its return that higher term would force a healthy leader to step down.',
+      preVote: 'With *PreVote*, a node first becomes a *pre-candidate*, which asks whether a majority would vote for it before it increments its term.',
+      term: ({ away }) => `Node ${away} asks again and again, but it gets no response, so it stays in term 1.`,
+      ask: { question: 'We reconnect the node. What happens to the leader?', answers: ['It steps down', 'It stays leader'], right: 1 },
+      heal: ({ away }) => `Nodes that still hear from a leader grant no pre-vote, so node ${away} simply becomes a follower again, without an election.`,
+    },
+  },
+  snapshots: {
+    title: 'Snapshots',
+    topic: 'Must the log grow forever?',
+    paper: '§7',
+    sentences: {
+      start: 'Every write adds an entry, so the log would eventually fill the disk and take ever longer to replay after a restart.',
+      grow: ({ behind }) => `Node ${behind} crashes, and while it is down, the client changes lunch three times.`,
+      compact: 'Each running node now saves its state machine in a *snapshot* and discards the committed entries that the snapshot covers.',
+      ask: {
+        question: ({ behind }) => `Node ${behind} restarts and needs entries 3 to 5. What does the leader send?`,
+        answers: ['The entries', 'Its snapshot', 'Nothing'],
+        right: 1,
+      },
+      send: 'The leader no longer has those entries, so it sends its snapshot in an *InstallSnapshot* message.',
+      restore: ({ behind }) => `Node ${behind} loads the snapshot into its state machine, and normal replication continues from index 6.`,
+    },
+  },
+  membership: {
+    title: 'Membership changes',
+    topic: 'How do we add nodes safely?',
+    paper: '§6',
+    note: 'The “catch-up” entry, which records the new nodes in the log, is Balsa’s own.',
+    sentences: {
+      start: 'The set of nodes that vote is the cluster’s *configuration*, and Raft changes it by replicating special log entries.',
+      join: 'We want to grow from five nodes to seven, so we start nodes 6 and 7 with empty logs.',
+      catchUp: 'They join as non-voting members, or *learners*, so that they can copy the log without holding up any commit.',
+      ask: {
+        question: 'The nodes cannot all switch to the new configuration at the same instant. Is a direct switch safe?',
+        answers: ['It is safe', 'It is unsafe'],
+        right: 1,
+      },
+      danger: 'Three nodes could form a majority of the old five while the other four form a majority of the new seven, and each could elect a leader.',
+      joint: 'So the leader first appends an entry for *joint consensus*, in which every decision needs three of the old five and four of the new seven.',
+      done: 'Once that entry is committed, the leader appends the new configuration, and from then on any four of the seven nodes are a majority.',
+    },
+  },
+  summary: {
+    title: 'Summary',
+    topic: 'What should you remember?',
+    paper: 'Figure 2 and Figure 3',
+    sentences: {
+      election: 'A majority elects at most one leader per term, and only a node whose log is at least as up-to-date as its voters’ logs can win.',
+      replication: 'The leader appends each write to its log and commits it once a majority has stored it, counting only entries of its current term.',
+      safety: 'As a result, no two nodes ever apply different entries at the same index, which the paper calls *State Machine Safety*.',
+      next: 'Now it is your turn: take the quiz, experiment in free play, or remove one of these rules and break Raft.',
+    },
   },
 };

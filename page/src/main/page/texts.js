@@ -1,108 +1,146 @@
 /*
- * Every text of the page, but for those of its frame, of the story, of the quiz and of real clusters. *Stars* make a word bold,
- * _underscores_ mark speech and the words of the Raft paper. `{name}` functions get what they need to know.
+ * The text of the page, except that of index.html, the story, the quiz and real clusters. *Stars* make a word bold, and
+ * _underscores_ make it italic.
  */
+const nodeList = ids => ids.length === 1 ? `Node ${ids}` : `Nodes ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+
+function responseText({ kind, value, leader }) {
+  if (kind === 'value') return `${value ?? 'no value'}`;
+  if (kind === 'rejected') return leader ? `try node ${leader}` : 'rejected';
+  return kind === 'ok' ? 'OK' : 'no response';
+}
+
+/** Sums up the outcomes of requests that were sent together; an outcome that is not known yet is undefined. */
+function outcomesText(outcomes) {
+  const responses = outcomes.filter(outcome => outcome && outcome.kind !== 'unanswered').map(responseText);
+  if (responses.length > 1 && new Set(responses).size === 1) return `${responses.length} × ${responses[0]}`;
+  if (responses.length || !outcomes.length) return responses.join(', ');
+  return outcomes.includes(undefined) ? 'waiting…' : responseText(outcomes[0]);
+}
+
 export const texts = {
   nothingYet: 'Nothing has happened yet.',
-  goOn: 'Go on',
-  toTheQuiz: 'Ten questions',
-  yes: 'Yes.',
-  no: 'Not quite.',
+  onlyAModel: '*Simplified model:* no Raft here.',
+  correct: 'Correct.',
+  incorrect: 'Not quite.',
   copyLink: 'Copy link',
   copied: 'Copied',
-  inTheAddress: 'It is in the address',
+  inTheAddress: 'See the address bar',
   play: 'Play',
   pause: 'Pause',
-  slower: times => times === 1 ? 'as fast as it is' : `${times} times slower`,
+  slower: times => times === 1 ? 'real time' : `${times} times slower`,
   millis: micros => micros < 1e6 ? `${(micros / 1e3).toFixed(1)} ms` : `${(micros / 1e6).toFixed(3)} s`,
   atTime: micros => `at ${(micros / 1e3).toFixed(0)} milliseconds`,
 
   badLink: (part, value, allowed) =>
-    `This link cannot be opened: “${part}” is “${String(value ?? '').slice(0, 40)}”, but may be: ${allowed}. Ask for a new link.`,
-  runTooLongForLink: 'This run is too long for a link: 200 actions at most. Go back to an earlier moment and copy from there.',
+    `This link cannot be opened: “${part}” is “${String(value ?? '').slice(0, 40)}”, but the allowed values are ${allowed}. Ask for a new link.`,
+  noSuchChapter: address => `This link cannot be opened: there is no chapter “${address.slice(0, 40)}”. The story starts from the beginning.`,
+  runTooLongForLink: 'This run is too long for a link, which holds at most 200 actions. Go back to an earlier moment and copy the link there.',
 
   roles: {
-    follower: 'follows', waits: 'waits', learns: 'learns', out: 'no vote', 'pre-candidate': 'would I win?', candidate: 'wants votes', leader: 'leads', stopped: 'stopped',
+    server: 'server', follower: 'follower', learns: 'learner', out: 'not a member', 'pre-candidate': 'pre-candidate',
+    candidate: 'candidate', leader: 'leader', stopped: 'stopped',
   },
-  member: ({ id, running, role, term, commit, last }) =>
-    `Node ${id}, ${running ? role : 'stopped'}, term ${term}, ${commit} of ${last} entries committed`,
+  member: ({ id, running, role, term, commit, last }) => role === 'server'
+    ? `Server ${id}, ${running ? 'running' : 'stopped'}`
+    : `Node ${id}, ${running ? role : 'stopped'}, term ${term}, ${commit} of ${last} entries committed`,
   term: term => `term ${term}`,
   cutLink: (one, other) => `Cut the link between ${one} and ${other}`,
-  mendLink: (one, other) => `Mend the link between ${one} and ${other}`,
+  mendLink: (one, other) => `Restore the link between ${one} and ${other}`,
+
+  client: {
+    kind: 'client',
+    request: ({ operation, value }) => `${operation} ${String(value ?? 'lunch').slice(0, 10)}`,
+    sent: ({ operation, value }) => String(value ?? operation).slice(0, 10),
+    response: responseText,
+    outcomes: outcomesText,
+  },
 
   legend: {
-    preVote: 'would I win?', vote: 'vote for me', yes: 'yes', heartbeat: 'heartbeat', entry: 'new entry', stored: 'have it',
+    preVote: 'PreVote', requestVote: 'RequestVote', granted: 'vote granted', rejected: 'rejected', heartbeat: 'heartbeat',
+    acknowledged: 'acknowledged', appendEntries: 'AppendEntries',
   },
 
   snapshot: 'snapshot',
-  snapshotOf: (id, index) => `Node ${id} keeps a snapshot in place of the entries up to ${index}`,
+  snapshotOf: (id, index) => `Node ${id} has a snapshot in place of the entries up to index ${index}`,
   entry: (index, { term }, isCommitted, isDurable, id) => `Entry ${index}, term ${term}, ${
     isCommitted ? 'committed' : `not committed as far as node ${id} knows`}${isDurable ? '' : ', not on disk yet'}`,
   noEntry: 'no entry',
-  emptyEntry: '–',
+  emptyEntry: 'no-op',
   nodeColumn: 'node',
 
   title: id => `Node ${id}`,
-  stoppedButDisk: 'stopped; its disk remains',
+  stoppedButDisk: 'stopped; its disk is intact',
   emptyFile: 'empty',
   leaderIsNow: address => `Leader is now: ${address ?? 'None'}`,
-  ask: id => `Ask node ${id}`,
+  ask: id => `Write to node ${id}`,
   crash: id => `Crash node ${id}`,
-  start: id => `Start node ${id}`,
-  cutOff: id => `Cut node ${id} off`,
+  start: id => `Restart node ${id}`,
+  cutOff: id => `Isolate node ${id}`,
   reconnect: id => `Reconnect node ${id}`,
-  mendAll: 'Mend all links',
-  lead: id => `Have node ${id} lead`,
-  giveVote: id => `Give node ${id} a vote`,
-  takeVote: id => `Take node ${id}’s vote`,
+  mendAll: 'Heal the network',
+  lead: id => `Make node ${id} leader`,
+  giveVote: id => `Add ${id} to the voters`,
+  takeVote: id => `Remove voter ${id}`,
 
   happened: {
-    preCandidate: id => `*Node ${id}* has waited long enough. It asks: would I win?`,
-    candidate: (id, term) => `*Node ${id}* would win, so it asks for votes in term ${term}.`,
-    leader: (id, term) => `*Node ${id}* leads term ${term}.`,
-    proposed: (id, index) => `*Node ${id}* writes entry ${index} and sends it on.`,
-    committed: index => `Entry ${index} is on the disks of a majority: *committed*.`,
+    preCandidate: id => `*Node ${id}* times out and sends PreVote.`,
+    candidate: (id, term) => `*Node ${id}* becomes a candidate in term ${term} and sends RequestVote.`,
+    leader: (id, term) => `*Node ${id}* becomes the leader of term ${term}.`,
+    stepsDown: id => `*Node ${id}* steps down and becomes a follower.`,
+    proposed: (id, index) => `*Node ${id}* appends entry ${index} to its log.`,
+    committed: index => `Entry ${index} is *committed*.`,
+    readConfirmed: id => `*Node ${id}* has confirmed its leadership and serves the read.`,
     stopped: id => `*Node ${id}* has crashed.`,
-    started: id => `*Node ${id}* starts again from what its disk holds.`,
-    empty: id => `*Node ${id}* starts with an empty disk.`,
-    cut: 'Links are cut: messages across them are lost.',
-    mended: 'A link works again.',
-    healed: 'All links work again.',
-    differs: (id, prev) => `*Node ${id}* has no such entry ${prev}. The leader goes back.`,
-    agrees: (id, match) => `*Node ${id}* agrees up to entry ${match}, and takes over the rest.`,
-    replaced: (id, first) => `From entry ${first} on, *node ${id}* takes those of its leader.`,
-    learns: ids => ids.length === 1
-      ? `*Node ${ids}* gets the log, and has no vote yet.` : `*Nodes ${ids.join(' and ')}* get the log, and have no vote yet.`,
-    joint: (before, after) => `*Two majorities* decide now: one of the ${before}, one of the ${after}.`,
-    vote: count => `From now on ${count} nodes vote.`,
-    handsOver: (from, to) => `*Node ${from}* hands over: node ${to} shall stand at once.`,
-    snapshot: (id, index) => `*Node ${id}* replaces its entries up to ${index} by a snapshot.`,
-    snapshotSent: from => `The entries are deleted, so *node ${from}* sends its snapshot.`,
-    restored: (id, index) => `*Node ${id}* has the state after entry ${index}, without the entries.`,
-    refused: (id, leader) =>
-      leader ? `*Node ${id}* does not lead. Ask node ${leader}.` : `*Node ${id}* knows of no leader, and writes nothing.`,
+    started: id => `*Node ${id}* restarts with the term, vote and log on its disk.`,
+    empty: id => `*Node ${id}* starts with an empty log.`,
+    cut: 'Links are cut, and messages across them are lost.',
+    mended: 'A link is restored.',
+    healed: 'The network has healed.',
+    differs: (id, prev) => `*Node ${id}* rejects AppendEntries: its log does not match the leader’s at index ${prev}.`,
+    agrees: (id, match) => `The log of *node ${id}* now matches the leader’s up to index ${match}.`,
+    replaced: (id, first) => `*Node ${id}* replaces its conflicting entries, starting at index ${first}.`,
+    learns: ids => `*${nodeList(ids)}* will catch up on the log before voting.`,
+    joint: (before, after) => `*Joint consensus:* decisions need a majority of the old ${before} and of the new ${after}.`,
+    vote: count => `The new configuration has ${count} ${count === 1 ? 'voter' : 'voters'}.`,
+    handsOver: (from, to) => `*Node ${from}* transfers leadership: node ${to} is to start an election now.`,
+    snapshot: (id, index) => `*Node ${id}* replaces its log up to index ${index} with a snapshot.`,
+    snapshotSent: from => `*Node ${from}* has discarded the missing entries, so it sends InstallSnapshot.`,
+    restored: (id, index) => `*Node ${id}* loads a snapshot of the state at index ${index}.`,
+    notLeader: (id, leader) => `*Node ${id}* rejects the request: ${leader ? `the leader is node ${leader}` : 'it knows of no leader'}.`,
+    rejected: id => `*Node ${id}* rejects the request.`,
   },
 
-  parts: { all: 'What to do', story: 'Story', quiz: 'Quiz', free: 'Your turn' },
+  parts: { all: 'Parts of the lesson', story: 'Story', quiz: 'Quiz', free: 'Free play', breakRaft: 'Break Raft' },
+
+  story: {
+    next: 'Next',
+    nextChapter: 'Next chapter',
+    back: 'Previous step',
+    chapter: (number, count) => `${number}/${count} ▾`,
+    contents: (number, count) => `Chapter ${number} of ${count}; show all chapters`,
+    step: (number, count) => `Step ${number} of ${count}`,
+    paper: sections => `Raft paper, ${sections}`,
+  },
 
   free: {
-    title: 'Your turn',
-    text: 'Choose a node, crash it, cut it off, or click a link between two. Go back in time and do something else: '
-      + 'that is another run.',
+    title: 'Free play',
+    text: 'Select a node and crash it, isolate it or send it a write. Click a link to cut it. You can rewind the timeline and '
+      + 'try something else.',
     canYou: 'Can you …',
     goals: [
-      'Make a leader give up without crashing it',
-      'Make an entry vanish that was written',
-      'Stop all writes with as few crashes as you can',
-      'Then have five equal logs again',
+      'Make a leader step down without crashing it',
+      'Have an uncommitted entry overwritten',
+      'Destroy the quorum with as few crashes as possible',
+      'Then make all the logs equal again',
     ],
   },
 
   sent: {
-    title: 'A run that was sent to you',
-    same: 'It is *the same run*: the same seed and the same steps gave the same result here, to the bit.',
-    otherBuild: 'It was made with another build of Balsa, and went differently here. *This is another run.*',
-    different: 'The result differs from what the link says. *This is another run*: the link was changed.',
+    title: 'A shared run',
+    same: 'This is *the same run*: the same seed and actions produced exactly the same events here.',
+    otherBuild: 'The link was made with a different build of Balsa, and the events differ here. *This is another run.*',
+    different: 'The events differ from those that the link records. *This is another run*: the link was modified.',
     text: 'Play it from the beginning, or go to any moment and do something else.',
   },
 };

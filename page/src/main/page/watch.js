@@ -19,8 +19,6 @@ const longestOf = (outages, most) => [...outages].sort((one, other) => lengthOf(
 
 export class Watch {
   isEarly = false;
-  chapterShown = Infinity;
-  asksForNode = false;
 
   /** @param goesTo called with a time; `chooses` with the id of a node; `opens` with a file */
   constructor({ goesTo, chooses, opens }) {

@@ -32,10 +32,10 @@ final class CalmTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "balsa.story.jumpTo(0)",
+        "balsa.story.open('one-server')",
         // Messages are on their way, and waits run down.
-        "balsa.story.jumpTo(3), balsa.playback.goTo(230000)",
-        "balsa.story.ask()",
+        "balsa.story.open('replication'), balsa.playback.goTo(230000)",
+        "balsa.story.open('quiz')",
         "balsa.sources.choose('recorded')"
       })
   void whoPrefersLessMotionSeesNoneInAPause(String scene) throws IOException, InterruptedException {

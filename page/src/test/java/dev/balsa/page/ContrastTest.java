@@ -94,9 +94,10 @@ final class ContrastTest {
     prefer(scheme, forced, "system");
     for (String part :
         List.of(
-            "story.jumpTo(0)",
-            "story.jumpTo(4)",
-            "story.ask()",
+            "story.open('one-server')",
+            "story.open('figure-8/7')",
+            "story.turn(1, 0)",
+            "story.open('quiz')",
             "story.draw(document.querySelector('.answers button').click())",
             "story.setFree()",
             "sources.choose('recorded')")) {

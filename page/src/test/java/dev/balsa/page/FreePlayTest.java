@@ -16,8 +16,7 @@ final class FreePlayTest {
   @BeforeEach
   void open() throws IOException, InterruptedException {
     chromium = OpenPage.anew();
-    chromium.value("balsa.story.jumpTo(5)");
-    chromium.value("balsa.story.setFree()");
+    chromium.value("balsa.story.open('free-play')");
     chromium.value("balsa.playback.slower = 0.2");
   }
 
@@ -33,7 +32,6 @@ final class FreePlayTest {
 
     chromium.press(" ");
     chromium.value("document.getElementById('share').click()");
-    untilTrue("location.hash.length > 1");
     String link = chromium.value("location.hash");
     chromium.open(FinishedPage.address() + link);
     assertThat(chromium.value("document.querySelector('.proof').textContent"))

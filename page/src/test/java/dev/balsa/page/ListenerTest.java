@@ -21,6 +21,7 @@ final class ListenerTest {
   /** Node 5 leads, writes and crashes; another one takes over, and node 5 returns. */
   private static final String RUN =
       """
+      balsa.story.open('free-play');
       balsa.playback.open(23, 5, [
         { micros: 400000, what: 'propose', one: 5, text: '{"lunch":"soup"}' },
         { micros: 500000, what: 'kill', one: 5 },
@@ -39,13 +40,13 @@ final class ListenerTest {
   private static final List<Claim> CLAIMS =
       List.of(
           claim(
-              "Node (\\d) leads term (\\d)",
+              "Node (\\d) becomes the leader of term (\\d)",
               "(({ role, term }) => role + term)(members[%s]) === 'leader%s'"),
           claim(
-              "Entry (\\d) .* committed",
+              "Entry (\\d) is committed",
               "Math.max(...members.slice(1).map(each => each.commit)) === %s"),
           claim("Node (\\d) has crashed", "!members[%s].running"),
-          claim("Node (\\d) starts again", "members[%s].running"));
+          claim("Node (\\d) restarts", "members[%s].running"));
 
   private static Claim claim(String sentence, String truth) {
     return new Claim(Pattern.compile(sentence), truth);
@@ -90,9 +91,9 @@ final class ListenerTest {
   @Test
   void aCellOfALogIsReadAsWords() throws InterruptedException {
     chromium.prefer("prefers-reduced-motion: reduce");
-    chromium.value("balsa.story.setFree(), balsa.playback.goTo(490000)");
+    chromium.value("balsa.playback.goTo(490000)");
     assertThat(chromium.ask("Accessibility.getFullAXTree", ""))
-        .contains("\"value\":\"soup 1\"", "\"value\":\"5 leads\"");
+        .contains("\"value\":\"soup 1\"", "\"value\":\"5 leader\"");
   }
 
   /** What the model knows of each member, as its button in the picture should say it. */

@@ -15,10 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @BrowserTest
 final class PageTest {
-  private static final int SEEDS = 100;
   private static final int SEEDS_OF_THE_QUIZ = 20;
   private static final int QUESTIONS_MIN = 24;
-  private static final int TABS_TO_FIRST_ANSWER_MAX = 7;
+  private static final int TABS_TO_NEXT_MAX = 8;
 
   private static Chromium chromium;
   private static String address;
@@ -57,11 +56,6 @@ final class PageTest {
   }
 
   @Test
-  void everyChapterEndsAsItClaimsWhateverTheSeed() throws InterruptedException {
-    assertThat(broken("balsa.chapters", SEEDS)).isEmpty();
-  }
-
-  @Test
   void everyAnswerOfTheQuizIsProvedByARun() throws InterruptedException {
     assertThat(Integer.parseInt(chromium.value("balsa.questions.length")))
         .isGreaterThanOrEqualTo(QUESTIONS_MIN);
@@ -82,34 +76,18 @@ final class PageTest {
 
   @Test
   void theStoryCanBePlayedWithKeysOnlyAndAsksForNothingElsewhere() throws InterruptedException {
-    assertThat(tabTo(".answers button")).isLessThanOrEqualTo(TABS_TO_FIRST_ANSWER_MAX);
-    chromium.value("balsa.playback.slower = 0.2");
-    int chapters = Integer.parseInt(chromium.value("balsa.chapters.length"));
-    for (int chapter = 0; chapter < chapters; chapter++) {
-      assertThat(chromium.value("balsa.story.place + balsa.story.phase"))
-          .isEqualTo(chapter + "ask");
-      if (!isFocused(".answers button")) {
+    assertThat(tabTo(".go")).isLessThanOrEqualTo(TABS_TO_NEXT_MAX);
+    while (!isFocused("a[href=\"#quiz\"]")) {
+      if (isFocused(".question")) {
         tabTo(".answers button");
       }
-      if (chromium.value("balsa.chapters[%s].right".formatted(chapter)).equals("0")) {
-        // The wrong answers need the most room.
-        chromium.press("Tab");
-      }
-      chromium.press("Enter");
-      untilTrue("balsa.story.phase === 'told'");
-      assertThat(isFocused(".go")).as("focus goes on to the next chapter").isTrue();
-      assertThat(
-              Double.parseDouble(
-                  chromium.value(
-                      "document.getElementById('story').lastChild.getBoundingClientRect().bottom - "
-                          + "document.querySelector('footer').getBoundingClientRect().top")))
-          .as("chapter %s is in sight as a whole", chapter + 1)
-          .isLessThan(0);
+      assertThat(isFocused(".go, .answers button")).as("the focus follows the story").isTrue();
       assertThat(chromium.value("getComputedStyle(document.activeElement).outlineStyle"))
           .isEqualTo("solid");
       chromium.press("Enter");
     }
-    assertThat(chromium.value("balsa.story.phase")).isEqualTo("quiz");
+    chromium.press("Enter");
+    untilTrue("balsa.story.phase === 'quiz'");
     chromium.press("2");
     chromium.press("c");
     assertThat(
@@ -142,9 +120,8 @@ final class PageTest {
 
   @Test
   void aLinkCarriesARunAndProvesIt() throws InterruptedException {
-    chromium.value("balsa.story.jumpTo(6)");
+    chromium.value("balsa.story.open('restart'), balsa.story.setFree()");
     chromium.value("document.getElementById('share').click()");
-    untilTrue("location.hash.length > 1");
     String link = chromium.value("location.hash");
     assertThat(link).startsWith("#v=1&build=").contains("kill", "soup");
     String digest = chromium.value("balsa.core.digest()");
@@ -161,27 +138,23 @@ final class PageTest {
   }
 
   @Test
-  void everyChapterCanBeSentAsALink() throws InterruptedException {
-    int chapters = Integer.parseInt(chromium.value("balsa.chapters.length"));
-    for (int chapter = 0; chapter < chapters; chapter++) {
-      chromium.value("balsa.playback.slower = 0.2");
-      chromium.value("balsa.story.jumpTo(%s)".formatted(chapter));
-      chromium.value("balsa.story.answer(0)");
-      untilTrue("balsa.story.phase === 'told'");
+  void theRunOfEveryRaftChapterCanBeSentAsALink() throws InterruptedException {
+    String chapters = chromium.value("balsa.chapters.filter(c => !c.isModel).map(c => c.id)");
+    for (String chapter : chapters.split(",", -1)) {
+      chromium.value("balsa.story.open('%s/99'), balsa.story.setFree()".formatted(chapter));
       chromium.value("document.getElementById('share').click()");
-      untilTrue("location.hash.length > 1");
       String link = chromium.value("location.hash");
       chromium.open(address + link);
       assertThat(chromium.value("document.querySelector('.proof')?.textContent"))
-          .as("chapter %s as %s", chapter + 1, link)
+          .as("chapter %s as %s", chapter, link)
           .contains("the same run");
-      chromium.open(address);
     }
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "no-such-chapter",
         "v=2",
         "v=1&n=4000000000",
         "v=1&n=5&seed=x",
@@ -202,7 +175,7 @@ final class PageTest {
     chromium.open(address + "#" + link);
     assertThat(chromium.value("document.getElementById('notice').textContent"))
         .startsWith("This link cannot be opened: ");
-    assertThat(chromium.value("balsa.story.phase")).isEqualTo("ask");
+    assertThat(chromium.value("balsa.story.phase")).isEqualTo("story");
   }
 
   @Test
@@ -210,7 +183,7 @@ final class PageTest {
     chromium.value(
         """
         (() => {
-          balsa.story.jumpTo(3);
+          balsa.story.open('replication');
           const { playback } = balsa;
           const text = JSON.stringify({ '<img src=x onerror=alert(1)>': '<b id=evil>' });
           for (const one of [1, 2, 3, 4, 5]) playback.act({ what: 'propose', one, text });

@@ -20,20 +20,11 @@ final class PictureTest {
   private static final int BYTES_MAX = 150_000;
   private static final int COLOURS = 256;
 
-  /** The crashed leader has just been replaced, and the new one sends its first entry. */
+  /** A network partition with two leaders in different terms. */
   private static final String MOMENT =
       """
       (async () => {
-        const { chapters, playback, story } = balsa;
-        story.jumpTo(chapters.findIndex(chapter => chapter.title === 'The leader falls silent'));
-        playback.slower = 0.2;
-        document.querySelectorAll('.answers button')[1].click();
-        while (story.phase !== 'told') await new Promise(requestAnimationFrame);
-        const { micros } = playback.narration.sentences.findLast(({ text }) => text.includes('leads term'));
-        playback.slower = 25;
-        playback.goTo(micros + 13000);
-        document.querySelectorAll('.node')[3].dispatchEvent(new Event('click'));
-        document.activeElement.blur();
+        balsa.story.open('partition/9');
         /* What is new shows itself for a moment. */
         await Promise.all(document.getAnimations().map(each => each.finished));
       })()

@@ -39,7 +39,7 @@ final class SourceTest {
   void whatOneLooksAtIsAlwaysInSight(int width) throws InterruptedException {
     chromium.resize(width, 640);
     assertThat(inSight()).contains("Simulated", "25 times slower", "Play");
-    chromium.value("balsa.story.setFree(), balsa.playback.play()");
+    chromium.value("balsa.story.open('free-play'), balsa.playback.play()");
     assertThat(inSight()).contains("Simulated", "25 times slower", "Pause");
 
     chromium.value("balsa.sources.openText(`" + RUN + "`)");

@@ -61,7 +61,9 @@ final class TargetsTest {
                     }
                   };
                   const { story, sources } = balsa;
-                  for (const place of [0, 5]) { story.jumpTo(place); look(); }
+                  for (const address of ['one-server/4', 'summary/4', 'leader-crash']) { story.open(address); look(); }
+                  document.getElementById('contents').showModal(); look();
+                  document.getElementById('contents').close();
                   story.ask(); look();
                   document.querySelector('.answers button').click(); look();
                   story.setFree(); look();
@@ -80,7 +82,7 @@ final class TargetsTest {
   void oneAlwaysSeesWhereTheKeyboardIs(int width, int height)
       throws IOException, InterruptedException {
     chromium.resize(width, height);
-    chromium.value("balsa.story.jumpTo(5)");
+    chromium.value("balsa.story.open('leader-crash/2')");
     BufferedImage before = chromium.picture();
     for (int stop = 1; stop < STOPS_MAX; stop++) {
       chromium.press("Tab");

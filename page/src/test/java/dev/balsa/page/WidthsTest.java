@@ -37,9 +37,9 @@ final class WidthsTest {
     chromium.resize(width, 800);
     for (String scene :
         List.of(
-            "balsa.story.jumpTo(0)",
-            "balsa.story.jumpTo(5)",
-            "balsa.story.ask()",
+            "balsa.story.open('one-server')",
+            "balsa.story.open('leader-crash')",
+            "balsa.story.open('quiz')",
             NINE_NODES,
             "balsa.sources.choose('recorded')")) {
       chromium.value(scene);
