@@ -2,13 +2,10 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.MembershipTarget;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,18 +24,6 @@ class AwayTest {
     return cluster.directory(folder.resolve("m" + member)).start(member);
   }
 
-  private static void change(UnaryOperator<MembershipTarget> change, Balsa... members)
-      throws Exception {
-    Await.until("a member leads", () -> Stream.of(members).anyMatch(Balsa::isLeader));
-    for (Balsa each : members) {
-      if (each.isLeader()) {
-        Await.result(each.changeMembers(change));
-        return;
-      }
-    }
-    throw new AssertionError("none of these leads");
-  }
-
   @Test
   void whileAnotherWasAddedThatLeadsNow() throws Exception {
     List<String> addresses = Clusters.addresses(4);
@@ -51,7 +36,7 @@ class AwayTest {
       }
       try (Balsa four = start(grown, 4)) {
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
-        change(now -> now.withVoter(4, addresses.get(3)), one, two);
+        ThreeMembers.change(now -> now.withVoter(4, addresses.get(3)), one, two);
         ThreeMembers.handOver(four, one, two);
         four.map("m", String.class).put("a", "1");
         try (Balsa three = start(began, 3)) {
@@ -76,7 +61,7 @@ class AwayTest {
           assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         }
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
-        change(
+        ThreeMembers.change(
             now -> now.replacing(1, 4, addresses.get(3)).replacing(2, 5, addresses.get(4)),
             one,
             two);

@@ -143,7 +143,7 @@ class RejoiningTest {
         assertThat(again.leader()).contains(again.self());
         assertThat(again.map("m", String.class).get("a")).isEqualTo("1");
         ThreeMembers.handOver(one, two, again);
-        Await.result(one.changeMembers(now -> now.without(3)));
+        ThreeMembers.change(now -> now.without(3), one);
         assertThat(one.members()).containsExactly(one.self(), two.self());
       }
     }
@@ -200,7 +200,7 @@ class RejoiningTest {
       try (Balsa three = began.directory(data(3)).start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         ThreeMembers.handOver(one, two, three);
-        Await.result(one.changeMembers(now -> now.withVoter(4, addresses.get(3))));
+        ThreeMembers.change(now -> now.withVoter(4, addresses.get(3)), one);
         two.map("m", String.class).put("a", "1");
       }
       try (Balsa three = comeBack(3)) {

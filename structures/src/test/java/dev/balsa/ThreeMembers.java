@@ -2,6 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.RequestException;
 import dev.balsa.testing.Await;
 import java.nio.file.Path;
@@ -67,6 +68,31 @@ final class ThreeMembers implements AutoCloseable {
       return 0;
     }
     throw new CompletionException(cause);
+  }
+
+  /**
+   * Changes the membership on whichever member leads. A leader rejects a change if it has not heard
+   * from the new voters within an election timeout, as after a pause, so that is tried again.
+   */
+  static void change(UnaryOperator<MembershipTarget> change, Balsa... members) {
+    Await.until(
+        "a leader accepts the membership change",
+        () -> {
+          for (Balsa each : members) {
+            if (each.isLeader()) {
+              return Await.result(each.changeMembers(change).handle(ThreeMembers::wasAccepted));
+            }
+          }
+          return false;
+        });
+  }
+
+  private static boolean wasAccepted(@Nullable Object result, @Nullable Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause != null && !(cause instanceof RequestException.NotDone)) {
+      throw new CompletionException(cause);
+    }
+    return cause == null;
   }
 
   Path directory(int member) {

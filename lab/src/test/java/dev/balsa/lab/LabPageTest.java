@@ -66,16 +66,12 @@ class LabPageTest {
                 new PageServer.Source.Live(seen.events(), new LabActions(cluster, _ -> first)))) {
       page = server.address();
       assertThat(ask("{\"what\":\"start\",\"one\":1},{\"what\":\"start\",\"one\":2}")).isEmpty();
-      // After a second election, the first commit index is greater than 1.
+      // A write fails, or has an unknown outcome, whenever an election is in progress.
       Await.until(
-          "node 1 has committed an entry",
+          "a write succeeds",
           () ->
-              Files.readString(recording)
-                  .lines()
-                  .filter(line -> line.contains("\"state\"") && line.contains("\"node\":1"))
-                  .anyMatch(line -> line.matches(".*\"commit\":[1-9].*")));
-      assertThat(ask("{\"what\":\"propose\",\"one\":1,\"text\":\"{\\\"V\\\":\\\"soup\\\"}\"}"))
-          .isEmpty();
+              ask("{\"what\":\"propose\",\"one\":1,\"text\":\"{\\\"V\\\":\\\"soup\\\"}\"}")
+                  .isEmpty());
       awaitLine(recording, "\"persist\"", "soup");
       assertThat(ask("{\"what\":\"cut\",\"one\":1,\"two\":2}")).isEmpty();
       awaitLine(recording, "\"cut\"", "\"from\":1");

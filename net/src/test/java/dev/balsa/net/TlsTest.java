@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
@@ -175,7 +176,7 @@ class TlsTest {
   void newFilesThatCannotBeUsedLeaveTheOldOnesInUseAndAreToldOnce() throws IOException {
     TlsFiles files = authority.member(2);
     try (Node two = node(2, files)) {
-      Files.writeString(files.key(), "nonsense");
+      replace(files.key(), "nonsense");
       try (Node one = node(1, authority.member(1))) {
         one.awaitConnected(2);
         two.awaitConnected(1);
@@ -205,7 +206,7 @@ class TlsTest {
         two.awaitConnected(1);
         one.awaitConnected(2);
       }
-      Files.writeString(
+      replace(
           list,
           authority
               .trial()
@@ -351,5 +352,11 @@ class TlsTest {
     assertThat(old.issue("a", "", List.of("localhost", "127.0.0.1", "::1")).certificate())
         .satisfies(issued -> assertThat(issued.getExtendedKeyUsage()).hasSize(2))
         .satisfies(issued -> assertThat(issued.getSubjectAlternativeNames()).hasSize(3));
+  }
+
+  /** A running member reads its files at any time, so it must not see one half written. */
+  private static void replace(Path file, String content) throws IOException {
+    Path next = Files.writeString(file.resolveSibling(file.getFileName() + ".next"), content);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

@@ -101,9 +101,9 @@ public final class LabActions {
       switch (reply) {
         case Reply.Done done -> {}
         case Reply.Refused refused ->
-            throw new IOException("node " + node + " did not write it: " + refused.message());
+            throw new IOException("node " + node + " returned an error: " + refused.message());
         case Reply.Unreachable silent ->
-            throw new IOException("node " + node + " does not answer: " + silent.message());
+            throw new IOException("node " + node + " did not respond: " + silent.message());
       }
     }
   }

@@ -230,9 +230,9 @@ public final class PageServer implements AutoCloseable {
       live.actions().act(JsonValue.parse(new String(body, UTF_8)));
       exchange.sendResponseHeaders(OK, NO_BODY);
     } catch (IllegalArgumentException | JsonException wrong) {
-      say(exchange, BAD_REQUEST, "This cannot be done: " + wrong.getMessage());
+      say(exchange, BAD_REQUEST, "Invalid action: " + wrong.getMessage());
     } catch (IOException failed) {
-      say(exchange, CONFLICT, "This was not done: " + failed.getMessage());
+      say(exchange, CONFLICT, "The action did not complete: " + failed.getMessage());
     }
   }
 

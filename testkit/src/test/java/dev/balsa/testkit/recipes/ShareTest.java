@@ -1,0 +1,47 @@
+package dev.balsa.testkit.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.testkit.TestCluster;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The leader has the shortest path to the log, so it could win every contended update. */
+class ShareTest {
+  private static final int CLIENTS_PER_MEMBER = 3;
+  private static final int UPDATES = 150;
+
+  private final AtomicInteger total = new AtomicInteger();
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void everyMemberGetsItsShareOfTheUpdates(long seed) {
+    try (TestCluster cluster = new TestCluster(3, seed)) {
+      cluster.leader();
+      var clients =
+          IntStream.range(0, 3 * CLIENTS_PER_MEMBER)
+              .mapToObj(client -> updateRepeatedly(cluster.member(client % 3 + 1)))
+              .toList();
+      int[] shares = new int[3];
+      for (int client = 0; client < clients.size(); client++) {
+        shares[client % 3] += clients.get(client).join();
+      }
+      // Without the leader's pause after an update, a follower gets at most 4% here.
+      assertThat(IntStream.of(shares)).allMatch(share -> share > UPDATES / 15);
+    }
+  }
+
+  private CompletableFuture<Integer> updateRepeatedly(Balsa member) {
+    return member.async(() -> {
+      int updates = 0;
+      for (; total.getAndIncrement() < UPDATES; updates++) {
+        member.value("counter", Integer.class).update(n -> n == null ? 1 : n + 1);
+      }
+      return updates;
+    });
+  }
+}
