@@ -2,12 +2,10 @@ package dev.balsa.lab;
 
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.load.NodeClient;
-import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.Folder;
-import dev.balsa.lab.submission.Student;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -37,93 +35,6 @@ final class FolderCommands {
     } catch (IOException failed) {
       System.err.println(failed.getMessage());
       return ExitCode.FAILED.number();
-    }
-  }
-
-  /** Makes a working folder. */
-  @Command(
-      name = "init",
-      mixinStandardHelpOptions = true,
-      description = "Makes a working folder: CC_E4_<SRN>, or balsa-lab without an SRN.")
-  static final class Init implements Callable<Integer> {
-    @Option(names = "--srn", paramLabel = "SRN", description = "Your student number.")
-    private @Nullable String srn;
-
-    @Option(
-        names = "--size",
-        description = "Number of nodes, 1 to 9, for all commands in it (default: 3).")
-    private @Nullable Integer size;
-
-    @Option(
-        names = "--base-port",
-        paramLabel = "PORT",
-        description = "Where they listen, for all commands in it (default: 8000).")
-    private @Nullable Integer basePort;
-
-    @Option(names = "--name", paramLabel = "NAME", description = "Your name, for 'lab submit'.")
-    private @Nullable String name;
-
-    @Option(
-        names = "--section",
-        paramLabel = "SECTION",
-        description = "Your section, for 'lab submit'.")
-    private @Nullable String section;
-
-    @Option(
-        names = "--dir",
-        paramLabel = "FOLDER",
-        description = "The folder, if it is to have another name.")
-    private @Nullable Path named;
-
-    @Override
-    public Integer call() {
-      Path folder =
-          named != null
-              ? named
-              : Path.of(srn == null ? LabNodeArguments.FOLDER_STANDARD : "CC_E4_" + srn);
-      Student before;
-      Student student;
-      try {
-        before = Student.of(folder);
-        student =
-            new Student(
-                srn == null ? before.srn() : srn,
-                name == null ? before.name() : name,
-                section == null ? before.section() : section);
-      } catch (IllegalArgumentException | IOException wrong) {
-        System.err.println(wrong.getMessage());
-        return ExitCode.USAGE.number();
-      }
-      FolderSettings settings = FolderSettings.read(folder).with(size, basePort);
-      Layout layout = settings.layout(folder);
-      return explained(() -> {
-        if (!student.srn().equals(before.srn()) && Files.exists(layout.transcript(1))) {
-          System.err.println(
-              "The nodes of "
-                  + folder
-                  + " have run for "
-                  + (before.srn().isEmpty() ? "no student" : before.srn())
-                  + ". Clear it first: balsa lab reset --dir "
-                  + folder);
-          return ExitCode.USAGE.number();
-        }
-        settings.write(folder);
-        if (!student.equals(Student.NONE)) {
-          student.write(folder);
-        }
-        for (long node : layout.nodes()) {
-          if (!Files.exists(layout.customLog(node))) {
-            Files.createFile(layout.customLog(node));
-          }
-        }
-        System.out.println(
-            "Made "
-                + folder.toAbsolutePath()
-                + ". Every lab command takes it with --dir "
-                + folder
-                + ", or without a word if it is started in there.");
-        return ExitCode.DONE.number();
-      });
     }
   }
 

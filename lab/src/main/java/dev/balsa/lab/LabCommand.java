@@ -19,6 +19,7 @@ import dev.balsa.lab.script.Repair;
 import dev.balsa.lab.script.Report;
 import dev.balsa.lab.script.RunPlan;
 import dev.balsa.lab.script.Torture;
+import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,7 +50,7 @@ import picocli.CommandLine.Option;
           + "runs and checks all steps automatically."
     },
     subcommands = {
-      FolderCommands.Init.class,
+      InitCommand.class,
       FolderCommands.Reset.class,
       FolderCommands.Ps.class,
       FolderCommands.Stop.class,
@@ -161,7 +163,7 @@ public final class LabCommand implements Callable<Integer> {
       return ExitCode.USAGE.number();
     }
     FolderSettings settings = watchOptions.settings(size);
-    return act(
+    return attempt(
         watchOptions.plan(PAUSE_PERSON, false),
         settings.size(),
         false,
@@ -286,8 +288,26 @@ public final class LabCommand implements Callable<Integer> {
     }
   }
 
-  /** Runs an action with a report, and explains the obstacle if it is not possible. */
+  /** Runs an action that begins by deleting the previous run, unless that is a finished one. */
   private static int act(RunPlan plan, int size, boolean printing, Act act) {
+    Path folder = plan.folder().toAbsolutePath().normalize();
+    return FolderCommands.explained(() -> {
+      if (Files.exists(folder.resolve(Student.FILE))
+          && new ProcessRegistry(folder).alive().isEmpty()
+          && Inspection.ofFolder(folder, true).passed()) {
+        System.err.println(
+            folder
+                + " contains your finished run, which this command would delete. Use another"
+                + " --dir, or delete the run first: balsa lab reset --dir "
+                + folder);
+        return ExitCode.USAGE.number();
+      }
+      return attempt(plan, size, printing, act);
+    });
+  }
+
+  /** Runs an action with a report, and explains the obstacle if it is not possible. */
+  private static int attempt(RunPlan plan, int size, boolean printing, Act act) {
     PrintStream out =
         printing
             ? System.out

@@ -1,6 +1,7 @@
 package dev.balsa.lab;
 
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.node.SnapshotLimits;
@@ -58,14 +59,17 @@ public final class LabNodeArguments {
   @Option(
       names = "--variable",
       paramLabel = "NAME",
-      description = "The key that leaders write (default: " + Assignment.VARIABLE + ").")
+      description =
+          "The key that leaders write (default: the course profile's, else "
+              + Assignment.VARIABLE
+              + ").")
   public @Nullable String variable;
 
   @Option(
       names = "--first",
       paramLabel = "VALUE",
       description =
-          "The value that the first leader writes (default: "
+          "The value that the first leader writes (default: the course profile's, else "
               + Assignment.FIRST
               + ", plus a suffix derived from the student number, if one is set).")
   public @Nullable String first;
@@ -74,7 +78,7 @@ public final class LabNodeArguments {
       names = "--second",
       paramLabel = "VALUE",
       description =
-          "The value that the next leader writes (default: "
+          "The value that the next leader writes (default: the course profile's, else "
               + Assignment.SECOND
               + ", plus a similar suffix).")
   public @Nullable String second;
@@ -127,7 +131,7 @@ public final class LabNodeArguments {
       Path folder, @Nullable String variable, @Nullable String first, @Nullable String second) {
     Assignment assignment;
     try {
-      assignment = Student.of(folder).assignment().with(variable, first, second);
+      assignment = Course.of(folder).assignment(Student.of(folder)).with(variable, first, second);
     } catch (IOException unreadable) {
       throw new IllegalArgumentException(unreadable.getMessage(), unreadable);
     }

@@ -2,21 +2,29 @@ package dev.balsa.lab;
 
 import dev.balsa.lab.evidence.Browser;
 import dev.balsa.lab.evidence.EvidencePage;
+import dev.balsa.lab.grading.GradeTable;
+import dev.balsa.lab.grading.Grading;
+import dev.balsa.lab.grading.ProgressBar;
+import dev.balsa.lab.grading.Result;
+import dev.balsa.lab.grading.Row;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.MachineFacts;
 import dev.balsa.lab.submission.Archive;
-import dev.balsa.lab.submission.GradeTable;
-import dev.balsa.lab.submission.Grading;
+import dev.balsa.lab.submission.ArchiveFiles;
+import dev.balsa.lab.submission.ChallengeReplay;
+import dev.balsa.lab.submission.Challenges;
+import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Step;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
-import java.io.InterruptedIOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,223 +35,342 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/** The commands for handing in the lab and for marking it. */
+/** The commands that submit, check and grade the lab. */
 final class SubmissionCommands {
-  private static final String FOLDER_HELP =
-      "The working folder (default: the current one if 'lab init' made it, else balsa-lab).";
-  private static final String ANY_BUILD_HELP =
-      "Accept runs of another build of the core, as long as it did what this one does.";
+  private static final String JSON_HELP = "Print the result as one JSON object.";
+
+  private static final ChallengeReplay CHALLENGE_REPLAY =
+      (_, _) -> new ChallengeReplay.Result("", false, "not replayed");
 
   private SubmissionCommands() {}
 
-  /** Explains why a folder cannot be read. Returns the exit code, or 0 if it can. */
-  private static int obstacle(Path folder) throws IOException {
-    if (!Files.isDirectory(folder.resolve(Layout.HIDDEN))) {
-      System.err.println(folder + " is no working folder of the lab. Make one: balsa lab init");
-      return ExitCode.USAGE.number();
-    }
-    List<ProcessRecord> alive = new ProcessRegistry(folder).alive();
-    if (!alive.isEmpty()) {
-      System.err.println(
-          "Node "
-              + alive.getFirst().node()
-              + " is running (pid "
-              + alive.getFirst().pid()
-              + "), so its files still change; first: balsa lab stop --all --dir "
-              + folder);
-      return ExitCode.SECOND_COPY.number();
-    }
-    return ExitCode.DONE.number();
-  }
+  /** Ends a command with a message and an exit code. */
+  static final class ExitException extends Exception {
+    private static final long serialVersionUID = 1;
 
-  private static void print(Inspection inspection) {
-    for (Step step : inspection.steps()) {
-      System.out.println(
-          (step.outcome().passed() ? "ok    " : "FAIL  ")
-              + step.part()
-              + "  "
-              + step.requirement().id()
-              + "  "
-              + step.outcome().text());
-    }
-    if (inspection.misfit() == null) {
-      Quiz quiz = inspection.quiz();
-      System.out.println(
-          quiz == null
-              ? "quiz  none: save its result from the page as quiz.json in the working folder"
-              : "quiz  " + quiz.right() + " of " + quiz.of() + " right");
-    } else {
-      System.out.println("FAIL  " + inspection.misfit().text());
+    private final ExitCode code;
+
+    ExitException(ExitCode code, @Nullable String message) {
+      super(message);
+      this.code = code;
     }
   }
 
-  /** Makes the archive. */
-  @Command(
-      name = "submit",
-      mixinStandardHelpOptions = true,
-      description = "Checks the working folder and makes the archive to hand in, with a report.")
-  static final class Submit implements Callable<Integer> {
-    @Option(names = "--dir", paramLabel = "FOLDER", description = FOLDER_HELP)
-    private @Nullable Path folder;
+  /** The options and the error handling that the three commands share. */
+  @SuppressWarnings("NullAway.Init") // picocli injects the spec
+  abstract static class SubmissionCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
 
-    @Option(names = "--any-build", description = ANY_BUILD_HELP)
-    private boolean anyBuild;
+    @Option(
+        names = "--any-build",
+        description = "Accept runs recorded with another build of Balsa that behaves identically.")
+    boolean anyBuild;
+
+    abstract ExitCode run() throws ExitException, IOException, InterruptedException;
 
     @Override
     public Integer call() {
-      Path chosen = LabNodeArguments.chosenFolder(folder);
-      return FolderCommands.explained(() -> {
-        int obstacle = obstacle(chosen);
-        if (obstacle != ExitCode.DONE.number()) {
-          return obstacle;
-        }
-        String missing = Student.of(chosen).missing();
-        if (!missing.isEmpty()) {
-          System.err.println(
-              "No student is named yet for the lab in "
-                  + chosen
-                  + ": balsa lab init --dir "
-                  + chosen
-                  + missing);
-          return ExitCode.USAGE.number();
-        }
-        Inspection inspection = Inspection.ofFolder(chosen, anyBuild);
-        print(inspection);
-        if (!inspection.passed()) {
-          System.err.println(
-              "No archive was made, because of the lines marked FAIL. See: balsa faq"
-                  + " a-run-of-the-lab-does-not-fit");
-          return ExitCode.FAILED.number();
-        }
-        Path archive = Archive.write(chosen, inspection.student(), reports(chosen, inspection));
-        System.out.println("Hand in: " + archive.toAbsolutePath().normalize());
-        return ExitCode.DONE.number();
-      });
-    }
-
-    /** Writes the report beside the archive, too; answers with the files by their names there. */
-    private static Map<String, byte[]> reports(Path folder, Inspection inspection)
-        throws IOException {
-      Layout layout = FolderSettings.read(folder).layout(folder);
-      String name = String.valueOf(folder.toAbsolutePath().normalize().getFileName());
-      Path html = folder.resolve(inspection.student().fileName() + ".html");
-      Path pdf = folder.resolve(inspection.student().fileName() + ".pdf");
-      Files.writeString(
-          html, EvidencePage.html(inspection, name, layout, MachineFacts.gather(layout).lines()));
-      Map<String, byte[]> reports = new TreeMap<>();
-      reports.put("report.html", Files.readAllBytes(html));
-      Files.deleteIfExists(pdf);
-      Optional<Browser> browser = Browser.find();
       try {
-        if (browser.isPresent() && browser.get().print(html, pdf)) {
-          reports.put("report.pdf", Files.readAllBytes(pdf));
-        }
+        return run().number();
+      } catch (ExitException exit) {
+        err().println(exit.getMessage());
+        return exit.code.number();
+      } catch (IOException failed) {
+        err().println("The command failed: " + failed);
+        return ExitCode.FAILED.number();
       } catch (InterruptedException stopped) {
         Thread.currentThread().interrupt();
-        throw new InterruptedIOException("stopped before the archive was made");
+        return ExitCode.INTERRUPTED.number();
       }
-      System.out.println(
-          "Report: "
-              + html.toAbsolutePath().normalize()
-              + (reports.size() > 1 ? ", and as PDF" : "; no browser was found to make a PDF"));
+    }
+
+    PrintWriter out() {
+      return spec.commandLine().getOut();
+    }
+
+    PrintWriter err() {
+      return spec.commandLine().getErr();
+    }
+
+    Grading grading(Course course, boolean needsQuiz) {
+      return new Grading(course, anyBuild, needsQuiz, CHALLENGE_REPLAY, Grading.DEFAULT_TIMEOUT);
+    }
+
+    void print(Result result) {
+      for (Step step : result.steps()) {
+        String mark = step.outcome().passed() ? "ok    " : "FAIL  ";
+        out().println(mark + step.part() + "  " + step.outcome().text());
+      }
+      if (result.steps().isEmpty()) {
+        out().println("FAIL  " + result.fault());
+      }
+      if (!result.student().equals(Student.NONE)) {
+        Quiz quiz = result.quiz();
+        Challenges challenges = result.challenges();
+        out()
+            .println(
+                quiz == null
+                    ? "Quiz: none. Save quiz.json from the page into the working directory."
+                    : "Quiz: " + quiz.right() + " of " + quiz.of() + " correct.");
+        out()
+            .println(
+                challenges == null
+                    ? "Challenges: none. Save challenges.txt from the page into the working directory."
+                    : "Challenges: "
+                        + challenges.solved().size()
+                        + " of "
+                        + Challenges.COUNT
+                        + " solved.");
+      }
+      result.notes().forEach(note -> out().println("Note: " + note));
+    }
+  }
+
+  /** Returns the given profile, else that of the working directory, else the default. */
+  private static Course course(@Nullable Path profile, @Nullable Path folder) throws ExitException {
+    try {
+      if (profile != null) {
+        return Course.read(profile);
+      }
+      return folder == null ? Course.DEFAULT : Course.of(folder);
+    } catch (IOException invalid) {
+      throw new ExitException(ExitCode.USAGE, invalid.getMessage());
+    }
+  }
+
+  private static void requireExists(Path path) throws ExitException {
+    if (!Files.exists(path)) {
+      throw new ExitException(ExitCode.USAGE, path + " does not exist.");
+    }
+  }
+
+  private static void requireStopped(Path folder) throws ExitException, IOException {
+    List<ProcessRecord> alive = new ProcessRegistry(folder).alive();
+    if (!alive.isEmpty()) {
+      throw new ExitException(
+          ExitCode.SECOND_COPY,
+          "Node "
+              + alive.getFirst().node()
+              + " is still running (pid "
+              + alive.getFirst().pid()
+              + "). Stop the nodes first: balsa lab stop --all --dir "
+              + shown(folder));
+    }
+  }
+
+  private static Path shown(Path path) {
+    return path.toAbsolutePath().normalize();
+  }
+
+  @Command(
+      name = "submit",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Checks the working directory and creates the archive to submit.",
+        "The archive contains the nodes' files, a report, and quiz.json and challenges.txt if they "
+            + "are in the directory.",
+        "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
+      })
+  static final class Submit extends SubmissionCommand {
+    @Option(
+        names = "--dir",
+        paramLabel = "DIR",
+        description =
+            "The working directory (default: the current one if 'lab init' created it, else "
+                + "balsa-lab).")
+    private @Nullable Path named;
+
+    @Option(names = "--json", description = JSON_HELP)
+    private boolean json;
+
+    @Override
+    ExitCode run() throws ExitException, IOException, InterruptedException {
+      Path folder = LabNodeArguments.chosenFolder(named);
+      if (!Files.isDirectory(folder.resolve(Layout.HIDDEN))) {
+        throw new ExitException(
+            ExitCode.USAGE, folder + " is not a working directory. Create one: balsa lab init");
+      }
+      requireStopped(folder);
+      Course course = course(null, folder);
+      String missing = course.missingOptions(Student.of(folder));
+      if (!missing.isEmpty()) {
+        throw new ExitException(
+            ExitCode.USAGE,
+            "Your details are incomplete. Run: balsa lab init --dir " + shown(folder) + missing);
+      }
+      Inspection inspection = Inspection.ofFolder(folder, course, anyBuild);
+      Result result = Result.of(inspection, CHALLENGE_REPLAY);
+      if (!json) {
+        print(result);
+      }
+      String name = course.archive(inspection.student());
+      String archive =
+          result.passed()
+              ? shown(Archive.write(folder, name, reports(folder, name, inspection))).toString()
+              : "";
+      if (json) {
+        out().println(GradeTable.json(result).text("archive", archive).end());
+      } else if (result.passed()) {
+        out().println("Submit this file: " + archive);
+      }
+      if (!result.passed()) {
+        throw new ExitException(
+            ExitCode.FAILED,
+            "No archive was created because a check failed. See: balsa faq a-lab-check-fails");
+      }
+      return ExitCode.DONE;
+    }
+
+    /** Writes the report into the working directory, and returns the files to add, by name. */
+    private Map<String, byte[]> reports(Path folder, String name, Inspection inspection)
+        throws IOException, InterruptedException {
+      Layout layout = FolderSettings.read(folder).layout(folder);
+      List<String> machine = MachineFacts.gather(layout).lines();
+      Path html = folder.resolve(name + ".html");
+      Path pdf = folder.resolve(name + ".pdf");
+      String title = String.valueOf(shown(folder).getFileName());
+      Files.writeString(html, EvidencePage.html(inspection, title, layout, machine));
+      Map<String, byte[]> reports = new TreeMap<>();
+      reports.put("report.html", Files.readAllBytes(html));
+      reports.put(
+          ArchiveFiles.MACHINE,
+          (String.join("\n", machine) + "\n").getBytes(StandardCharsets.UTF_8));
+      Files.deleteIfExists(pdf);
+      Optional<Browser> browser = Browser.find();
+      boolean printed = browser.isPresent() && browser.get().print(html, pdf);
+      if (printed) {
+        reports.put("report.pdf", Files.readAllBytes(pdf));
+      }
+      if (!json) {
+        out()
+            .println(
+                "Report: "
+                    + shown(html)
+                    + (printed ? " (also as PDF)" : " (a PDF needs Chrome or Chromium)"));
+      }
       return reports;
     }
   }
 
-  /** Looks at one folder or archive. */
   @Command(
       name = "check",
       mixinStandardHelpOptions = true,
       description = {
-        "Runs a recorded run once more and names the first thing that does not fit.",
-        "What a teacher sees with 'lab grade' is the same."
+        "Replays one student's run and checks it as 'lab grade' does.",
+        "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
-  static final class Check implements Callable<Integer> {
+  static final class Check extends SubmissionCommand {
     @Parameters(
         arity = "0..1",
-        paramLabel = "FILE",
-        description = "An archive, or a working folder (default: as for 'lab submit').")
-    private @Nullable Path file;
+        paramLabel = "PATH",
+        description = "An archive or a working directory (default: as for 'lab submit').")
+    private @Nullable Path named;
 
-    @Option(names = "--any-build", description = ANY_BUILD_HELP)
-    private boolean anyBuild;
+    @Option(
+        names = "--course",
+        paramLabel = "FILE",
+        description =
+            "The course profile (default: the working directory's, else the built-in one).")
+    private @Nullable Path profile;
+
+    @Option(names = "--json", description = JSON_HELP)
+    private boolean json;
 
     @Override
-    public Integer call() {
-      Path chosen = LabNodeArguments.chosenFolder(file);
-      return FolderCommands.explained(() -> {
-        if (!Files.exists(chosen)) {
-          System.err.println("There is no " + chosen + ".");
-          return ExitCode.USAGE.number();
-        }
-        boolean archive = !Files.isDirectory(chosen);
-        int obstacle = archive ? ExitCode.DONE.number() : obstacle(chosen);
-        if (obstacle != ExitCode.DONE.number()) {
-          return obstacle;
-        }
-        Inspection inspection =
-            archive
-                ? Inspection.ofArchive(chosen, anyBuild)
-                : Inspection.ofFolder(chosen, anyBuild);
-        print(inspection);
-        return inspection.passed() ? ExitCode.DONE.number() : ExitCode.FAILED.number();
-      });
+    ExitCode run() throws ExitException, IOException, InterruptedException {
+      Path path = LabNodeArguments.chosenFolder(named);
+      requireExists(path);
+      if (Files.isDirectory(path)) {
+        requireStopped(path);
+      }
+      // For an archive, this is the working directory in which 'lab submit' left it.
+      Path folder = Files.isDirectory(path) ? path : path.resolveSibling("");
+      Result result = grading(course(profile, folder), false).check(path);
+      if (json) {
+        out().println(GradeTable.json(result).end());
+      } else {
+        print(result);
+      }
+      return result.passed() ? ExitCode.DONE : ExitCode.FAILED;
     }
   }
 
-  /** Looks at all archives of a folder. */
   @Command(
       name = "grade",
       mixinStandardHelpOptions = true,
       description = {
-        "Checks all archives of a folder and prints a row for each.",
-        "Nothing in an archive is unpacked to the disk or run. Ends with 0 if all were looked at, "
-            + "whatever came of it."
+        "Grades a class and prints one row per student.",
+        "Searches a directory or ZIP file, such as a bulk download from Moodle, Canvas or "
+            + "Blackboard, and grades each student's newest upload. Nothing in an upload is executed.",
+        "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found; "
+            + "2 invalid usage."
       })
-  static final class Grade implements Callable<Integer> {
-    /** How the table is printed. */
-    static final class Form {
-      @Option(names = "--json", description = "Print JSON, with every check.")
+  static final class Grade extends SubmissionCommand {
+    static final class Format {
+      @Option(names = "--json", description = "Print JSON, including every check.")
       private boolean json;
 
       @Option(names = "--csv", description = "Print CSV for a spreadsheet.")
       private boolean csv;
     }
 
-    @Parameters(paramLabel = "FOLDER", description = "Where the archives (*.zip) are.")
-    private Path folder = Path.of("");
+    @Parameters(paramLabel = "DOWNLOAD", description = "The directory or ZIP file to search.")
+    private Path download = Path.of("");
 
-    @ArgGroup private Form form = new Form();
+    @ArgGroup private Format format = new Format();
 
-    @Option(names = "--need-quiz", description = "Refuse archives without a result of the quiz.")
+    @Option(
+        names = "--course",
+        paramLabel = "FILE",
+        description = "The course profile that the students used (default: the built-in one).")
+    private @Nullable Path profile;
+
+    @Option(
+        names = "--reports",
+        paramLabel = "DIR",
+        description = "Where to write the regenerated reports (default: ${DEFAULT-VALUE}).")
+    private Path reports = Path.of("balsa-reports");
+
+    @Option(names = "--need-quiz", description = "Fail students who have no valid quiz.json.")
     private boolean needsQuiz;
 
-    @Option(names = "--any-build", description = ANY_BUILD_HELP)
-    private boolean anyBuild;
-
     @Override
-    public Integer call() {
-      if (!Files.isDirectory(folder)) {
-        System.err.println("There is no folder " + folder + ".");
-        return ExitCode.USAGE.number();
+    ExitCode run() throws ExitException, IOException, InterruptedException {
+      requireExists(download);
+      Course course = course(profile, null);
+      Path existing = shown(reports);
+      while (!Files.exists(existing)) {
+        existing = existing.resolve("..").normalize();
       }
-      return FolderCommands.explained(() -> {
-        try {
-          List<Grading.Row> rows = Grading.of(folder, anyBuild, needsQuiz);
-          if (form.json) {
-            System.out.println(GradeTable.json(rows));
-          } else {
-            (form.csv ? GradeTable.csv(rows) : GradeTable.text(rows)).forEach(System.out::println);
-          }
-          return ExitCode.DONE.number();
-        } catch (InterruptedException stopped) {
-          Thread.currentThread().interrupt();
-          return ExitCode.INTERRUPTED.number();
-        }
-      });
+      if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+        throw new ExitException(
+            ExitCode.USAGE,
+            "Cannot write reports to " + shown(reports) + ". Choose a directory with --reports.");
+      }
+      ProgressBar progress = new ProgressBar(err(), ProgressBar.standardErrorIsTerminal());
+      List<Row> rows = grading(course, needsQuiz).grade(download, reports, progress);
+      GradeTable table = new GradeTable(course, rows);
+      if (format.json) {
+        out().println(table.json());
+      } else if (!rows.isEmpty()) {
+        (format.csv ? table.csv() : table.text()).forEach(out()::println);
+      }
+      if (rows.stream().allMatch(row -> row.result().student().equals(Student.NONE))) {
+        throw new ExitException(
+            ExitCode.FAILED,
+            "No submissions were found in "
+                + download
+                + ". Expected ZIP archives created by 'balsa lab submit'.");
+      }
+      if (rows.stream().anyMatch(row -> !row.report().isEmpty())) {
+        err().println("Reports: " + shown(reports));
+      }
+      return ExitCode.DONE;
     }
   }
 }

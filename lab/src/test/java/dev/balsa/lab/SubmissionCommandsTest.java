@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.evidence.Browser;
 import dev.balsa.lab.process.ProcessRegistry;
+import dev.balsa.lab.replay.SimulatedRun;
+import dev.balsa.lab.submission.Archive;
+import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.HandIn;
 import dev.balsa.lab.submission.Student;
+import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.BrowserTest;
 import dev.balsa.testing.Prerequisites;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,8 +30,12 @@ class SubmissionCommandsTest {
 
   @TempDir private Path folder;
 
-  private static int lab(String... arguments) {
-    return new CommandLine(new LabCommand()).execute(arguments);
+  private StringWriter printed = new StringWriter();
+
+  private int lab(String... arguments) {
+    printed = new StringWriter();
+    PrintWriter out = new PrintWriter(printed);
+    return new CommandLine(new LabCommand()).setOut(out).setErr(out).execute(arguments);
   }
 
   @Test
@@ -33,6 +44,8 @@ class SubmissionCommandsTest {
     Prerequisites.require(Browser.find().isPresent(), "no Chromium or Chrome is installed");
     HandIn.folder(folder, HandIn.ASHA, 0);
     Files.writeString(folder.resolve("run.ndjson"), "{\"kind\":\"recording\",\"schema\":1}\n");
+    Files.writeString(folder.resolve("quiz.json"), HandIn.quiz(9));
+    Files.writeString(folder.resolve("challenges.txt"), "a link\n");
     Files.writeString(folder.resolve("notes.txt"), "mine");
 
     assertThat(lab("submit", "--dir", folder.toString())).isZero();
@@ -46,6 +59,9 @@ class SubmissionCommandsTest {
               "127.0.0.1_8002.state_machine",
               "node1_CUSTOMLOG.log",
               "node3_TRANSCRIPT.ndjson",
+              "quiz.json",
+              "challenges.txt",
+              "machine.txt",
               "report.html",
               "report.pdf",
               "run.ndjson.gz",
@@ -55,7 +71,7 @@ class SubmissionCommandsTest {
     assertThat(folder.resolve(FILE + ".html")).isNotEmptyFile();
     assertThat(lab("check", archive.toString())).isZero();
     assertThat(lab("check", folder.toString())).isZero();
-    assertThat(lab("grade", folder.toString())).isZero();
+    assertThat(lab("grade", folder.toString(), "--reports", folder + "/reports")).isZero();
   }
 
   @Test
@@ -88,5 +104,70 @@ class SubmissionCommandsTest {
     assertThat(lab("check", folder.resolve("x.zip").toString())).isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("grade", folder.resolve("x").toString())).isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("grade")).isEqualTo(ExitCode.USAGE.number());
+  }
+
+  @Test
+  void gradingNothingFails() throws IOException {
+    assertThat(lab("grade", folder.toString())).isEqualTo(ExitCode.FAILED.number());
+    assertThat(printed.toString()).contains("No submissions were found");
+    Path corrupt = Files.writeString(folder.resolve("download.zip"), "<html>Please log in");
+    assertThat(lab("grade", "--json", corrupt.toString())).isEqualTo(ExitCode.FAILED.number());
+  }
+
+  @Test
+  void aCommandThatStartsANewRunKeepsAFinishedOne() throws Exception {
+    HandIn.folder(folder, HandIn.ASHA, 0);
+    assertThat(lab("rounds", "--count", "1", "--dir", folder.toString()))
+        .isEqualTo(ExitCode.USAGE.number());
+    assertThat(lab("check", "--json", folder.toString())).isZero();
+    assertThat(printed.toString()).contains("\"2c\":true");
+  }
+
+  @Test
+  void aCourseProfileAppliesToTheLabAndToGrading() throws Exception {
+    String profile = folder.resolve("cs440.properties").toString();
+    Files.writeString(
+        Path.of(profile),
+        """
+        archive = raft-{id}
+        id-label = NetID
+        section-label =
+        variable = color
+        first-value = red
+        second-value = blue
+        """);
+    Path dir = folder.resolve("work");
+    assertThat(lab("init", "--course", profile, "--dir", dir.toString(), "--id", "jd7")).isZero();
+    assertThat(lab("init", "--dir", dir.toString(), "--name", "Jane Doe")).isZero();
+    Assignment values = LabNodeArguments.assignment(dir, null, null, null);
+    assertThat(values.variable() + values.first() + values.second())
+        .matches("colorred-.{5}blue-.{5}");
+    assertThat(lab("submit", "--dir", dir.toString()))
+        .as("no section is required, but a run is")
+        .isEqualTo(ExitCode.FAILED.number());
+
+    Student jane = Student.of(dir);
+    HandIn.folder(dir, jane, SimulatedRun.exercise(values, false));
+    Path archive = Archive.write(dir, Course.of(dir).archive(jane), Map.of());
+    assertThat(archive).hasFileName("raft-jd7.zip");
+    assertThat(lab("check", archive.toString())).isZero();
+    String reports = folder.resolve("reports").toString();
+    assertThat(lab("grade", archive.toString(), "--course", profile, "--reports", reports))
+        .isZero();
+    assertThat(printed.toString())
+        .containsIgnoringNewLines(
+            "NetID  name      result  2a  2b  2c  quiz  challenges",
+            "jd7    Jane Doe  ok      ok  ok  ok  -     -");
+    assertThat(lab("grade", archive.toString(), "--reports", reports)).isZero();
+    assertThat(printed.toString()).contains("1 failed", "check --course");
+    assertThat(Path.of(reports)).as("the outdated report is deleted").isEmptyDirectory();
+
+    Files.writeString(Path.of(profile), "variable = shade");
+    assertThat(lab("init", "--course", profile, "--dir", dir.toString()))
+        .isEqualTo(ExitCode.USAGE.number());
+    Files.writeString(Path.of(profile), "colour = red");
+    assertThat(lab("grade", dir.toString(), "--course", profile))
+        .isEqualTo(ExitCode.USAGE.number());
+    assertThat(printed.toString()).contains("line 1: unknown key 'colour'");
   }
 }

@@ -148,13 +148,13 @@ final class Disk {
       fitting = content(before, found);
     }
     if (fitting == null) {
-      return "the disk held term "
+      return "the node restarted with term "
           + found.hardState().term()
           + ", vote "
           + found.hardState().votedFor()
           + " and "
           + found.lastIndex()
-          + " entries, and not what this node had written: term "
+          + " entries, but it had written term "
           + before.hardState().term()
           + ", vote "
           + before.hardState().votedFor()

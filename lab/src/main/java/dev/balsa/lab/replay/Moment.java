@@ -35,4 +35,7 @@ public sealed interface Moment {
 
   /** A node knows that a client's command is committed. */
   record Committed(long node, long nanos, long line, Entry entry) implements Moment {}
+
+  /** A node learns for the first time that an entry of this term is committed. */
+  record TermCommitted(long node, long nanos, long line, long term) implements Moment {}
 }

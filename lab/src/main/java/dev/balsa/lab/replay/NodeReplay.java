@@ -7,16 +7,20 @@ import dev.balsa.core.Event;
 import dev.balsa.core.Message;
 import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
+import dev.balsa.lab.replay.Incarnation.Time;
 import dev.balsa.lab.transcript.Line;
 import dev.balsa.lab.transcript.MisfitException;
 import dev.balsa.lab.transcript.TranscriptReader;
 import dev.balsa.log.directory.MemberId;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +32,23 @@ final class NodeReplay {
   static final int STARTS_MAX = 1_000;
 
   /**
-   * A message that a node took in.
+   * A message that a node received.
    *
-   * @param node the node
-   * @param previousNanos when the node had looked for messages before
+   * @param previous the time of the node's previous turn
    */
-  record Taken(long node, Message message, long previousNanos, long nanos, long line) {}
+  record Taken(long node, Message message, Time previous, Time time, long line) {
+    long nanos() {
+      return time.nanos();
+    }
+  }
 
   /** Receives the messages that the node sends. */
   interface Sending {
-    void sent(Message message, long nanos);
+    void sent(Message message, Time time);
   }
+
+  /** A moment whose place on the timeline is known only after all nodes are replayed. */
+  private record Unplaced(Time time, LongFunction<Moment> at) {}
 
   private final long node;
   private final Terms terms;
@@ -46,15 +56,16 @@ final class NodeReplay {
   private final Sending sending;
   private final Disk disk = new Disk();
   private final List<Taken> taken = new ArrayList<>();
-  private final List<Moment> moments = new ArrayList<>();
-  private final List<Long> killedNanos = new ArrayList<>();
+  private final List<Unplaced> moments = new ArrayList<>();
+  private final List<Time> kills = new ArrayList<>();
+  private final List<Incarnation> incarnations = new ArrayList<>();
   private final List<Long> seeds = new ArrayList<>();
   private final Map<Long, Entry> committed = new HashMap<>();
   private @Nullable Raft raft;
   private @Nullable MisfitException misfit;
-  private long nanos;
-  private long fittingNanos = Long.MIN_VALUE / 2;
-  private long origin;
+  private @Nullable Time verified;
+  private long coreNanos;
+  private long committedTerm;
   private long commitIndex;
   private boolean killed;
 
@@ -81,7 +92,7 @@ final class NodeReplay {
         for (Effect effect : effects) {
           take(effect);
         }
-        fittingNanos = nanos;
+        verified = now();
       }
       breaksOff();
     } catch (MisfitException found) {
@@ -98,18 +109,21 @@ final class NodeReplay {
     return misfit;
   }
 
-  /** When the last line was written that fits, on the clock of the machine. */
+  /** Returns the time of the last valid line. */
   long fittingNanos() {
-    return fittingNanos;
+    return verified == null ? Long.MIN_VALUE / 2 : verified.nanos();
+  }
+
+  List<Incarnation> incarnations() {
+    return incarnations;
   }
 
   List<Taken> taken() {
     return taken;
   }
 
-  /** With the times of the machine. */
   List<Moment> moments() {
-    return moments;
+    return moments.stream().map(each -> each.at().apply(each.time().nanos())).toList();
   }
 
   /** The state of the node at the end of its transcript. */
@@ -128,7 +142,7 @@ final class NodeReplay {
 
   /** When processes of the node were killed, so that their last moments are unknown. */
   List<Long> killedNanos() {
-    return killedNanos;
+    return kills.stream().map(Time::nanos).toList();
   }
 
   MisfitException misfit(long line, String what) {
@@ -143,27 +157,29 @@ final class NodeReplay {
     };
   }
 
+  private Time now() {
+    return incarnations.getLast().now();
+  }
+
+  private void note(LongFunction<Moment> at) {
+    moments.add(new Unplaced(now(), at));
+  }
+
   private void breaksOff() {
     if (raft != null) {
       raft = null;
       killed = true;
-      killedNanos.add(nanos);
-      moments.add(new Moment.Ended(node, nanos, reader.number() - 1, true));
+      kills.add(now());
+      long line = reader.number() - 1;
+      note(nanos -> new Moment.Ended(node, nanos, line, true));
     }
   }
 
   private List<Effect> start(Line.Start start) throws MisfitException {
     breaksOff();
     String fault = terms.fault(start, node);
-    long begin = start.origin() + start.nanos();
-    boolean again = !seeds.isEmpty();
     if (fault == null && seeds.size() == STARTS_MAX) {
       fault = "the node was started more than " + STARTS_MAX + " times";
-    }
-    if (fault == null && again && nanos - begin > Replay.SKEW_NANOS_MAX) {
-      fault =
-          "the clock of the machine began anew; was it restarted? A run to hand in is made without"
-              + " that: balsa lab reset";
     }
     if (fault == null) {
       fault = disk.restart(start.recovered(), killed, commitIndex);
@@ -181,41 +197,46 @@ final class NodeReplay {
               start.recovered(),
               start.nanos());
     } catch (RuntimeException refused) {
-      throw reader.misfit("no node can start like this: " + refused.getMessage());
+      throw reader.misfit("invalid start state: " + refused.getMessage());
+    }
+    try {
+      Instant date = Instant.parse(start.date());
+      incarnations.add(new Incarnation(node, date, start.origin() + start.nanos(), incarnations));
+    } catch (DateTimeParseException invalid) {
+      throw reader.misfit("invalid start date '" + start.date() + "'");
     }
     killed = false;
     seeds.add(start.seed());
-    // Clocks are not exact, but a start comes after the end before it.
-    nanos = again ? Math.max(nanos, begin) : begin;
-    origin = nanos - start.nanos();
-    moments.add(
-        new Moment.Started(node, nanos, reader.number(), start.recovered().hardState().term()));
+    coreNanos = start.nanos();
+    long line = reader.number();
+    long term = start.recovered().hardState().term();
+    note(nanos -> new Moment.Started(node, nanos, line, term));
     return List.of();
   }
 
   private Raft running() throws MisfitException {
     Raft running = raft;
     if (running == null) {
-      throw reader.misfit("the node does not run here: its start is missing");
+      throw reader.misfit("the node is not running: its start is missing");
     }
     return running;
   }
 
   private List<Effect> turn(Line.Turn turn) throws MisfitException {
     Raft running = running();
-    long previousNanos = nanos;
+    Time previous = now();
     pass(turn.after());
     for (Event event : turn.events()) {
       if (event instanceof Event.Received(Message message)) {
-        taken.add(new Taken(node, message, previousNanos, nanos, reader.number()));
+        taken.add(new Taken(node, message, previous, now(), reader.number()));
       } else if (event instanceof Event.Persisted(long sequence) && !disk.settle(sequence)) {
-        throw reader.misfit("write " + sequence + " is on disk, and was never requested");
+        throw reader.misfit("write " + sequence + " is on disk but was never requested");
       }
     }
     try {
-      return running.step(nanos - origin, turn.events());
+      return running.step(coreNanos, turn.events());
     } catch (RuntimeException refused) {
-      throw reader.misfit("this cannot happen to a node: " + refused.getMessage());
+      throw reader.misfit("the core rejects these events: " + refused.getMessage());
     }
   }
 
@@ -226,10 +247,11 @@ final class NodeReplay {
       throw reader.misfit(
           "the transcript ends before the node does ("
               + end.reason()
-              + "), so the rest is unknown. Do the exercise again: balsa lab reset");
+              + "). To record a new run: balsa lab reset");
     }
     raft = null;
-    moments.add(new Moment.Ended(node, nanos, reader.number(), false));
+    long line = reader.number();
+    note(nanos -> new Moment.Ended(node, nanos, line, false));
     return List.of();
   }
 
@@ -237,35 +259,44 @@ final class NodeReplay {
     if (after < 0) {
       throw reader.misfit("time goes backwards");
     }
-    nanos += after;
+    coreNanos += after;
+    incarnations.getLast().advance(after);
   }
 
   private void take(Effect effect) {
     long line = reader.number();
     switch (effect) {
-      case Effect.Send send -> sending.sent(send.message(), nanos);
+      case Effect.Send send -> sending.sent(send.message(), now());
       case Effect.Persist write -> {
         disk.write(write);
-        write.thenSend().forEach(message -> sending.sent(message, nanos));
+        write.thenSend().forEach(message -> sending.sent(message, now()));
       }
       case Effect.Commit commit -> {
         for (; commitIndex < commit.index(); commitIndex++) {
           Entry entry = disk.entry(commitIndex + 1);
           if (entry != null) {
-            committed.put(entry.index(), entry);
-          }
-          if (entry != null && entry.kind() == EntryKind.COMMAND) {
-            moments.add(new Moment.Committed(node, nanos, line, entry));
+            commit(entry, line);
           }
         }
       }
       case Effect.RoleChanged changed when changed.role() == RoleName.LEADER ->
-          moments.add(new Moment.Leads(node, nanos, line, changed.term()));
+          note(nanos -> new Moment.Leads(node, nanos, line, changed.term()));
       case Effect.LeaderChanged changed ->
-          moments.add(
+          note(nanos ->
               new Moment.Names(
                   node, nanos, line, changed.term(), MemberId.number(changed.leader())));
       default -> {}
+    }
+  }
+
+  private void commit(Entry entry, long line) {
+    committed.put(entry.index(), entry);
+    if (entry.term() > committedTerm) {
+      committedTerm = entry.term();
+      note(nanos -> new Moment.TermCommitted(node, nanos, line, entry.term()));
+    }
+    if (entry.kind() == EntryKind.COMMAND) {
+      note(nanos -> new Moment.Committed(node, nanos, line, entry));
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.lab.replay;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Message;
 import dev.balsa.core.Trace;
+import dev.balsa.lab.replay.Incarnation.Time;
 import dev.balsa.lab.replay.NodeReplay.Taken;
 import dev.balsa.lab.transcript.MisfitException;
 import dev.balsa.lab.transcript.TranscriptReader;
@@ -38,42 +39,43 @@ public final class Replay {
 
   /** How often a message was sent and not taken in yet, and when for the first time. */
   private static final class UnderWay {
-    private final long sentNanos;
+    private final Time time;
     private int count;
 
-    UnderWay(long sentNanos) {
-      this.sentNanos = sentNanos;
+    UnderWay(Time time) {
+      this.time = time;
     }
   }
 
   private final Map<Message, UnderWay> underWay = new HashMap<>();
   private final List<NodeReplay> nodes = new ArrayList<>();
+  private @Nullable MisfitException misfit;
+  private long verifiedNanos = Long.MAX_VALUE;
 
   private Replay() {}
 
   /**
-   * Does a run again.
+   * Replays a run up to its first inconsistency; see {@link #misfit}.
    *
    * @param transcripts of node 1 and the nodes after it
-   * @throws MisfitException naming the first line that does not fit
    */
-  public static Replay of(List<TranscriptReader> transcripts, Terms terms)
-      throws IOException, MisfitException {
+  public static Replay of(List<TranscriptReader> transcripts, Terms terms) throws IOException {
     Replay replay = new Replay();
     for (TranscriptReader transcript : transcripts) {
       NodeReplay node = new NodeReplay(replay.nodes.size() + 1, terms, transcript, replay::sent);
       node.run();
       replay.nodes.add(node);
     }
+    Incarnation.align(replay.nodes.stream().flatMap(each -> each.incarnations().stream()).toList());
     replay.match();
     return replay;
   }
 
-  private void sent(Message message, long nanos) {
-    underWay.computeIfAbsent(message, _ -> new UnderWay(nanos)).count++;
+  private void sent(Message message, Time time) {
+    underWay.computeIfAbsent(message, _ -> new UnderWay(time)).count++;
   }
 
-  private void match() throws MisfitException {
+  private void match() {
     NodeReplay failed =
         nodes.stream()
             .filter(each -> each.misfit() != null)
@@ -89,12 +91,14 @@ public final class Replay {
       NodeReplay receiver = node(each.node());
       String fault = fault(each);
       if (fault != null && receiver != null) {
-        throw receiver.misfit(each.line(), fault + Trace.line(each.message()));
+        misfit = receiver.misfit(each.line(), fault + Trace.line(each.message()));
+        verifiedNanos = each.nanos() - 1;
+        return;
       }
     }
-    MisfitException misfit = failed == null ? null : failed.misfit();
-    if (misfit != null) {
-      throw misfit;
+    if (failed != null) {
+      misfit = failed.misfit();
+      verifiedNanos = failed.fittingNanos();
     }
   }
 
@@ -102,8 +106,8 @@ public final class Replay {
     UnderWay sent = underWay.get(taken.message());
     if (sent != null && sent.count > 0) {
       sent.count--;
-      return sent.sentNanos - taken.nanos() > SKEW_NANOS_MAX
-          ? "this came before it was sent: "
+      return sent.time.nanos() - taken.nanos() > SKEW_NANOS_MAX
+          ? "this message was received before it was sent: "
           : null;
     }
     NodeReplay sender = node(taken.message().from());
@@ -112,13 +116,13 @@ public final class Replay {
         return null;
       }
       for (long killed : sender.killedNanos()) {
-        if (taken.previousNanos() - killed < UNSEEN_NANOS_MAX
+        if (taken.previous().nanos() - killed < UNSEEN_NANOS_MAX
             && killed - taken.nanos() < SKEW_NANOS_MAX) {
           return null;
         }
       }
     }
-    return "no node had sent this: ";
+    return "no node sent this message: ";
   }
 
   private @Nullable NodeReplay node(long member) {
@@ -126,10 +130,16 @@ public final class Replay {
     return number >= 1 && number <= nodes.size() ? nodes.get((int) number - 1) : null;
   }
 
-  /** The events in their order, with times of the machine's clock. */
+  /** Returns the earliest inconsistency, or null if the whole run is valid. */
+  public @Nullable MisfitException misfit() {
+    return misfit;
+  }
+
+  /** Returns the events in time order, up to the first inconsistency. */
   public List<Moment> moments() {
     List<Moment> all = new ArrayList<>();
     nodes.forEach(each -> all.addAll(each.moments()));
+    all.removeIf(each -> each.nanos() > verifiedNanos);
     all.sort(Comparator.comparingLong(Moment::nanos));
     return all;
   }

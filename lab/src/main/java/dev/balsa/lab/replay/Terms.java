@@ -24,17 +24,17 @@ public record Terms(Assignment assignment, int nodes, @Nullable String build) {
   /** The fault in a node's start, or null. */
   @Nullable String fault(Line.Start start, long node) {
     if (start.schema() != Line.Start.SCHEMA) {
-      return "the format has version "
+      return "the transcript has format version "
           + start.schema()
-          + ", this program reads version "
+          + ", but this release reads version "
           + Line.Start.SCHEMA;
     }
     if (build != null && !build.equals(start.build())) {
-      return "another build of the core ran here: "
+      return "recorded with build "
           + start.build()
-          + ", this program has "
+          + " of the core, but this is build "
           + build
-          + "; with --any-build the run counts if it did the same";
+          + "; --any-build accepts a build that behaves identically";
     }
     if (!assignment.srn().equals(start.assignment().srn())) {
       return "this is a run of '"
@@ -44,14 +44,11 @@ public record Terms(Assignment assignment, int nodes, @Nullable String build) {
           + "'";
     }
     if (!assignment.equals(start.assignment())) {
-      return "the leaders were to write "
-          + start.assignment().first()
-          + " and "
-          + start.assignment().second()
-          + "; for this student it is "
-          + assignment.first()
-          + " and "
-          + assignment.second();
+      return "the node was configured to write "
+          + writes(start.assignment())
+          + ", but the course profile requires "
+          + writes(assignment)
+          + "; check --course";
     }
     if (start.member() != node) {
       return "this is the transcript of node " + start.member() + ", not of node " + node;
@@ -62,7 +59,11 @@ public record Terms(Assignment assignment, int nodes, @Nullable String build) {
     }
     return isStandard(start.settings())
         ? null
-        : "the node ran with other times or bounds than the lab has: " + start.settings();
+        : "the node ran with non-default timeouts or limits: " + start.settings();
+  }
+
+  private static String writes(Assignment values) {
+    return values.variable() + " = " + values.first() + " and " + values.second();
   }
 
   /** Whether all settings are standard, except those that depend on the machine's memory. */

@@ -140,7 +140,7 @@ public final class AutoRun {
   private void transcripts(String inside, boolean withSteps) throws IOException {
     Path folder = plan.layout(inside, 3).folder();
     Assignment assignment =
-        Student.of(folder).assignment().with(plan.variable(), plan.first(), plan.second());
+        new Assignment(Student.of(folder).srn(), plan.variable(), plan.first(), plan.second());
     Inspection inspection = Inspection.ofNodes(folder, assignment);
     String fault = withSteps ? inspection.fault() : inspection.misfitText();
     report.check(

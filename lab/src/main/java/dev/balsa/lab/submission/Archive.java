@@ -12,24 +12,24 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Makes the archive that is handed in. */
+/** Creates the archive that a student submits. */
 public final class Archive {
   private Archive() {}
 
   /**
-   * Puts all that belongs there into an archive in the working folder, which then has its name at
-   * once and whole. The recording for the page is packed by itself.
+   * Atomically writes the archive into the working directory.
    *
-   * @param reports further files, by their names
+   * @param name the archive's file name, without {@code .zip}
+   * @param reports additional files, by name
    * @return the archive
    */
-  public static Path write(Path folder, Student student, Map<String, byte[]> reports)
+  public static Path write(Path folder, String name, Map<String, byte[]> reports)
       throws IOException {
-    Path archive = folder.resolve(student.fileName() + ".zip");
+    Path archive = folder.resolve(name + ".zip");
     Path unfinished = folder.resolve(archive.getFileName() + ".unfinished");
-    try (FolderMaterial material = new FolderMaterial(folder);
-        ZipOutputStream zip =
-            new ZipOutputStream(Files.newOutputStream(unfinished), StandardCharsets.UTF_8)) {
+    FolderMaterial material = new FolderMaterial(folder);
+    try (ZipOutputStream zip =
+        new ZipOutputStream(Files.newOutputStream(unfinished), StandardCharsets.UTF_8)) {
       for (String file : material.files()) {
         if (reports.containsKey(file)) {
           continue;

@@ -1,38 +1,67 @@
 package dev.balsa.lab.submission;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
 
-/** Which files an archive may hold, and how large it may be. */
-final class ArchiveFiles {
+/** The files of a submission, and the limits on an archive. */
+public final class ArchiveFiles {
   /** The largest archive, in bytes. */
-  static final long ARCHIVE_BYTES_MAX = 64L << 20;
+  public static final long ARCHIVE_BYTES_MAX = 64L << 20;
 
-  /** The most that the files of an archive may have together, in bytes. */
-  static final long CONTENT_BYTES_MAX = 128L << 20;
+  /** The most bytes that are decompressed from an archive; three full transcripts fit. */
+  static final long CONTENT_BYTES_MAX = 256L << 20;
 
-  /** The most files in an archive. */
-  static final int FILES_MAX = 100;
+  /** The most entries in an archive; a whole working directory fits. */
+  public static final int FILES_MAX = 2_000;
 
-  /** The recording for the page, as it lies in the working folder. */
-  static final String RECORDING = "run.ndjson";
+  /** The largest student file, quiz, list of challenges or machine description, in bytes. */
+  static final int SMALL_FILE_BYTES_MAX = 1 << 20;
+
+  /** A file that every run has. */
+  public static final String FIRST_TRANSCRIPT = "node1_TRANSCRIPT.ndjson";
+
+  /** The description of the student's machine, for step 1a of the report. */
+  public static final String MACHINE = "machine.txt";
 
   /** The answers to the quiz. */
-  static final String QUIZ = "quiz.json";
+  public static final String QUIZ = "quiz.json";
 
-  /** The evidence for people. */
-  static final String REPORT = "report.html";
+  /** The links to the challenge solutions, one per line. */
+  static final String CHALLENGES = "challenges.txt";
+
+  /** The recording for the page. */
+  static final String RECORDING = "run.ndjson";
 
   private static final Pattern NAME =
       Pattern.compile(
           "127\\.0\\.0\\.1_\\d{4,5}\\.(?:log|storage|state_machine)"
               + "|node[1-9]_(?:CUSTOMLOG\\.log|TRANSCRIPT\\.ndjson)"
-              + "|student\\.json|quiz\\.json|transcript\\.txt"
+              + "|student\\.json|quiz\\.json|(?:transcript|challenges|machine)\\.txt"
               + "|run\\.ndjson(?:\\.gz)?|report\\.(?:html|pdf)");
 
   private ArchiveFiles() {}
 
-  /** Whether a file with this name is handed in. */
+  /** Returns whether a file with this name is part of a submission. */
   static boolean belongs(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /** Opens a ZIP file whose entry names may be in a legacy encoding, as Windows writes them. */
+  public static ZipFile open(Path archive) throws IOException {
+    try {
+      return new ZipFile(archive.toFile(), StandardCharsets.UTF_8);
+    } catch (ZipException notUtf8) {
+      return new ZipFile(archive.toFile(), StandardCharsets.ISO_8859_1);
+    }
+  }
+
+  /** Returns an entry's path with forward slashes; PowerShell writes backslashes. */
+  public static String path(ZipEntry entry) {
+    return entry.getName().replace('\\', '/');
   }
 }

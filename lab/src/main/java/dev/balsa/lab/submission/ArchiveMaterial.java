@@ -4,91 +4,42 @@ import dev.balsa.lab.transcript.MisfitException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /**
- * An archive of a stranger. Nothing of it is ever written to a disk; its files are read as streams,
- * which end when there is more in them than an archive may hold, whatever it says of their sizes.
+ * The submitted files in one directory of an untrusted archive; other entries are ignored. Nothing
+ * is unpacked to disk, and reads fail at a limit, whatever sizes the archive declares.
  */
 final class ArchiveMaterial implements Material {
-  private final Path path;
   private final ZipFile zip;
   private final Map<String, ZipEntry> files = new TreeMap<>();
-  private long bytesLeft = ArchiveFiles.CONTENT_BYTES_MAX;
+  private final long bytesMax;
+  private long bytesLeft;
 
   /**
-   * Opens an archive and looks at the names in it.
+   * Lists the files. The caller closes the archive.
    *
-   * @throws MisfitException if it is no archive, or contains unexpected files
+   * @param directory "" or a path that ends with a slash
+   * @param bytesMax the most bytes to read from all files together
+   * @throws MisfitException if a file occurs twice
    */
-  ArchiveMaterial(Path path) throws IOException, MisfitException {
-    this.path = path;
-    if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-      throw misfit("this is no file but a link, a folder or the like; it was not opened");
-    }
-    if (Files.size(path) > ArchiveFiles.ARCHIVE_BYTES_MAX) {
-      throw misfit("the archive is larger than " + (ArchiveFiles.ARCHIVE_BYTES_MAX >> 20) + " MiB");
-    }
-    try {
-      zip = new ZipFile(path.toFile());
-    } catch (ZipException damaged) {
-      throw misfit("this is no whole zip archive: " + damaged.getMessage());
-    }
-    try {
-      look();
-    } catch (MisfitException | RuntimeException refused) {
-      zip.close();
-      throw refused;
-    }
-  }
-
-  private void look() throws MisfitException {
-    if (zip.size() > ArchiveFiles.FILES_MAX) {
-      throw misfit("the archive has " + zip.size() + " files, more than " + ArchiveFiles.FILES_MAX);
-    }
-    String folder = null;
+  ArchiveMaterial(ZipFile zip, String directory, long bytesMax) throws MisfitException {
+    this.zip = zip;
+    this.bytesMax = bytesMax;
+    this.bytesLeft = bytesMax;
     for (ZipEntry entry : Collections.list(zip.entries())) {
-      String full = entry.getName();
-      int slash = full.indexOf('/');
-      String above = full.substring(0, slash + 1);
-      String name = full.substring(slash + 1);
-      if (entry.isDirectory() && name.isEmpty()) {
-        continue;
-      }
-      boolean inOneFolder = folder == null || folder.equals(above);
-      if (!inOneFolder || above.startsWith(".") || !ArchiveFiles.belongs(name)) {
-        throw misfit("the archive holds '" + printable(full) + "', which does not belong there");
-      }
-      folder = above;
-      if (files.put(name, entry) != null) {
-        throw misfit("the archive holds '" + name + "' twice");
+      String path = ArchiveFiles.path(entry);
+      String name = path.startsWith(directory) ? path.substring(directory.length()) : "";
+      if (ArchiveFiles.belongs(name) && files.put(name, entry) != null) {
+        throw new MisfitException(name, 0, "the archive contains this file twice");
       }
     }
-  }
-
-  /** A name of a stranger for the terminal of a teacher. */
-  static String printable(String text) {
-    String plain = text.replaceAll("[^\\x20-\\x7e]", "?");
-    return plain.length() > 80 ? plain.substring(0, 80) + "…" : plain;
-  }
-
-  private MisfitException misfit(String what) {
-    return new MisfitException(name(), 0, what);
-  }
-
-  @Override
-  public String name() {
-    return printable(String.valueOf(path.getFileName()));
   }
 
   @Override
@@ -119,15 +70,7 @@ final class ArchiveMaterial implements Material {
   private void count(int bytes) throws IOException {
     bytesLeft -= bytes;
     if (bytesLeft < 0) {
-      throw new IOException(
-          "the files in the archive are larger than "
-              + (ArchiveFiles.CONTENT_BYTES_MAX >> 20)
-              + " MiB together");
+      throw new IOException("the archive expands to more than " + (bytesMax >> 20) + " MiB");
     }
-  }
-
-  @Override
-  public void close() throws IOException {
-    zip.close();
   }
 }

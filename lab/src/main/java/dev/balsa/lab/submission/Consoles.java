@@ -43,27 +43,30 @@ final class Consoles {
   /**
    * Compares all of them.
    *
-   * @throws MisfitException naming the first line that cannot be
+   * @param finishedNanos when the exercise was complete; later lines may be missing
+   * @throws MisfitException naming the first line that contradicts the transcripts
    */
-  void check(List<Moment> moments) throws IOException, MisfitException {
+  void check(List<Moment> moments, long finishedNanos) throws IOException, MisfitException {
     for (long node : layout.nodes()) {
       String file = String.valueOf(layout.customLog(node).getFileName());
       List<String> lines = material.text(file).lines().toList();
       List<Moment> own = moments.stream().filter(each -> each.node() == node).toList();
-      checkLeaders(file, lines, lives(own));
+      checkLeaders(file, lines, lives(own, finishedNanos));
       long led = own.stream().filter(Moment.Leads.class::isInstance).count();
       long done = 0;
       for (int i = 0; i < lines.size(); i++) {
         done += lines.get(i).startsWith(DONE) ? 1 : 0;
         if (done > led) {
           throw new MisfitException(
-              file, i + 1, "the node says that it has written, and led only " + led + " times");
+              file,
+              i + 1,
+              "the node reports write " + done + " but won only " + led + " elections");
         }
       }
     }
   }
 
-  private List<Life> lives(List<Moment> moments) {
+  private List<Life> lives(List<Moment> moments, long finishedNanos) {
     List<Life> lives = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     List<Long> nanos = new ArrayList<>();
@@ -80,7 +83,10 @@ final class Consoles {
         }
         leader = names.leader();
       } else if (each instanceof Moment.Ended end) {
-        long sure = nanos.stream().filter(n -> end.nanos() - n > SILENT_NANOS_MAX).count();
+        long sure =
+            nanos.stream()
+                .filter(n -> n <= finishedNanos && end.nanos() - n > SILENT_NANOS_MAX)
+                .count();
         lives.add(new Life(List.copyOf(lines), (int) sure));
         lines.clear();
         nanos.clear();
@@ -123,10 +129,10 @@ final class Consoles {
           file,
           line + 1,
           missing
-              ? "a leader is missing that the node knew"
+              ? "a leader change from the transcript is missing"
               : "'"
-                  + ArchiveMaterial.printable(lines.get(line))
-                  + "' does not fit what the node knew of leaders");
+                  + Printable.of(lines.get(line), 80)
+                  + "' does not match the leader changes in the transcript");
     }
   }
 }

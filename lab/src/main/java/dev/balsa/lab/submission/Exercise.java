@@ -1,5 +1,6 @@
 package dev.balsa.lab.submission;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.mirror.CommandText;
@@ -10,113 +11,148 @@ import dev.balsa.lab.replay.Moment.Ended;
 import dev.balsa.lab.replay.Moment.Leads;
 import dev.balsa.lab.replay.Moment.Names;
 import dev.balsa.lab.replay.Moment.Started;
+import dev.balsa.lab.replay.Moment.TermCommitted;
 import dev.balsa.lab.transcript.Assignment;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds steps 2a, 2b and 2c in the events. Other things that a student tried before, between and
- * after does no harm.
+ * Finds steps 2a, 2b and 2c in a run. Every exit of a leader is an attempt at 2b and 2c, and the
+ * best attempt counts. Each check asks only that something happened, so that later events can
+ * complete a step but never undo one. See decision 0052.
  */
 final class Exercise {
-  /**
-   * Time after the end of a node in which entries that it had acknowledged may still be committed.
-   */
-  private static final long SETTLING_NANOS = 1_000_000_000;
-
   private final List<Moment> moments;
   private final int nodes;
   private final Assignment assignment;
-  private Scenes scenes = new Scenes(null, null, null, null, null, null, null);
+
+  /** When each node first committed the first value. */
+  private final Map<Long, Committed> firstValue = new HashMap<>();
+
+  /** When each node first committed the second value. */
+  private final Map<Long, Committed> secondValue = new HashMap<>();
+
+  private final Scenes scenes;
 
   /**
-   * Looks for the steps.
+   * Searches for the steps.
    *
-   * @param moments in their order
+   * @param moments in time order
    */
   Exercise(List<Moment> moments, int nodes, Assignment assignment) {
     this.moments = moments;
     this.nodes = nodes;
     this.assignment = assignment;
-    find();
+    String first = command(assignment.first());
+    String second = command(assignment.second());
+    for (Moment each : moments) {
+      if (each instanceof Committed committed) {
+        String command = CommandText.json(committed.entry().payload());
+        if (command.equals(first)) {
+          firstValue.putIfAbsent(each.node(), committed);
+        } else if (command.equals(second)) {
+          secondValue.putIfAbsent(each.node(), committed);
+        }
+      }
+    }
+    scenes = bestAttempt();
+  }
+
+  private String command(String value) {
+    String variable = PythonJson.quote(assignment.variable());
+    return "{" + variable + ": " + CommandText.value(Bytes.utf8(value)) + "}";
   }
 
   Scenes scenes() {
     return scenes;
   }
 
-  private void find() {
-    Committed value = next(Committed.class, null, each -> writes(each, assignment.first()));
-    if (value == null) {
-      scenes = new Scenes(next(Leads.class, null, _ -> true), null, null, null, null, null, null);
-      return;
-    }
-    Leads leads = next(Leads.class, null, each -> each.term() == value.entry().term());
-    Moment everywhere = everywhere(value, 0);
-    scenes = new Scenes(leads, everywhere, null, null, null, null, null);
-    for (Moment each : moments) {
-      if (everywhere != null && isAfter(each, everywhere) && each instanceof Ended ended) {
-        Scenes found = loss(leads, everywhere, ended);
-        if (found != null && count(found) > count(scenes)) {
-          scenes = found;
-        }
-      }
-    }
+  /** Returns when the last step was completed, or {@link Long#MAX_VALUE} if it never was. */
+  long finishedNanos() {
+    Moment caughtUp = scenes.caughtUp();
+    return caughtUp == null ? Long.MAX_VALUE : caughtUp.nanos();
   }
 
-  /** The consequences of the end of a node, or null if it did not lead. */
-  private @Nullable Scenes loss(@Nullable Leads leads, Moment first, Ended ends) {
+  private Scenes bestAttempt() {
+    long term = firstValue.values().stream().mapToLong(each -> each.entry().term()).min().orElse(0);
+    Leads leads = next(Leads.class, null, each -> term == 0 || each.term() == term);
+    Moment first = null;
+    for (long node = 1; node <= nodes && firstValue.size() == nodes; node++) {
+      first = first == null ? firstValue.get(node) : later(first, firstValue.get(node));
+    }
+    Scenes best = new Scenes(leads, first, null, null, null, null, null);
     Leads leader = null;
     for (Moment each : moments) {
-      leader = each instanceof Leads latest && !isAfter(each, ends) ? latest : leader;
+      if (each instanceof Leads elected) {
+        leader = elected;
+      } else if (each instanceof Ended ended && leader != null && leader.node() == each.node()) {
+        if (first != null && isAfter(ended, first) && best.caughtUp() == null) {
+          Scenes attempt = attempt(leads, first, ended);
+          best = progress(attempt) > progress(best) ? attempt : best;
+        }
+        leader = null;
+      }
     }
-    if (leader == null || leader.node() != ends.node()) {
-      return null;
+    return best;
+  }
+
+  private Scenes attempt(@Nullable Leads leads, Moment first, Ended ends) {
+    long old = ends.node();
+    Started returns = next(Started.class, ends, each -> each.node() == old);
+    Leads successor = next(Leads.class, ends, each -> returns == null || isAfter(returns, each));
+    if (successor == null) {
+      return new Scenes(leads, first, ends, null, null, null, null);
     }
-    Leads successor = next(Leads.class, ends, each -> each.node() != ends.node());
-    Started returns = next(Started.class, ends, each -> each.node() == ends.node());
-    Committed value = next(Committed.class, ends, each -> writes(each, assignment.second()));
-    Moment second = value == null ? null : everywhere(value, ends.node());
+    Moment second = successor;
+    for (long node = 1; node <= nodes && second != null; node++) {
+      second = node == old ? second : later(second, upToDate(node, successor));
+    }
     if (second == null || (returns != null && !isAfter(returns, second))) {
       return new Scenes(leads, first, ends, successor, null, null, null);
     }
-    Moment caughtUp =
-        returns == null
-            ? null
-            : next(
-                Committed.class,
-                returns,
-                each -> each.node() == ends.node() && writes(each, assignment.second()));
+    Moment caughtUp = returns == null ? null : later(following(returns), upToDate(old, successor));
     return new Scenes(leads, first, ends, successor, second, returns, caughtUp);
   }
 
-  private static int count(Scenes scenes) {
-    int count = scenes.ends() == null ? 0 : 1;
-    count += scenes.successor() == null ? 0 : 1;
-    count += scenes.second() == null ? 0 : 1;
-    count += scenes.returns() == null ? 0 : 1;
-    return count + (scenes.caughtUp() == null ? 0 : 1);
+  /**
+   * Returns when a node has committed both the second value and an entry of the successor's term or
+   * a later one. In a repeated attempt the value is already there, and the entry is the no-op.
+   */
+  private @Nullable Moment upToDate(long node, Leads successor) {
+    return later(
+        secondValue.get(node),
+        next(
+            TermCommitted.class,
+            null,
+            each -> each.node() == node && each.term() >= successor.term()));
   }
 
-  /** When the last node commits an entry that one has committed; one node need not. */
-  private @Nullable Moment everywhere(Committed one, long without) {
-    Moment last = one;
-    for (long node = 1; node <= nodes; node++) {
-      long wanted = node;
-      Committed same =
-          next(
-              Committed.class,
-              null,
-              each -> each.node() == wanted && each.entry().equals(one.entry()));
-      if (same == null && node != without) {
-        return null;
-      }
-      last = same != null && node != without && isAfter(same, last) ? same : last;
+  private @Nullable Names following(Started returns) {
+    long old = returns.node();
+    return next(
+        Names.class,
+        returns,
+        each -> each.node() == old && each.leader() != 0 && each.leader() != old);
+  }
+
+  private static long progress(Scenes scenes) {
+    return Stream.of(scenes.successor(), scenes.second(), scenes.returns(), scenes.caughtUp())
+        .filter(Objects::nonNull)
+        .count();
+  }
+
+  /** Returns the later of two moments, or null unless both happened. */
+  private static @Nullable Moment later(@Nullable Moment one, @Nullable Moment other) {
+    if (one == null || other == null) {
+      return null;
     }
-    return last;
+    return isAfter(one, other) ? one : other;
   }
 
   private static boolean isAfter(Moment one, Moment other) {
@@ -135,175 +171,94 @@ final class Exercise {
     return null;
   }
 
-  private boolean writes(Committed committed, String value) {
-    String expected =
-        "{" + PythonJson.quote(assignment.variable()) + ": " + PythonJson.quote(value) + "}";
-    return CommandText.json(committed.entry().payload()).equals(expected);
+  /** Returns the checks of all steps. A failed check says what the student should do next. */
+  List<Step> steps() {
+    return List.of(
+        new Step("2a", Requirement.LC_24, election()),
+        new Step("2a", Requirement.LC_26, firstWrite()),
+        new Step("2b", Requirement.LC_27, failover()),
+        new Step("2b", Requirement.LC_28, secondWrite()),
+        new Step("2c", Requirement.LC_30, rejoin()));
   }
 
-  /** The steps of the exercise, and whether each was found. */
-  List<Step> steps() {
-    List<Step> steps = new ArrayList<>();
+  private Outcome election() {
     Leads leads = scenes.leads();
-    steps.add(
-        step(
-            "2a",
-            Requirement.LC_24,
-            leads != null,
-            "a leader",
-            leads == null ? "" : "node " + leads.node() + " leads in term " + leads.term()));
-    Committed value = next(Committed.class, null, each -> writes(each, assignment.first()));
-    steps.add(
-        step(
-            "2a",
-            Requirement.LC_25,
-            leads != null && value != null,
-            "'" + assignment.first() + "', written by the first leader",
-            leads == null || value == null
-                ? ""
-                : "the first value is committed "
-                    + seconds(leads, value)
-                    + " after the leader's election"));
-    steps.add(
-        step(
-            "2a",
-            Requirement.LC_26,
-            scenes.first() != null,
-            "'" + assignment.first() + "' in the logs of all " + nodes + " nodes",
-            assignment.variable() + " = " + assignment.first()));
+    return leads == null
+        ? failure("No leader was elected. Start all nodes.")
+        : Outcome.pass("Node " + leads.node() + " became leader in term " + leads.term() + ".");
+  }
+
+  private Outcome firstWrite() {
+    String write = assignment.variable() + " = " + assignment.first();
+    if (scenes.first() != null) {
+      return Outcome.pass("All " + nodes + " nodes committed " + write + ".");
+    }
+    return firstValue.isEmpty()
+        ? failure(
+            write
+                + " was never committed. Start all nodes and wait for \"Done writing\". If the"
+                + " variable already has another value, run: balsa set "
+                + assignment.variable()
+                + " "
+                + assignment.first())
+        : failure("Not every node committed " + write + ". Start all nodes and let them catch up.");
+  }
+
+  private Outcome failover() {
     Ended ends = scenes.ends();
     Leads successor = scenes.successor();
-    steps.add(
-        step(
-            "2b",
-            Requirement.LC_27,
-            ends != null && successor != null,
-            "a leader that ends after its write, and another one that follows",
-            ends == null || successor == null
-                ? ""
-                : "node "
-                    + successor.node()
-                    + " leads "
-                    + seconds(ends, successor)
-                    + " after the end of node "
-                    + ends.node()));
-    steps.add(
-        step(
-            "2b",
-            Requirement.LC_28,
-            scenes.second() != null,
-            "'" + assignment.second() + "' in the logs of the others while the old leader is away",
-            assignment.variable() + " = " + assignment.second()));
-    steps.add(back());
-    steps.add(quiet());
-    alone(steps);
-    return steps;
+    return ends == null || successor == null
+        ? failure(
+            "No stopped leader was replaced after step 2a. Stop the current leader and wait until"
+                + " the other nodes elect a new one.")
+        : Outcome.pass(
+            "Node "
+                + successor.node()
+                + " became leader "
+                + seconds(ends, successor)
+                + " after node "
+                + ends.node()
+                + " stopped.");
   }
 
-  /** Until there is a new leader, no node has a reason to write either value again. */
-  private Step quiet() {
-    Started returns = scenes.returns();
-    Leads next = returns == null ? null : next(Leads.class, returns, _ -> true);
-    Committed again =
-        returns == null
-            ? null
-            : next(
-                Committed.class,
-                returns,
-                each ->
-                    (next == null || isAfter(next, each))
-                        && (writes(each, assignment.first()) || writes(each, assignment.second()))
-                        && isNew(each));
-    return step(
-        "2c",
-        Requirement.LC_31,
-        returns != null && again == null,
-        "an old leader that is back and writes nothing",
-        returns == null ? "" : "node " + returns.node() + " writes nothing a second time");
+  private Outcome secondWrite() {
+    String write = assignment.variable() + " = " + assignment.second();
+    return scenes.second() == null
+        ? failure(
+            "The other nodes did not have "
+                + write
+                + " while the old leader was down. Stop the current leader, and restart it only"
+                + " when the others have a new leader and that value.")
+        : Outcome.pass(
+            "The other nodes had committed " + write + " before the old leader returned.");
   }
 
-  /** Whether no node had committed this before. */
-  private boolean isNew(Committed committed) {
-    return committed.equals(
-        next(Committed.class, null, each -> each.entry().equals(committed.entry())));
-  }
-
-  /** If only a minority ran for a while, nothing may have been committed then. */
-  private void alone(List<Step> steps) {
-    int running = 0;
-    Moment since = null;
-    for (Moment each : moments) {
-      running += each instanceof Started ? 1 : each instanceof Ended ? -1 : 0;
-      if (each instanceof Ended && running == nodes / 2) {
-        since = each;
-      } else if (each instanceof Started && since != null) {
-        if (each.nanos() - since.nanos() > 2 * SETTLING_NANOS) {
-          steps.add(minority(since, each));
-          return;
-        }
-        since = null;
-      }
-    }
-  }
-
-  private Step minority(Moment since, Moment until) {
-    Committed committed =
-        next(
-            Committed.class,
-            since,
-            each ->
-                each.nanos() > since.nanos() + SETTLING_NANOS
-                    && isAfter(until, each)
-                    && isNew(each));
-    return step(
-        "more",
-        Requirement.LC_29,
-        committed == null,
-        "a minority that commits nothing",
-        "a minority alone commits nothing for " + seconds(since, until));
-  }
-
-  private Step back() {
+  private Outcome rejoin() {
     Started returns = scenes.returns();
     Moment caughtUp = scenes.caughtUp();
-    if (returns == null || caughtUp == null) {
-      return step(
-          "2c",
-          Requirement.LC_30,
-          false,
-          "the old leader started again, with the second value",
-          "");
+    Names names = returns == null ? null : following(returns);
+    if (returns == null || caughtUp == null || names == null) {
+      return failure(
+          "The old leader did not rejoin after step 2b. Restart it while the other nodes are"
+              + " running, and let it catch up.");
     }
-    Leads other = next(Leads.class, returns, each -> !isAfter(each, caughtUp));
-    Names names =
-        next(Names.class, returns, each -> each.node() == returns.node() && each.leader() != 0);
-    return step(
-        "2c",
-        Requirement.LC_30,
-        other == null && names != null,
-        "the same leader and term before and after the return of node " + returns.node(),
-        names == null
-            ? ""
-            : "node "
-                + returns.node()
-                + " follows node "
-                + names.leader()
-                + " in term "
-                + names.term()
-                + " and has caught up "
-                + seconds(returns, caughtUp)
-                + " after its start");
+    return Outcome.pass(
+        "Node "
+            + returns.node()
+            + " rejoined as a follower of node "
+            + names.leader()
+            + " in term "
+            + names.term()
+            + " and caught up "
+            + seconds(returns, caughtUp)
+            + " after it restarted.");
+  }
+
+  private static Outcome failure(String advice) {
+    return new Outcome(false, advice);
   }
 
   private static String seconds(Moment from, Moment to) {
     return String.format(Locale.ROOT, "%.1f s", (to.nanos() - from.nanos()) / 1e9);
-  }
-
-  private static Step step(
-      String part, Requirement requirement, boolean holds, String expected, String found) {
-    return new Step(
-        part,
-        requirement,
-        holds ? Outcome.pass(found) : new Outcome(false, "not found: " + expected));
   }
 }

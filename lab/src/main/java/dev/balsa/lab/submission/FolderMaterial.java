@@ -29,11 +29,6 @@ final class FolderMaterial implements Material {
   }
 
   @Override
-  public String name() {
-    return folder.toAbsolutePath().normalize().toString();
-  }
-
-  @Override
   public Set<String> files() {
     return files;
   }
@@ -42,7 +37,4 @@ final class FolderMaterial implements Material {
   public InputStream open(String file) throws IOException {
     return Files.newInputStream(folder.resolve(file));
   }
-
-  @Override
-  public void close() {}
 }

@@ -2,7 +2,6 @@ package dev.balsa.lab.submission;
 
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.replay.Moment;
-import dev.balsa.lab.replay.NodeEnd;
 import dev.balsa.lab.replay.Replay;
 import dev.balsa.lab.replay.Terms;
 import dev.balsa.lab.transcript.Assignment;
@@ -13,155 +12,184 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The findings in a folder or an archive. The student and the teacher see the same.
+ * The result of checking a working directory or an archive. Its strings may contain untrusted text.
  *
- * @param student the student of the lab
- * @param steps the steps of the exercise; empty if there was an error before
- * @param quiz null if there is no result
- * @param misfit the first error, or null
- * @param runs numbers that no other run has
- * @param moments the events
- * @param scenes the moments that show the steps, or null
+ * @param student {@link Student#NONE} if unknown
+ * @param run the result of replaying the nodes
+ * @param quiz null if there is no valid {@code quiz.json}
+ * @param links the content of {@code challenges.txt}, or null if there is none
+ * @param machine the student's own description of the machine; not verified
+ * @param notes remarks that do not fail the run
  */
 public record Inspection(
     Student student,
-    List<Step> steps,
+    Run run,
     @Nullable Quiz quiz,
-    @Nullable MisfitException misfit,
-    List<Long> runs,
-    List<Moment> moments,
-    @Nullable Scenes scenes) {
-  /** The parts of the exercise that a run shows. */
-  static final List<String> PARTS = List.of("2a", "2b", "2c");
+    @Nullable String links,
+    List<String> machine,
+    List<String> notes) {
+  /** The steps of the exercise. */
+  public static final List<String> PARTS = List.of("2a", "2b", "2c");
 
   private static final int NODES_MIN = 3;
-  private static final Inspection NOTHING =
-      new Inspection(Student.NONE, List.of(), null, null, List.of(), List.of(), null);
 
-  /**
-   * Looks at the nodes of a working folder, without asking for its student.
-   *
-   * @param assignment the values that its leaders should write
-   */
+  /** The result of replaying the nodes. */
+  public sealed interface Run {
+    /** The files contradict the transcripts, or cannot be read. */
+    record Rejected(MisfitException reason) implements Run {}
+
+    /**
+     * The run is genuine, though it may lack steps.
+     *
+     * @param seeds the random seed of each node process, which identifies the run
+     * @param moments the events in time order
+     */
+    record Verified(
+        Layout layout, List<Long> seeds, List<Moment> moments, Scenes scenes, List<Step> steps)
+        implements Run {}
+  }
+
+  /** Checks the nodes of a working directory against the given values, without a student. */
   public static Inspection ofNodes(Path folder, Assignment assignment) throws IOException {
-    try (FolderMaterial material = new FolderMaterial(folder)) {
-      return of(material, Student.NONE, assignment, false);
-    }
+    List<String> notes = new ArrayList<>();
+    Run run = run(new FolderMaterial(folder), assignment, false, false, notes);
+    return new Inspection(Student.NONE, run, null, null, List.of(), notes);
   }
 
-  /**
-   * Looks at a working folder.
-   *
-   * @param anyBuild as in {@link #of}
-   */
+  /** Checks a working directory against its own course profile. */
   public static Inspection ofFolder(Path folder, boolean anyBuild) throws IOException {
-    try (FolderMaterial material = new FolderMaterial(folder)) {
-      return of(material, anyBuild);
-    }
+    return ofFolder(folder, Course.of(folder), anyBuild);
   }
 
   /**
-   * Looks at an archive, which may be anything.
+   * Checks a directory.
    *
-   * @param anyBuild as in {@link #of}
+   * @param anyBuild whether to accept another build of the core that behaves identically
    */
-  public static Inspection ofArchive(Path archive, boolean anyBuild) {
-    try (ArchiveMaterial material = new ArchiveMaterial(archive)) {
-      Inspection inspection = of(material, anyBuild);
-      String expected = inspection.student().fileName() + ".zip";
-      return inspection.misfit() != null || material.name().equals(expected)
-          ? inspection
-          : inspection.refused(
-              new MisfitException(
-                  material.name(), 0, "by its content the archive is to be called " + expected));
-    } catch (MisfitException refused) {
-      return NOTHING.refused(refused);
-    } catch (IOException | RuntimeException damaged) {
-      return NOTHING.refused(
-          new MisfitException(
-              ArchiveMaterial.printable(String.valueOf(archive.getFileName())),
-              0,
-              "the archive cannot be read: " + damaged));
-    }
-  }
-
-  /** Nothing could be looked at. */
-  static Inspection refusedFor(MisfitException reason) {
-    return NOTHING.refused(reason);
-  }
-
-  /** The same in little memory. */
-  Inspection withoutMoments() {
-    return new Inspection(student, steps, quiz, misfit, runs, List.of(), null);
-  }
-
-  /** The same, refused if there is no result of the quiz. */
-  Inspection needingQuiz() {
-    return misfit == null && quiz == null
-        ? refused(new MisfitException(ArchiveFiles.QUIZ, 0, "this file is missing"))
-        : this;
-  }
-
-  /** The same, refused. */
-  Inspection refused(MisfitException reason) {
-    return new Inspection(student, steps, quiz, reason, runs, moments, scenes);
-  }
-
-  /**
-   * Looks at everything.
-   *
-   * @param anyBuild whether another build of the core will do, if it does the same
-   */
-  static Inspection of(Material material, boolean anyBuild) throws IOException {
-    try {
-      Student student = student(material);
-      return of(material, student, student.assignment(), anyBuild);
-    } catch (MisfitException misfit) {
-      return refusedFor(misfit);
-    }
-  }
-
-  private static Inspection of(
-      Material material, Student student, Assignment assignment, boolean anyBuild)
+  public static Inspection ofFolder(Path folder, Course course, boolean anyBuild)
       throws IOException {
-    List<Long> runs = new ArrayList<>();
+    return of(new FolderMaterial(folder), course, anyBuild);
+  }
+
+  /**
+   * Checks a directory in an untrusted archive.
+   *
+   * @param directory "" or a path that ends with a slash
+   * @param anyBuild whether to accept another build of the core that behaves identically
+   */
+  public static Inspection ofArchive(
+      ZipFile archive, String directory, Course course, boolean anyBuild) {
+    try {
+      return of(
+          new ArchiveMaterial(archive, directory, ArchiveFiles.CONTENT_BYTES_MAX),
+          course,
+          anyBuild);
+    } catch (MisfitException misfit) {
+      return rejected(misfit);
+    }
+  }
+
+  /** Returns the result for a submission of which nothing could be read. */
+  public static Inspection rejected(MisfitException reason) {
+    return new Inspection(Student.NONE, new Run.Rejected(reason), null, null, List.of(), List.of());
+  }
+
+  static Inspection of(Material material, Course course, boolean anyBuild) {
+    Student student;
+    try {
+      student = student(material);
+    } catch (MisfitException misfit) {
+      return rejected(misfit);
+    }
+    List<String> notes = new ArrayList<>();
+    Quiz quiz = quiz(material, notes);
+    String links = optional(material, ArchiveFiles.CHALLENGES, notes);
+    String machine = optional(material, ArchiveFiles.MACHINE, notes);
+    Run run = run(material, course.assignment(student), anyBuild, true, notes);
+    return new Inspection(
+        student, run, quiz, links, machine == null ? List.of() : machine.lines().toList(), notes);
+  }
+
+  private static Student student(Material material) throws MisfitException {
+    try {
+      Student student =
+          Student.parse(material.text(Student.FILE, ArchiveFiles.SMALL_FILE_BYTES_MAX));
+      if (student.srn().isEmpty()) {
+        throw new IllegalArgumentException("the student number is empty");
+      }
+      return student;
+    } catch (IllegalArgumentException | IOException invalid) {
+      throw new MisfitException(Student.FILE, 0, String.valueOf(invalid.getMessage()));
+    } catch (MisfitException missing) {
+      throw new MisfitException(
+          Student.FILE, 0, missing.getMessage() + "; 'balsa lab init --id NUMBER' creates it");
+    }
+  }
+
+  private static @Nullable Quiz quiz(Material material, List<String> notes) {
+    String json = optional(material, ArchiveFiles.QUIZ, notes);
+    try {
+      return json == null ? null : Quiz.score(json);
+    } catch (IllegalArgumentException invalid) {
+      notes.add(ArchiveFiles.QUIZ + " was ignored: " + invalid.getMessage());
+      return null;
+    }
+  }
+
+  /** Reads a file whose absence or corruption must not fail the run. */
+  private static @Nullable String optional(Material material, String file, List<String> notes) {
+    try {
+      return material.files().contains(file)
+          ? material.text(file, ArchiveFiles.SMALL_FILE_BYTES_MAX)
+          : null;
+    } catch (IOException | MisfitException unreadable) {
+      notes.add(file + " was ignored: " + unreadable.getMessage());
+      return null;
+    }
+  }
+
+  /**
+   * Replays the nodes and compares their files with the result.
+   *
+   * @param lenient whether to ignore an inconsistency that follows the last step
+   */
+  private static Run run(
+      Material material,
+      Assignment assignment,
+      boolean anyBuild,
+      boolean lenient,
+      List<String> notes) {
     try {
       Layout layout = layout(material);
       Replay replay = replay(material, layout, assignment, anyBuild);
-      for (NodeEnd end : replay.ends()) {
-        runs.addAll(end.runs());
-      }
-      new Views(material, layout).check(replay);
       List<Moment> moments = replay.moments();
-      new Consoles(material, layout).check(moments);
       Exercise exercise = new Exercise(moments, layout.size(), assignment);
-      return new Inspection(
-          student, exercise.steps(), Quiz.of(material), null, runs, moments, exercise.scenes());
+      MisfitException misfit = replay.misfit();
+      if (misfit == null) {
+        new Views(material, layout).check(replay);
+        new Consoles(material, layout).check(moments, exercise.finishedNanos());
+      } else if (lenient && exercise.scenes().caughtUp() != null) {
+        // The nodes' files show a later state than the replay reached, so they cannot be compared.
+        notes.add("all steps were complete, so the run was graded up to " + misfit.text());
+      } else {
+        throw misfit;
+      }
+      List<Long> seeds = replay.ends().stream().flatMap(end -> end.runs().stream()).toList();
+      return new Run.Verified(layout, seeds, moments, exercise.scenes(), exercise.steps());
     } catch (MisfitException misfit) {
-      return new Inspection(student, List.of(), null, misfit, runs, List.of(), null);
+      return new Run.Rejected(misfit);
+    } catch (IOException failed) {
+      return new Run.Rejected(
+          new MisfitException("", 0, "cannot read the submission: " + failed.getMessage()));
     }
   }
 
-  private static Student student(Material material) throws IOException, MisfitException {
-    if (!material.files().contains(Student.FILE)) {
-      throw new MisfitException(
-          Student.FILE,
-          0,
-          "no student is named for this lab: balsa lab init --srn SRN --name NAME --section"
-              + " SECTION");
-    }
-    try {
-      return Student.parse(material.text(Student.FILE));
-    } catch (IllegalArgumentException wrong) {
-      throw new MisfitException(Student.FILE, 1, String.valueOf(wrong.getMessage()));
-    }
-  }
-
-  /** The nodes' ports, from the names of their files. */
-  static Layout layout(Material material) throws MisfitException {
+  /** Derives the nodes' ports from the names of their files. */
+  private static Layout layout(Material material) throws MisfitException {
     int basePort = Integer.MAX_VALUE;
     int size = 0;
     for (String file : material.files()) {
@@ -175,7 +203,7 @@ public record Inspection(
       throw new MisfitException(
           "node" + (size + 1) + "_TRANSCRIPT.ndjson",
           0,
-          "this file is missing: the lab was not done here, or not with three nodes");
+          "this file is missing; the lab must be run with at least three nodes");
     }
     try {
       return new Layout(Path.of(""), size, basePort);
@@ -206,33 +234,42 @@ public record Inspection(
     }
   }
 
-  /** Whether everything fits and every step was seen. */
+  /** Returns the checks of all steps; empty if the run was rejected. */
+  public List<Step> steps() {
+    return run instanceof Run.Verified verified ? verified.steps() : List.of();
+  }
+
+  /** Returns the events in time order; empty if the run was rejected. */
+  public List<Moment> moments() {
+    return run instanceof Run.Verified verified ? verified.moments() : List.of();
+  }
+
+  /** Returns the moments that show the steps, or null if the run was rejected. */
+  public @Nullable Scenes scenes() {
+    return run instanceof Run.Verified verified ? verified.scenes() : null;
+  }
+
+  /** Returns whether the run is genuine and contains every step. */
   public boolean passed() {
-    return misfit == null && steps.stream().allMatch(step -> step.outcome().passed());
+    return fault().isEmpty();
   }
 
-  /** Whether all of a part of the exercise was seen: 2a, 2b or 2c. */
+  /** Returns whether the run is genuine and contains one of the {@link #PARTS}. */
   public boolean passed(String part) {
-    return !steps.isEmpty()
-        && steps.stream()
-            .filter(step -> step.part().equals(part))
-            .allMatch(step -> step.outcome().passed());
+    return Step.passed(steps(), part);
   }
 
-  /** The first thing that does not fit, or "". */
+  /** Returns why the run was rejected, or "". */
   public String misfitText() {
-    return misfit == null ? "" : misfit.text();
+    return run instanceof Run.Rejected(MisfitException reason) ? reason.text() : "";
   }
 
-  /** The first thing that is wrong, or "". */
+  /** Returns why the run was rejected, or else its first failed check, or else "". */
   public String fault() {
-    if (misfit != null) {
-      return misfitText();
-    }
-    return steps.stream()
+    return steps().stream()
         .filter(step -> !step.outcome().passed())
         .findFirst()
-        .map(step -> step.part() + ", " + step.requirement().id() + ": " + step.outcome().text())
-        .orElse("");
+        .map(step -> step.part() + ": " + step.outcome().text())
+        .orElse(misfitText());
   }
 }

@@ -6,13 +6,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
-/** The files that are handed in: a working folder, or an archive. Used by one thread. */
-interface Material extends AutoCloseable {
+/** The submitted files, in a working directory or an archive. Not thread-safe. */
+interface Material {
   /** The longest text that is read whole, in bytes; the readable files of the lab are shorter. */
   int TEXT_BYTES_MAX = 16 << 20;
-
-  /** Its name for people. */
-  String name();
 
   /** The names of the files, without folders. */
   Set<String> files();
@@ -20,25 +17,27 @@ interface Material extends AutoCloseable {
   /** Opens a file that is there. */
   InputStream open(String file) throws IOException;
 
-  /**
-   * The whole text of a file.
-   *
-   * @throws MisfitException if it is not there, or too long
-   */
+  /** Like {@link #text(String, int)}, with a limit of {@link #TEXT_BYTES_MAX}. */
   default String text(String file) throws IOException, MisfitException {
+    return text(file, TEXT_BYTES_MAX);
+  }
+
+  /**
+   * Returns the content of a file, without a byte order mark.
+   *
+   * @throws MisfitException if the file is missing or larger than {@code bytesMax}
+   */
+  default String text(String file, int bytesMax) throws IOException, MisfitException {
     if (!files().contains(file)) {
       throw new MisfitException(file, 0, "this file is missing");
     }
     try (InputStream in = open(file)) {
-      byte[] bytes = in.readNBytes(TEXT_BYTES_MAX + 1);
-      if (bytes.length > TEXT_BYTES_MAX) {
-        throw new MisfitException(
-            file, 0, "this file is longer than " + (TEXT_BYTES_MAX >> 20) + " MiB");
+      byte[] bytes = in.readNBytes(bytesMax + 1);
+      if (bytes.length > bytesMax) {
+        throw new MisfitException(file, 0, "this file is larger than " + (bytesMax >> 10) + " KiB");
       }
-      return new String(bytes, StandardCharsets.UTF_8);
+      String text = new String(bytes, StandardCharsets.UTF_8);
+      return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
   }
-
-  @Override
-  void close() throws IOException;
 }

@@ -1,64 +1,64 @@
 package dev.balsa.lab.submission;
 
 import dev.balsa.lab.mirror.PythonJson;
-import dev.balsa.lab.transcript.MisfitException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of the quiz, as the page wrote it.
+ * A quiz score, computed from the student's answers and the answer key.
  *
- * @param right how many answers were right
- * @param of how many questions there were
+ * @param right the number of correct answers
+ * @param of the number of questions in a quiz
  */
 public record Quiz(int right, int of) {
-  private static final int ITEMS_MAX = 1_000;
+  /** The number of questions in a quiz. */
+  public static final int QUESTIONS = 10;
 
-  /**
-   * Reads it.
-   *
-   * @return null if there is none
-   */
-  static @Nullable Quiz of(Material material) throws IOException, MisfitException {
-    if (!material.files().contains(ArchiveFiles.QUIZ)) {
-      return null;
-    }
-    try {
-      Map<String, @Nullable Object> fields =
-          PythonJson.parseObject(material.text(ArchiveFiles.QUIZ));
-      int right = 0;
-      Set<Object> questions = new HashSet<>();
-      if (fields.get("items") instanceof List<?> items) {
-        for (Object item : items) {
-          if (!(item instanceof Map<?, ?> answer)
-              || !(answer.get("id") instanceof String id)
-              || !questions.add(id)) {
-            throw new IllegalArgumentException("each question stands there once, with its id");
-          }
-          right += Boolean.TRUE.equals(answer.get("right")) ? 1 : 0;
-        }
-      }
-      int count = questions.size();
-      if (count == 0
-          || count > ITEMS_MAX
-          || number(fields, "right") != right
-          || number(fields, "of") != count) {
-        throw new IllegalArgumentException("the sums do not fit the answers");
-      }
-      return new Quiz(right, count);
-    } catch (IllegalArgumentException wrong) {
-      throw new MisfitException(
-          ArchiveFiles.QUIZ, 1, "this is no result of the quiz: " + wrong.getMessage());
+  private static final BigDecimal SCHEMA = BigDecimal.TWO;
+  private static final Properties KEY = loadKey();
+
+  private static Properties loadKey() {
+    try (InputStream in = Quiz.class.getResourceAsStream("quiz-key.properties")) {
+      Properties key = new Properties();
+      key.load(Objects.requireNonNull(in, "the build lacks quiz-key.properties"));
+      return key;
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     }
   }
 
-  private static int number(Map<String, @Nullable Object> fields, String name) {
-    return fields.get(name) instanceof BigDecimal number ? number.intValue() : -1;
+  /**
+   * Scores the content of a {@code quiz.json}. Only the first {@value #QUESTIONS} items count, and
+   * only the first answer to each question.
+   *
+   * @throws IllegalArgumentException if the text is not a quiz result of the current schema
+   */
+  static Quiz score(String json) {
+    Map<String, @Nullable Object> fields = PythonJson.parseObject(json);
+    if (!SCHEMA.equals(fields.get("schema")) || !(fields.get("items") instanceof List<?> items)) {
+      throw new IllegalArgumentException("expected \"schema\": " + SCHEMA + " and \"items\"");
+    }
+    int right = 0;
+    Set<String> answered = new HashSet<>();
+    for (Object item : items.subList(0, Math.min(items.size(), QUESTIONS))) {
+      if (item instanceof Map<?, ?> members
+          && members.get("id") instanceof String id
+          && answered.add(id)
+          && members.get("answer") instanceof String answer
+          && answer.equals(KEY.getProperty(id))) {
+        right++;
+      }
+    }
+    return new Quiz(right, QUESTIONS);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.balsa.lab.submission;
 
 import dev.balsa.lab.mirror.PythonJson;
-import dev.balsa.lab.transcript.Assignment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,10 +34,9 @@ public record Student(String srn, String name, String section) {
    * @throws IllegalArgumentException naming the word and its fault
    */
   public Student {
-    require(SRN, srn, "The SRN may hold letters, digits, _ and -, at most 40 of them.");
-    require(
-        NAME, name, "The name may hold letters, digits, blanks, . ' and -, at most 60 of them.");
-    require(SECTION, section, "The section may hold letters, digits and -, at most 20 of them.");
+    require(SRN, srn, "A student number has up to 40 letters, digits, _ and -.");
+    require(NAME, name, "A name has up to 60 letters, digits, spaces, . ' and -.");
+    require(SECTION, section, "A section has up to 20 letters, digits and -.");
   }
 
   private static void require(Pattern pattern, String text, String message) {
@@ -60,7 +58,7 @@ public record Student(String srn, String name, String section) {
     try {
       return parse(Files.readString(file));
     } catch (IllegalArgumentException wrong) {
-      throw new IOException(file + " does not name the student: " + wrong.getMessage(), wrong);
+      throw new IOException(file + " is invalid: " + wrong.getMessage(), wrong);
     }
   }
 
@@ -78,7 +76,7 @@ public record Student(String srn, String name, String section) {
     if (fields.get(name) instanceof String text) {
       return text;
     }
-    throw new IllegalArgumentException("no text \"" + name + "\"");
+    throw new IllegalArgumentException("the string \"" + name + "\" is missing");
   }
 
   /** The content of the file. */
@@ -95,22 +93,5 @@ public record Student(String srn, String name, String section) {
   /** Writes it into a working folder. */
   public void write(Path folder) throws IOException {
     Files.writeString(folder.resolve(FILE), json());
-  }
-
-  /** The values that the leaders of this student's lab write. */
-  public Assignment assignment() {
-    return Assignment.of(srn);
-  }
-
-  /** The options still missing before this can be handed in; empty if none. */
-  public String missing() {
-    return (srn.isEmpty() ? " --srn SRN" : "")
-        + (name.isEmpty() ? " --name NAME" : "")
-        + (section.isEmpty() ? " --section SECTION" : "");
-  }
-
-  /** The name of the archive, without its ending: {@code B_PES1UG20CS001_ASHA-RAO_E4}. */
-  public String fileName() {
-    return section + "_" + srn + "_" + name.replace(' ', '-') + "_E4";
   }
 }

@@ -51,7 +51,7 @@ final class Views {
       throw new MisfitException(
           name(layout.transcript(end.node())),
           0,
-          "the commands are none of the lab: " + foreign.getMessage());
+          "the log contains an invalid command: " + foreign.getMessage());
     }
     List<MisfitException> found = new ArrayList<>();
     compare(layout.mirrors(end.node()).log(), expected.log(), end, found);
@@ -81,21 +81,21 @@ final class Views {
         end.killed()
             ? ". Node "
                 + end.node()
-                + " was killed, so its files may be a moment old: start it once more, stop it with"
-                + " Ctrl-C, and hand in again"
+                + " was killed, so its files may be out of date: restart the nodes, wait for a"
+                + " leader, and stop them with Ctrl-C"
             : "";
     misfits.add(
         new MisfitException(
             name(path),
             line + 1,
-            "here is "
+            "found "
                 + quoted(found, line)
-                + ", and by the transcript it must be "
+                + ", but the transcript implies "
                 + quoted(wanted, line)
                 + hint));
   }
 
   private static String quoted(List<String> lines, int line) {
-    return line < lines.size() ? ArchiveMaterial.printable(lines.get(line)) : "nothing";
+    return line < lines.size() ? Printable.of(lines.get(line), 80) : "nothing";
   }
 }

@@ -29,14 +29,20 @@ public record Assignment(String srn, String variable, String first, String secon
   private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
   private static final int DRAWN = 5;
 
-  /**
-   * The values that a student's leaders write: those of the exercise, each with some letters that
-   * follow from the student's number. Copied files show the letters of the other student.
-   */
+  /** Returns a student's values in the default course. */
   public static Assignment of(String srn) {
-    return srn.isEmpty()
-        ? NONE
-        : new Assignment(srn, VARIABLE, FIRST + "-" + drawn(srn, 0), SECOND + "-" + drawn(srn, 1));
+    return NONE.forStudent(srn);
+  }
+
+  /**
+   * Returns a copy whose values end in a suffix derived from the student number, so that copied
+   * files reveal their owner. An empty number adds no suffix.
+   */
+  public Assignment forStudent(String number) {
+    return number.isEmpty()
+        ? this
+        : new Assignment(
+            number, variable, first + "-" + drawn(number, 0), second + "-" + drawn(number, 1));
   }
 
   /** The same assignment with other values; null keeps a value. */

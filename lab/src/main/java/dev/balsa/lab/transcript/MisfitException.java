@@ -10,6 +10,7 @@ public final class MisfitException extends Exception {
   /**
    * Names the place.
    *
+   * @param file "" if the fault is not in one file
    * @param line from 1, or 0 if it is about the whole file
    */
   public MisfitException(String file, long line, String what) {
@@ -30,6 +31,7 @@ public final class MisfitException extends Exception {
 
   /** The place and the fault. */
   public String text() {
-    return file + (line == 0 ? "" : ", line " + line) + ": " + getMessage();
+    String place = file + (line == 0 ? "" : ", line " + line);
+    return (place.isEmpty() ? "" : place + ": ") + getMessage();
   }
 }

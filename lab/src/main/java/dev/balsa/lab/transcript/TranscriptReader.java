@@ -69,7 +69,7 @@ public final class TranscriptReader implements AutoCloseable {
     try {
       return RecordJson.read(Seal.said(text) + "}", Line.class);
     } catch (RuntimeException wrong) {
-      throw misfit("this is no line of a transcript: " + wrong.getMessage());
+      throw misfit("malformed transcript line: " + wrong.getMessage());
     }
   }
 
@@ -85,10 +85,7 @@ public final class TranscriptReader implements AutoCloseable {
     String expected = seal.next(Seal.said(text), effects);
     if (!found.equals(expected)) {
       throw misfit(
-          "the core does something else than is written here: the digest is "
-              + expected
-              + ", not "
-              + found);
+          "the replay differs from the recording: the digest is " + expected + ", not " + found);
     }
   }
 

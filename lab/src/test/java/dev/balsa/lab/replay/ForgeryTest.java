@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
  * the digests anew. In the run, node 1 leads first, ends, and returns under node 3.
  */
 class ForgeryTest {
-  private static final String CHANGED = "the core does something else";
-  private static final String UNSENT = "no node had sent this";
+  private static final String CHANGED = "the replay differs from the recording";
+  private static final String UNSENT = "no node sent this message";
 
   private final Forgery run = new Forgery(SimulatedRun.exercise(ReplayTest.ASHA, false));
 
@@ -35,7 +35,7 @@ class ForgeryTest {
 
   @Test
   void aDigestThatWasChanged() {
-    run.change(2, 7, "\"is\":\"", "\"is\":\"0").isRefusedAt(2, 7, "no line of a transcript");
+    run.change(2, 7, "\"is\":\"", "\"is\":\"0").isRefusedAt(2, 7, "malformed transcript line");
     run.lines(2).set(6, run.lines(2).get(6).replace("\"is\":\"0", "\"is\":\""));
     String digest = run.lines(2).get(6).replaceAll(".*\"is\":\"(.)(.*)\"}", "$1$2");
     run.change(2, 7, digest, new StringBuilder(digest).reverse().toString())
@@ -149,7 +149,7 @@ class ForgeryTest {
     int line = secondStart();
     run.change(1, line, "\"hardState\":{\"term\":1,\"votedFor\":1}", "\"hardState\":{\"term\":1}")
         .sealAgain(1)
-        .isRefusedAt(1, line, "not what this node had written");
+        .isRefusedAt(1, line, "but it had written");
   }
 
   @Test
@@ -157,7 +157,7 @@ class ForgeryTest {
     int line = secondStart();
     run.change(1, line, "\"votedFor\":1", "\"votedFor\":2")
         .sealAgain(1)
-        .isRefusedAt(1, line, "not what this node had written");
+        .isRefusedAt(1, line, "but it had written");
   }
 
   @Test
@@ -165,14 +165,14 @@ class ForgeryTest {
     int line = secondStart();
     run.change(1, line, "somerandomhack-mfbuy\\u", "somerandomhack-mfbux\\u")
         .sealAgain(1)
-        .isRefusedAt(1, line, "not what this node had written");
+        .isRefusedAt(1, line, "but it had written");
   }
 
   @Test
   void aLifeThatIsMissing() {
     int line = secondStart();
     run.lines(1).subList(0, line - 1).clear();
-    run.sealAgain(1).isRefusedAt(1, 1, "not what this node had written");
+    run.sealAgain(1).isRefusedAt(1, 1, "but it had written");
   }
 
   @Test
@@ -192,7 +192,7 @@ class ForgeryTest {
     String build = run.lines(2).getFirst().replaceAll(".*\"build\":\"(\\w+)\".*", "$1");
     run.change(2, 1, build, "01234567")
         .sealAgain(2)
-        .isRefusedAt(2, 1, "another build of the core ran here: 01234567");
+        .isRefusedAt(2, 1, "recorded with build 01234567");
   }
 
   @Test
@@ -213,14 +213,14 @@ class ForgeryTest {
       }
       copied.sealAgain(node);
     }
-    copied.isRefusedAt(1, 1, "the leaders were to write " + other.first());
+    copied.isRefusedAt(1, 1, "configured to write VARIABLE = " + other.first());
   }
 
   @Test
   void otherTimeouts() {
     run.change(1, 1, "\"electionTimeoutMillis\":400", "\"electionTimeoutMillis\":300")
         .sealAgain(1)
-        .isRefusedAt(1, 1, "other times or bounds");
+        .isRefusedAt(1, 1, "non-default timeouts");
   }
 
   @Test
@@ -240,7 +240,7 @@ class ForgeryTest {
   @Test
   void aRunOfAnotherHour() {
     run.change(2, 1, "\"origin\":999", "\"origin\":900").sealAgain(2);
-    run.isRefusedAt(2, 2, "this came before it was sent");
+    run.isRefusedAt(2, 2, "received before it was sent");
   }
 
   @Test

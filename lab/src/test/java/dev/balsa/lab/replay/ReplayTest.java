@@ -25,7 +25,11 @@ class ReplayTest {
       readers.add(
           new TranscriptReader("node" + (readers.size() + 1), new ByteArrayInputStream(text)));
     }
-    return Replay.of(readers, Terms.of(assignment, transcripts.size()));
+    Replay replay = Replay.of(readers, Terms.of(assignment, transcripts.size()));
+    if (replay.misfit() != null) {
+      throw replay.misfit();
+    }
+    return replay;
   }
 
   @Test

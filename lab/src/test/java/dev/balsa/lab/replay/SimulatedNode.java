@@ -40,6 +40,10 @@ final class SimulatedNode {
     this.id = id;
   }
 
+  boolean isRunning() {
+    return raft != null;
+  }
+
   boolean leads() {
     return raft != null && raft.role() == RoleName.LEADER;
   }
@@ -69,7 +73,7 @@ final class SimulatedNode {
             new Recovered(hardState, terms, log.size(), List.copyOf(log)),
             5_000,
             origin,
-            "2026-01-05T10:00:00Z");
+            run.date().toString());
     raft =
         new Raft(
             id,

@@ -7,6 +7,8 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.lab.transcript.Assignment;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -22,12 +24,14 @@ public final class SimulatedRun {
 
   private record Task(long nanos, long number, Runnable work) {}
 
-  final Assignment assignment;
+  public final Assignment assignment;
   final List<SimulatedNode> nodes;
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::nanos).thenComparingLong(Task::number));
   private long nanos = 1_000_000_000_000L;
   private long number;
+  private long isolated;
+  private Instant booted = Instant.parse("2026-01-05T10:00:00Z");
 
   private SimulatedRun(Assignment assignment, int seed) {
     this.assignment = assignment;
@@ -47,23 +51,86 @@ public final class SimulatedRun {
     return exercise(assignment, killed, 0);
   }
 
-  /** The same with other chances. */
+  /** Like {@link #exercise(Assignment, boolean)}, with the given seed for the election timeouts. */
   public static SimulatedRun exercise(Assignment assignment, boolean killed, int seed) {
-    SimulatedRun run = new SimulatedRun(assignment, seed);
-    run.nodes.forEach(SimulatedNode::start);
-    SimulatedNode first = run.leader();
-    run.write(first, assignment.first());
-    run.rest(500);
-    first.stop(killed);
-    run.rest(100);
-    SimulatedNode second = run.leader();
-    run.write(second, assignment.second());
-    run.rest(500);
-    first.start();
-    run.until(() -> first.commitIndex() == second.commitIndex());
-    run.rest(1_000);
-    run.nodes.forEach(node -> node.stop(false));
-    return run;
+    SimulatedRun run = of(assignment, seed).startAll().write(assignment.first());
+    long old = run.stopLeader(killed);
+    return run.write(assignment.second()).rejoin(old).stopAll();
+  }
+
+  /** Returns a run in which no node has started. */
+  public static SimulatedRun of(Assignment assignment, int seed) {
+    return new SimulatedRun(assignment, seed);
+  }
+
+  /** Starts every stopped node. */
+  public SimulatedRun startAll() {
+    nodes.stream().filter(node -> !node.isRunning()).forEach(SimulatedNode::start);
+    return this;
+  }
+
+  /** Starts one node. */
+  public SimulatedRun start(long id) {
+    nodes.get((int) id - 1).start();
+    return this;
+  }
+
+  /** Stops every running node. */
+  public SimulatedRun stopAll() {
+    nodes.stream().filter(SimulatedNode::isRunning).forEach(node -> node.stop(false));
+    return this;
+  }
+
+  /** Stops the leader, waits for its successor, and returns the old leader's id. */
+  public long stopLeader(boolean killed) {
+    SimulatedNode old = leader();
+    old.stop(killed);
+    rest(100);
+    leader();
+    return old.id;
+  }
+
+  /** Restarts a node and waits until it has caught up. */
+  public SimulatedRun rejoin(long id) {
+    SimulatedNode node = nodes.get((int) id - 1);
+    SimulatedNode leader = leader();
+    node.start();
+    until(() -> node.commitIndex() > 0 && node.commitIndex() == leader.commitIndex());
+    return rest(1_000);
+  }
+
+  /** Partitions the leader until another node is elected. No node stops. */
+  public SimulatedRun unplannedElection() {
+    SimulatedNode old = leader();
+    isolated = old.id;
+    until(() -> nodes.stream().anyMatch(node -> node.id != old.id && node.leads()));
+    isolated = 0;
+    return rest(1_000);
+  }
+
+  /** Stops all nodes and, an hour later, restarts the monotonic clock at the given uptime. */
+  public SimulatedRun reboot(long uptimeMillis) {
+    stopAll();
+    tasks.clear();
+    booted = date().plusSeconds(3_600);
+    nanos = uptimeMillis * MILLI;
+    return this;
+  }
+
+  /** Advances the wall clock but not the monotonic clock, as a suspended laptop does. */
+  public SimulatedRun suspend(long seconds) {
+    booted = booted.plusSeconds(seconds);
+    return this;
+  }
+
+  /** Has the leader write a value, and waits until it is committed. */
+  public SimulatedRun write(String value) {
+    write(leader(), value);
+    return rest(500);
+  }
+
+  Instant date() {
+    return booted.plusNanos(nanos).truncatedTo(ChronoUnit.SECONDS);
   }
 
   /** The lines that each node wrote down. */
@@ -83,7 +150,7 @@ public final class SimulatedRun {
             StoreLimits.STANDARD);
     long before = leader.commitIndex();
     leader.hear(new Event.Propose(++number, List.of(command)));
-    until(() -> nodes.stream().filter(each -> each.commitIndex() > before + 1).count() >= 2);
+    until(() -> nodes.stream().filter(each -> each.commitIndex() > before).count() >= 2);
   }
 
   long nanos() {
@@ -95,15 +162,20 @@ public final class SimulatedRun {
   }
 
   void send(Message message) {
+    if (message.from() == isolated || message.to() == isolated) {
+      return;
+    }
     at(
         nanos + 300_000 + 7_000 * message.to(),
         () -> nodes.get((int) message.to() - 1).hear(new Event.Received(message)));
   }
 
-  private void rest(long millis) {
+  /** Lets simulated time pass. */
+  public SimulatedRun rest(long millis) {
     long end = nanos + millis * MILLI;
     until(() -> tasks.isEmpty() || tasks.peek().nanos() > end);
     nanos = end;
+    return this;
   }
 
   private void until(BooleanSupplier reached) {

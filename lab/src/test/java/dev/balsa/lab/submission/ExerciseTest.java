@@ -1,100 +1,218 @@
 package dev.balsa.lab.submission;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.Entry;
-import dev.balsa.lab.replay.Moment;
-import dev.balsa.lab.replay.Moment.Committed;
-import dev.balsa.lab.replay.Moment.Ended;
-import dev.balsa.lab.replay.Moment.Leads;
-import dev.balsa.lab.replay.Moment.Started;
+import dev.balsa.lab.replay.SimulatedRun;
+import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.lab.transcript.Line;
+import dev.balsa.lab.transcript.Seal;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Steps that are missing in what happened, and what else may happen. */
+/** A student can repeat any step, and nothing that happens later undoes a completed step. */
 class ExerciseTest {
-  private static final long SECOND = 1_000_000_000;
+  private static final Assignment VALUES = Assignment.of(HandIn.ASHA.srn());
 
   @TempDir private Path folder;
-  private List<Moment> moments = List.of();
-  private Scenes scenes = new Scenes(null, null, null, null, null, null, null);
+  private final SimulatedRun run = SimulatedRun.of(VALUES, 0);
 
-  @BeforeEach
-  void doTheExercise() throws Exception {
-    HandIn.folder(folder, HandIn.ASHA, 0);
+  private Inspection inspect() throws Exception {
+    HandIn.folder(folder, HandIn.ASHA, run.stopAll());
+    return Inspection.ofFolder(folder, false);
+  }
+
+  private List<String> passedSteps() throws Exception {
+    return Inspection.PARTS.stream().filter(inspect()::passed).toList();
+  }
+
+  private void step2a() {
+    run.startAll().write(VALUES.first());
+  }
+
+  private void steps2bAnd2c() {
+    long old = run.stopLeader(false);
+    run.write(VALUES.second()).rejoin(old);
+  }
+
+  /** The variable already has the second value, so the new leader writes nothing. */
+  private void repeat2bAnd2c() {
+    long old = run.stopLeader(false);
+    run.rest(6_000).rejoin(old);
+  }
+
+  private void restartTooEarly() {
+    run.rejoin(run.stopLeader(false)).write(VALUES.second());
+  }
+
+  @Test
+  void aRunWithoutAWritePassesNoStep() throws Exception {
+    run.startAll().rest(3_000);
+    assertThat(passedSteps()).isEmpty();
+  }
+
+  @Test
+  void step2aNeedsTheValueOnEveryNode() throws Exception {
+    run.start(1).start(2).write(VALUES.first()).stopAll().start(3);
+    assertThat(passedSteps()).isEmpty();
+  }
+
+  @Test
+  void step2bNeedsAStoppedLeader() throws Exception {
+    step2a();
+    run.unplannedElection().write(VALUES.second());
+    assertThat(passedSteps()).containsExactly("2a");
+  }
+
+  @Test
+  void step2cNeedsTheOldLeaderToReturn() throws Exception {
+    step2a();
+    run.stopLeader(false);
+    run.write(VALUES.second());
+    assertThat(passedSteps()).containsExactly("2a", "2b");
+  }
+
+  @Test
+  void step2cNeedsTheOldLeaderToCatchUp() throws Exception {
+    step2a();
+    restartTooEarly();
+    long old = run.stopLeader(false);
+    run.rest(1_000).stopAll().start(old).rest(3_000);
+    assertThat(passedSteps()).containsExactly("2a", "2b");
+  }
+
+  @Test
+  void restartingTheOldLeaderTooEarlyFailsWithAdvice() throws Exception {
+    step2a();
+    restartTooEarly();
+    assertThat(inspect().fault()).startsWith("2b").contains("Stop the current leader");
+  }
+
+  @Test
+  void stepsCanBeRepeatedAfterRestartingTheOldLeaderTooEarly() throws Exception {
+    step2a();
+    restartTooEarly();
+    repeat2bAnd2c();
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  @Test
+  void anUnplannedElectionMayWriteTheSecondValue() throws Exception {
+    step2a();
+    run.unplannedElection().write(VALUES.second());
+    repeat2bAnd2c();
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  @Test
+  void anElectionMayHappenWhileTheOldLeaderReturns() throws Exception {
+    step2a();
+    run.stopLeader(false);
+    run.write(VALUES.second()).stopAll().startAll().rest(5_000);
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  @Test
+  void step2aCanFollowAnotherValue() throws Exception {
+    run.startAll().write("x").write(VALUES.second()).unplannedElection().write(VALUES.first());
+    repeat2bAnd2c();
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  @Test
+  void writingAValueAgainDoesNotUndoAFinishedRun() throws Exception {
+    step2a();
+    steps2bAnd2c();
+    run.write(VALUES.first());
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  /** The first boot runs the lab from an uptime of 1,000 s. */
+  @ParameterizedTest
+  @ValueSource(longs = {60_000, 990_000, 1_001_000, 5_000_000})
+  void aFinishedRunSurvivesAReboot(long uptimeMillis) throws Exception {
+    step2a();
+    steps2bAnd2c();
+    run.reboot(uptimeMillis).start(1).rest(2_000);
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {60_000, 1_020_000, 5_000_000})
+  void theLabCanContinueAfterAReboot(long uptimeMillis) throws Exception {
+    step2a();
+    long old = run.stopLeader(false);
+    run.write(VALUES.second()).rest(60_000).reboot(uptimeMillis);
+    run.start(old).rest(5_000).startAll().rest(5_000);
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  @Test
+  void aSuspendedMachineIsNotARebootedOne() throws Exception {
+    step2a();
+    long old = run.stopLeader(false);
+    run.write(VALUES.second()).suspend(7_200).rejoin(old);
+    assertThat(inspect().fault()).isEmpty();
+  }
+
+  @Test
+  void aFinishedRunSurvivesAFullTranscript() throws Exception {
+    step2a();
+    steps2bAnd2c();
+    inspect();
+    Path transcript = folder.resolve("node2_TRANSCRIPT.ndjson");
+    List<String> lines = Files.readAllLines(transcript);
+    String digest = lines.get(lines.size() - 2).replaceAll(".*\"is\":\"(\\w+)\"}", "$1");
+    lines.set(lines.size() - 1, new Seal(digest).line(new Line.End(0, Line.End.FULL), List.of()));
+    Files.write(transcript, lines);
+    Files.writeString(folder.resolve("127.0.0.1_8001.storage"), "{\"term\": 9}\n");
+
     Inspection inspection = Inspection.ofFolder(folder, false);
-    moments = new ArrayList<>(inspection.moments());
-    scenes = inspection.scenes();
-  }
-
-  private List<String> missing() {
-    return new Exercise(moments, 3, HandIn.ASHA.assignment())
-        .steps().stream()
-            .filter(step -> !step.outcome().passed())
-            .map(step -> step.part() + " " + step.requirement().id())
-            .toList();
-  }
-
-  private void endAt(Moment last) {
-    moments.removeIf(each -> each.nanos() >= last.nanos());
+    assertThat(inspection.fault()).isEmpty();
+    assertThat(inspection.notes()).singleElement().asString().contains("graded up to node2_");
   }
 
   @Test
-  void nothingIsMissingInAWholeRun() {
-    assertThat(missing()).isEmpty();
+  void aFinishedRunSurvivesALaterStartWithOtherValues() throws Exception {
+    step2a();
+    steps2bAnd2c();
+    inspect();
+    SimulatedRun later = SimulatedRun.of(VALUES.with("other", null, null), 7).start(1).stopAll();
+    Files.write(folder.resolve("node1_TRANSCRIPT.ndjson"), later.transcripts().getFirst(), APPEND);
+    assertThat(Inspection.ofFolder(folder, false).fault()).isEmpty();
   }
 
   @Test
-  void aRunThatEndsWithTheFirstValue() {
-    endAt(scenes.ends());
-    assertThat(missing()).containsExactly("2b LC-27", "2b LC-28", "2c LC-30", "2c LC-31");
+  void aFinishedRunSurvivesLaterElectionsThatAreLoggedElsewhere() throws Exception {
+    step2a();
+    steps2bAnd2c();
+    inspect();
+    Path console = folder.resolve("node2_CUSTOMLOG.log");
+    String finished = Files.readString(console);
+    Files.delete(folder.resolve("node1_CUSTOMLOG.log"));
+    Files.delete(folder.resolve("node3_CUSTOMLOG.log"));
+    run.rest(1_000).startAll().rest(15_000);
+    inspect();
+    // With --edition 2021, a node writes its console lines to other files.
+    Files.writeString(console, finished);
+    assertThat(Inspection.ofFolder(folder, false).fault()).isEmpty();
   }
 
   @Test
-  void aLeaderThatDoesNotReturn() {
-    endAt(scenes.returns());
-    assertThat(missing()).containsExactly("2c LC-30", "2c LC-31");
-  }
-
-  @Test
-  void aFirstValueThatOneNodeNeverHad() {
-    moments.removeIf(each -> each instanceof Committed && each.node() == 2);
-    assertThat(missing()).contains("2a LC-26");
-  }
-
-  @Test
-  void aReturnThatCostsTheLeaderItsPlace() {
-    Started returns = scenes.returns();
-    moments.add(moments.indexOf(returns) + 1, new Leads(2, returns.nanos() + 1, returns.line(), 9));
-    assertThat(missing()).containsExactly("2c LC-30");
-  }
-
-  @Test
-  void anOldLeaderThatWritesAgain() {
-    Committed last = (Committed) scenes.caughtUp();
-    Entry again =
-        new Entry(last.entry().index() + 1, 2, last.entry().kind(), last.entry().payload());
-    moments.add(new Committed(1, last.nanos() + SECOND / 10, last.line(), again));
-    assertThat(missing()).containsExactly("2c LC-31");
-  }
-
-  @Test
-  void aMinorityThatCommitsSomething() {
-    Moment last = moments.getLast();
-    long nanos = last.nanos();
-    moments.removeIf(each -> each instanceof Ended && each.nanos() > scenes.caughtUp().nanos());
-    moments.add(new Ended(1, nanos, 1, false));
-    moments.add(new Ended(2, nanos, 1, false));
-    moments.add(new Started(1, nanos + 9 * SECOND, 1, 2));
-    assertThat(missing()).isEmpty();
-
-    Committed old = (Committed) scenes.caughtUp();
-    Entry entry = new Entry(99, 2, old.entry().kind(), old.entry().payload());
-    moments.add(moments.size() - 1, new Committed(3, nanos + 5 * SECOND, 1, entry));
-    assertThat(missing()).contains("more LC-29");
+  void stepsAfterAnInvalidLineDoNotCount() throws Exception {
+    step2a();
+    steps2bAnd2c();
+    inspect();
+    Path transcript = folder.resolve("node2_TRANSCRIPT.ndjson");
+    List<String> lines = Files.readAllLines(transcript);
+    lines.set(20, "edited");
+    Files.write(transcript, lines);
+    assertThat(Inspection.ofFolder(folder, false).fault())
+        .startsWith("node2_TRANSCRIPT.ndjson, line 21: ");
   }
 }

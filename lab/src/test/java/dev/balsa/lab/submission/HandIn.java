@@ -10,14 +10,17 @@ import dev.balsa.lab.replay.NodeEnd;
 import dev.balsa.lab.replay.Replay;
 import dev.balsa.lab.replay.SimulatedRun;
 import dev.balsa.lab.replay.Terms;
+import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.lab.transcript.MisfitException;
 import dev.balsa.lab.transcript.TranscriptReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
 
 /** Working folders as an honest student leaves them, without processes. */
 public final class HandIn {
@@ -29,18 +32,30 @@ public final class HandIn {
   /** Fills a folder with the files of a simulated run. */
   public static Path folder(Path folder, Student student, int seed)
       throws IOException, MisfitException {
+    return folder(
+        folder, student, SimulatedRun.exercise(Assignment.of(student.srn()), false, seed));
+  }
+
+  /** Fills a directory with the files of the given run. */
+  public static Path folder(Path folder, Student student, SimulatedRun run)
+      throws IOException, MisfitException {
     Layout layout = new Layout(folder, 3, 8000);
     Files.createDirectories(layout.hidden("."));
     student.write(folder);
-    List<List<String>> transcripts =
-        SimulatedRun.exercise(student.assignment(), false, seed).transcripts();
+    List<List<String>> transcripts = run.transcripts();
     List<TranscriptReader> readers = new ArrayList<>();
     for (long node : layout.nodes()) {
       Files.write(layout.transcript(node), transcripts.get((int) node - 1));
       readers.add(
           new TranscriptReader("node" + node, Files.newInputStream(layout.transcript(node))));
     }
-    Replay replay = Replay.of(readers, Terms.of(student.assignment(), 3));
+    Replay replay = Replay.of(readers, Terms.of(run.assignment, 3));
+    for (TranscriptReader reader : readers) {
+      reader.close();
+    }
+    if (replay.misfit() != null) {
+      throw replay.misfit();
+    }
     for (NodeEnd end : replay.ends()) {
       NodeEnd.Held held = end.held().getFirst();
       ExpectedFiles files =
@@ -71,10 +86,28 @@ public final class HandIn {
     console.close();
   }
 
-  /** Makes an archive of such a folder in another one. */
-  static Path archive(Path folder, Student student, int seed) throws IOException, MisfitException {
-    Path working = folder(folder.resolve("of-" + student.srn() + seed), student, seed);
-    Path archive = Archive.write(working, student, Map.of());
-    return Files.move(archive, folder.resolve(String.valueOf(archive.getFileName())));
+  /** Returns a {@code quiz.json} with ten answers, of which the given number are correct. */
+  public static String quiz(int right) throws IOException {
+    List<String> items = new ArrayList<>();
+    key().forEach((id, answer) -> items.add(item(id, items.size() < right ? answer : "wrong")));
+    return quiz(items.subList(0, Quiz.QUESTIONS));
+  }
+
+  static String quiz(List<String> items) {
+    return "{\"schema\": 2, \"items\": [" + String.join(", ", items) + "]}";
+  }
+
+  static String item(String id, String answer) {
+    return "{\"id\": \"" + id + "\", \"answer\": \"" + answer + "\", \"right\": true}";
+  }
+
+  static TreeMap<String, String> key() throws IOException {
+    Properties properties = new Properties();
+    try (InputStream in = Quiz.class.getResourceAsStream("quiz-key.properties")) {
+      properties.load(in);
+    }
+    TreeMap<String, String> key = new TreeMap<>();
+    properties.forEach((id, answer) -> key.put((String) id, (String) answer));
+    return key;
   }
 }

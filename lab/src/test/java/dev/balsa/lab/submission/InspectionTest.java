@@ -1,11 +1,20 @@
 package dev.balsa.lab.submission;
 
+import static java.util.Collections.nCopies;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.transcript.MisfitException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,15 +47,14 @@ class InspectionTest {
     assertThat(inspection.fault()).isEmpty();
     assertThat(inspection.steps())
         .extracting(step -> step.part() + " " + step.requirement().id())
-        .containsExactly(
-            "2a LC-24", "2a LC-25", "2a LC-26", "2b LC-27", "2b LC-28", "2c LC-30", "2c LC-31");
+        .containsExactly("2a LC-24", "2a LC-26", "2b LC-27", "2b LC-28", "2c LC-30");
     assertThat(inspection.passed()).isTrue();
   }
 
   @Test
   void aLogThatWasEdited() throws Exception {
     replace("127.0.0.1_8001.log", "HashCode", "HashCoda");
-    assertThat(fault()).startsWith("127.0.0.1_8001.log, line 2: here is ");
+    assertThat(fault()).startsWith("127.0.0.1_8001.log, line 2: found ");
   }
 
   @Test
@@ -89,13 +97,75 @@ class InspectionTest {
         .contains("a run of 'PES1UG20CS001', not of 'PES1UG20CS002'");
   }
 
-  @Test
-  void aQuizWithAnotherSum() throws Exception {
-    String items = "{\"schema\":1,\"items\":[{\"id\":\"a\",\"answer\":0,\"right\":true}],";
-    Files.writeString(folder.resolve("quiz.json"), items + "\"right\":1,\"of\":1}");
-    assertThat(Inspection.ofFolder(folder, false).quiz()).isEqualTo(new Quiz(1, 1));
+  private @Nullable Quiz quiz(String json) throws IOException {
+    Files.writeString(folder.resolve("quiz.json"), json);
+    Inspection inspection = Inspection.ofFolder(folder, false);
+    assertThat(inspection.fault()).isEmpty();
+    assertThat(inspection.notes()).hasSize(inspection.quiz() == null ? 1 : 0);
+    return inspection.quiz();
+  }
 
-    Files.writeString(folder.resolve("quiz.json"), items + "\"right\":9,\"of\":10}");
-    assertThat(fault()).startsWith("quiz.json, line 1: ");
+  @Test
+  void theQuizIsScoredWithTheKey() throws Exception {
+    assertThat(quiz(HandIn.quiz(7))).isEqualTo(new Quiz(7, 10));
+    assertThat(quiz("\uFEFF" + HandIn.quiz(10))).isEqualTo(new Quiz(10, 10));
+  }
+
+  @Test
+  void inventedRepeatedAndExtraItemsEarnNothing() throws Exception {
+    List<String> correct = new ArrayList<>();
+    HandIn.key().forEach((id, answer) -> correct.add(HandIn.item(id, answer)));
+    List<String> invented =
+        IntStream.range(0, 10).mapToObj(i -> HandIn.item("q" + i, "a")).toList();
+    String guess = HandIn.item(HandIn.key().firstKey(), "wrong");
+
+    assertThat(quiz(HandIn.quiz(invented))).isEqualTo(new Quiz(0, 10));
+    assertThat(quiz(HandIn.quiz(nCopies(10, correct.getFirst())))).isEqualTo(new Quiz(1, 10));
+    assertThat(quiz(HandIn.quiz(List.of(guess, correct.getFirst())))).isEqualTo(new Quiz(0, 10));
+    assertThat(quiz(HandIn.quiz(correct))).isEqualTo(new Quiz(10, 10));
+    assertThat(quiz(HandIn.quiz(Stream.concat(invented.stream(), correct.stream()).toList())))
+        .isEqualTo(new Quiz(0, 10));
+    assertThat(quiz(HandIn.quiz(List.of("null", "{\"id\": \"q\"}", correct.getFirst()))))
+        .isEqualTo(new Quiz(1, 10));
+  }
+
+  @Test
+  void anInvalidQuizCostsOnlyTheQuiz() throws Exception {
+    assertThat(quiz("")).isNull();
+    assertThat(quiz("[".repeat(100_000))).isNull();
+    assertThat(quiz("{\"schema\": 1e99999999999}")).isNull();
+    assertThat(quiz(HandIn.quiz(10).replace("\"schema\": 2", "\"schema\": 1"))).isNull();
+    assertThat(quiz(HandIn.quiz(10) + " ".repeat(ArchiveFiles.SMALL_FILE_BYTES_MAX))).isNull();
+  }
+
+  @Test
+  void aRejectedRunKeepsItsQuizScore() throws Exception {
+    Files.writeString(folder.resolve("quiz.json"), HandIn.quiz(8));
+    Files.delete(folder.resolve("127.0.0.1_8001.log"));
+    assertThat(Inspection.ofFolder(folder, false).quiz()).isEqualTo(new Quiz(8, 10));
+  }
+
+  @Test
+  void readingAnArchiveStopsAtTheLimit() throws Exception {
+    try (ZipFile zip = ArchiveFiles.open(Archive.write(folder, "a", Map.of()))) {
+      Inspection inspection =
+          Inspection.of(new ArchiveMaterial(zip, "", 2_000), Course.DEFAULT, false);
+      assertThat(inspection.student()).isEqualTo(HandIn.ASHA);
+      assertThat(inspection.fault()).contains("the archive expands to more than");
+    }
+  }
+
+  @Test
+  void challengesCountOnceAndAFailedReplayCostsOneLink() {
+    ChallengeReplay replay =
+        (link, number) ->
+            new ChallengeReplay.Result(link.substring(0, 2), link.endsWith(number), "no violation");
+
+    Challenges result = Challenges.replay("c1 S1\r\n\n c1 again S1\nc2 S2\nx\nc3 S1", "S1", replay);
+
+    assertThat(result.solved()).containsExactly("c1", "c3");
+    assertThat(result.notes()).hasSize(2).startsWith("challenge c2: no violation");
+    String many = IntStream.range(10, 99).mapToObj(i -> i + " S1").collect(joining("\n"));
+    assertThat(Challenges.replay(many, "S1", replay).solved()).hasSize(Challenges.LINKS_MAX);
   }
 }

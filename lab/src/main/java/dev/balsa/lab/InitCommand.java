@@ -1,0 +1,122 @@
+package dev.balsa.lab;
+
+import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.submission.Course;
+import dev.balsa.lab.submission.Student;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code lab init}: creates a working directory, or updates its settings. */
+@Command(
+    name = "init",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Creates a working directory, or updates its settings.",
+      "The directory is CC_E4_<number> unless the course profile names another, or balsa-lab "
+          + "without a student number."
+    })
+@SuppressWarnings("NullAway.Init") // picocli injects the spec
+final class InitCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = {"--srn", "--id"},
+      paramLabel = "NUMBER",
+      description = "Your student number.")
+  private @Nullable String srn;
+
+  @Option(names = "--name", paramLabel = "NAME", description = "Your name, for 'lab submit'.")
+  private @Nullable String name;
+
+  @Option(
+      names = "--section",
+      paramLabel = "SECTION",
+      description = "Your section, for 'lab submit'.")
+  private @Nullable String section;
+
+  @Option(
+      names = "--course",
+      paramLabel = "FILE",
+      description = "The course profile from your teacher. It is saved in the directory.")
+  private @Nullable Path profile;
+
+  @Option(names = "--size", description = "Number of nodes, 1 to 9 (default: 3).")
+  private @Nullable Integer size;
+
+  @Option(
+      names = "--base-port",
+      paramLabel = "PORT",
+      description = "The first node's peer port (default: 8000).")
+  private @Nullable Integer basePort;
+
+  @Option(names = "--dir", paramLabel = "DIR", description = "Use this directory instead.")
+  private @Nullable Path named;
+
+  @Override
+  public Integer call() {
+    Path folder;
+    Student student;
+    Course course;
+    try {
+      Course requested = profile == null ? Course.DEFAULT : Course.read(profile);
+      folder =
+          named != null
+              ? named
+              : Path.of(srn == null ? LabNodeArguments.FOLDER_STANDARD : requested.directory(srn));
+      Student before = Student.of(folder);
+      student =
+          new Student(
+              srn == null ? before.srn() : srn,
+              name == null ? before.name() : name,
+              section == null ? before.section() : section);
+      course = profile == null ? Course.of(folder) : requested;
+      if (Files.exists(FolderSettings.read(folder).layout(folder).transcript(1))
+          && !course.assignment(student).equals(Course.of(folder).assignment(before))) {
+        throw new IllegalArgumentException(
+            folder
+                + " contains a run for a different student number or course. To delete that run:"
+                + " balsa lab reset --dir "
+                + folder);
+      }
+    } catch (IllegalArgumentException | IOException invalid) {
+      spec.commandLine().getErr().println(invalid.getMessage());
+      return ExitCode.USAGE.number();
+    }
+    return FolderCommands.explained(() -> create(folder, student, course));
+  }
+
+  private int create(Path folder, Student student, Course course) throws IOException {
+    FolderSettings settings = FolderSettings.read(folder).with(size, basePort);
+    Layout layout = settings.layout(folder);
+    settings.write(folder);
+    if (!student.equals(Student.NONE)) {
+      student.write(folder);
+    }
+    if (profile != null) {
+      course.write(folder);
+    }
+    for (long node : layout.nodes()) {
+      if (!Files.exists(layout.customLog(node))) {
+        Files.createFile(layout.customLog(node));
+      }
+    }
+    spec.commandLine()
+        .getOut()
+        .println(
+            "Initialized "
+                + folder.toAbsolutePath()
+                + ". Run lab commands in that directory, or pass --dir "
+                + folder
+                + ".");
+    return ExitCode.DONE.number();
+  }
+}

@@ -1,0 +1,192 @@
+package dev.balsa.lab.grading;
+
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.lab.submission.Challenges;
+import dev.balsa.lab.submission.Course;
+import dev.balsa.lab.submission.Inspection;
+import dev.balsa.lab.submission.Quiz;
+import dev.balsa.lab.submission.Step;
+import dev.balsa.lab.submission.Student;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Formats grades as text, CSV and JSON. */
+public final class GradeTable {
+  private final Course course;
+  private final List<Row> rows;
+
+  /** Creates a table whose headings use the course's terms. */
+  public GradeTable(Course course, List<Row> rows) {
+    this.course = course;
+    this.rows = rows;
+  }
+
+  private List<String> headings() {
+    List<String> headings = new ArrayList<>(List.of(course.idLabel(), "name", "result"));
+    if (course.hasSections()) {
+      headings.addFirst(course.sectionLabel());
+    }
+    headings.addAll(Inspection.PARTS);
+    headings.addAll(List.of("quiz", "challenges"));
+    return headings;
+  }
+
+  /** Returns the cells up to the quiz. */
+  private List<String> cells(Row row) {
+    Result result = row.result();
+    Student student = result.student();
+    String name = student.name().isEmpty() ? row.account() : student.name();
+    List<String> cells = new ArrayList<>(List.of(student.srn(), name, mark(result.passed())));
+    if (course.hasSections()) {
+      cells.addFirst(student.section());
+    }
+    for (String part : Inspection.PARTS) {
+      cells.add(result.steps().isEmpty() ? "" : mark(Step.passed(result.steps(), part)));
+    }
+    return cells;
+  }
+
+  private static String mark(boolean passed) {
+    return passed ? "ok" : "FAIL";
+  }
+
+  /** Returns aligned columns, then the reasons and notes, then a summary. */
+  public List<String> text() {
+    List<List<String>> table = new ArrayList<>(List.of(headings()));
+    List<String> details = new ArrayList<>();
+    for (Row row : rows) {
+      Result result = row.result();
+      Quiz quiz = result.quiz();
+      Challenges challenges = result.challenges();
+      List<String> cells = cells(row);
+      cells.add(quiz == null ? "" : quiz.toString());
+      cells.add(challenges == null ? "" : challenges.solved().size() + "/" + Challenges.COUNT);
+      cells.replaceAll(cell -> cell.isEmpty() ? "-" : cell);
+      table.add(cells);
+      if (!result.passed() || !result.notes().isEmpty()) {
+        details.add("");
+        details.add((result.student().srn() + "  " + row.upload()).strip());
+        if (!result.passed()) {
+          details.add("  FAIL  " + result.fault());
+        }
+        result.notes().forEach(note -> details.add("  note  " + note));
+      }
+    }
+    List<String> lines = aligned(table);
+    lines.addAll(details);
+    long passed = rows.stream().filter(row -> row.result().passed()).count();
+    String students = rows.size() + (rows.size() == 1 ? " student: " : " students: ");
+    lines.add("");
+    lines.add(students + passed + " passed, " + (rows.size() - passed) + " failed");
+    return lines;
+  }
+
+  private static List<String> aligned(List<List<String>> table) {
+    int[] widths = new int[table.getFirst().size()];
+    for (List<String> cells : table) {
+      for (int i = 0; i < widths.length; i++) {
+        widths[i] = Math.max(widths[i], width(cells.get(i)));
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    for (List<String> cells : table) {
+      StringBuilder line = new StringBuilder();
+      for (int i = 0; i < widths.length; i++) {
+        line.append(cells.get(i)).repeat(' ', widths[i] - width(cells.get(i)) + 2);
+      }
+      lines.add(line.toString().stripTrailing());
+    }
+    return lines;
+  }
+
+  /** Returns the terminal columns that a name takes: none for an accent, two for CJK scripts. */
+  private static int width(String text) {
+    return text.replaceAll("\\p{Mn}", "")
+        .replaceAll("[\\p{IsHan}\\p{IsHangul}\\p{IsHiragana}\\p{IsKatakana}]", "..")
+        .length();
+  }
+
+  /**
+   * Returns the lines of an RFC 4180 file. Scores are plain numbers, because a spreadsheet reads
+   * "9/10" as a date.
+   */
+  public List<String> csv() {
+    List<String> headings = headings();
+    headings.addAll(List.of("reason", "notes", "account", "upload", "report"));
+    List<String> lines = new ArrayList<>(List.of(String.join(",", headings)));
+    for (Row row : rows) {
+      Result result = row.result();
+      Quiz quiz = result.quiz();
+      Challenges challenges = result.challenges();
+      List<String> cells = cells(row);
+      cells.add(quiz == null ? "" : Integer.toString(quiz.right()));
+      cells.add(challenges == null ? "" : Integer.toString(challenges.solved().size()));
+      cells.add(result.fault());
+      cells.add(String.join("; ", result.notes()));
+      cells.addAll(List.of(row.account(), row.upload(), row.report()));
+      lines.add(cells.stream().map(GradeTable::csvCell).collect(Collectors.joining(",")));
+    }
+    return lines;
+  }
+
+  private static String csvCell(String text) {
+    // A spreadsheet would evaluate untrusted text that starts like a formula.
+    String plain = text.matches("[=+\\-@].+") ? "'" + text : text;
+    return plain.matches("[\\w./-]*") ? plain : "\"" + plain.replace("\"", "\"\"") + "\"";
+  }
+
+  /** Returns a JSON array with one object per student. */
+  public String json() {
+    return rows.stream()
+        .map(row ->
+            json(row.result())
+                .text("account", row.account())
+                .text("upload", row.upload())
+                .text("report", row.report())
+                .end())
+        .collect(Collectors.joining(",\n ", "[", "]"));
+  }
+
+  /** Returns a JSON object with the fields of one grade, to which the caller may add. */
+  public static JsonWriter json(Result result) {
+    JsonWriter json =
+        new JsonWriter()
+            .text("section", result.student().section())
+            .text("srn", result.student().srn())
+            .text("name", result.student().name())
+            .truth("ok", result.passed());
+    Inspection.PARTS.forEach(part -> json.truth(part, Step.passed(result.steps(), part)));
+    Quiz quiz = result.quiz();
+    Challenges challenges = result.challenges();
+    return json.json(
+            "quiz",
+            quiz == null
+                ? "null"
+                : new JsonWriter().number("right", quiz.right()).number("of", quiz.of()).end())
+        .json(
+            "challenges",
+            challenges == null
+                ? "null"
+                : new JsonWriter()
+                    .array("solved", quoted(challenges.solved()))
+                    .number("of", Challenges.COUNT)
+                    .end())
+        .text("reason", result.fault())
+        .array("notes", quoted(result.notes()))
+        .array("steps", result.steps().stream().map(GradeTable::json).toList());
+  }
+
+  private static String json(Step step) {
+    return new JsonWriter()
+        .text("step", step.part())
+        .text("check", step.requirement().id())
+        .truth("ok", step.outcome().passed())
+        .text("found", step.outcome().text())
+        .end();
+  }
+
+  private static List<String> quoted(List<String> texts) {
+    return texts.stream().map(JsonWriter::quoted).toList();
+  }
+}

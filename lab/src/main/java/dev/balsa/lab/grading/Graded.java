@@ -1,0 +1,60 @@
+package dev.balsa.lab.grading;
+
+import dev.balsa.lab.submission.Student;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An upload and its grade.
+ *
+ * @param seeds identify the run; empty if it was rejected
+ * @param packedMillis when the student created the archive, or 0 if unknown
+ * @param report a temporary file with the regenerated report, or null if the run is incomplete
+ */
+record Graded(
+    Upload upload, Result result, List<Long> seeds, long packedMillis, @Nullable Path report) {
+  /** Closer modification times show when a download was unpacked, not when files were uploaded. */
+  private static final long SAME_TIME_MILLIS = 60_000;
+
+  private static final Pattern COPY = Pattern.compile("(?:-|\\()(\\d{1,3})\\)?\\.\\w+$");
+
+  static Graded failed(Upload upload, String fault) {
+    return new Graded(upload, Result.failed(fault), List.of(), 0, null);
+  }
+
+  /** Returns whether the upload itself names its student. */
+  boolean isReadable() {
+    return !result.student().equals(Student.NONE);
+  }
+
+  /** Compares two uploads of one student by the best evidence that both have. */
+  boolean isNewerThan(Graded other) {
+    if (attempt() != 0 && other.attempt() != 0 && attempt() != other.attempt()) {
+      return attempt() > other.attempt();
+    }
+    long later = upload.modifiedMillis() - other.upload.modifiedMillis();
+    if (packedMillis != 0 && other.packedMillis != 0 && packedMillis != other.packedMillis) {
+      return packedMillis > other.packedMillis;
+    }
+    if (Math.abs(later) >= SAME_TIME_MILLIS) {
+      return later > 0;
+    }
+    if (copy() != other.copy()) {
+      return copy() > other.copy();
+    }
+    return isReadable() == other.isReadable() ? later > 0 : isReadable();
+  }
+
+  private long attempt() {
+    return upload.uploader().attempt();
+  }
+
+  /** Returns the number that platforms and browsers append to a repeated file name, or 0. */
+  private int copy() {
+    Matcher match = COPY.matcher(upload.path());
+    return match.find() ? Integer.parseInt(match.group(1)) : 0;
+  }
+}

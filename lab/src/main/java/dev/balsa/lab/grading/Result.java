@@ -1,0 +1,79 @@
+package dev.balsa.lab.grading;
+
+import dev.balsa.lab.submission.ChallengeReplay;
+import dev.balsa.lab.submission.Challenges;
+import dev.balsa.lab.submission.Inspection;
+import dev.balsa.lab.submission.Printable;
+import dev.balsa.lab.submission.Quiz;
+import dev.balsa.lab.submission.Step;
+import dev.balsa.lab.submission.Student;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The grade of one submission. Its fault and notes are safe to print on a terminal.
+ *
+ * @param student {@link Student#NONE} if unknown
+ * @param steps empty if the run was rejected
+ * @param fault why the submission fails, or "" if it passes
+ * @param quiz null if there is no valid quiz
+ * @param challenges null if no solutions were submitted
+ */
+public record Result(
+    Student student,
+    List<Step> steps,
+    String fault,
+    @Nullable Quiz quiz,
+    @Nullable Challenges challenges,
+    List<String> notes) {
+  /** The longest fault, note or path, in characters. */
+  static final int TEXT_LENGTH_MAX = 500;
+
+  public Result {
+    fault = Printable.of(fault, TEXT_LENGTH_MAX);
+    notes = notes.stream().map(note -> Printable.of(note, TEXT_LENGTH_MAX)).toList();
+  }
+
+  /** Replays the challenge solutions of a submission and returns its grade. */
+  public static Result of(Inspection inspection, ChallengeReplay replay) {
+    String links = inspection.links();
+    Challenges challenges =
+        links == null ? null : Challenges.replay(links, inspection.student().srn(), replay);
+    List<String> notes = new ArrayList<>(inspection.notes());
+    if (challenges != null) {
+      notes.addAll(challenges.notes());
+    }
+    return new Result(
+        inspection.student(),
+        inspection.steps(),
+        inspection.fault(),
+        inspection.quiz(),
+        challenges,
+        notes);
+  }
+
+  static Result failed(String fault) {
+    return new Result(Student.NONE, List.of(), fault, null, null, List.of());
+  }
+
+  /** Returns whether the submission passes. */
+  public boolean passed() {
+    return fault.isEmpty();
+  }
+
+  Result withFault(String reason) {
+    String both = passed() ? reason : reason + "; " + fault;
+    return new Result(student, steps, both, quiz, challenges, notes);
+  }
+
+  Result withNote(String note) {
+    List<String> all = Stream.concat(notes.stream(), Stream.of(note)).toList();
+    return new Result(student, steps, fault, quiz, challenges, all);
+  }
+
+  Result withStudent(Student known) {
+    return new Result(known, steps, fault, quiz, challenges, notes);
+  }
+}

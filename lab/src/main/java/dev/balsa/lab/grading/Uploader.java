@@ -1,0 +1,55 @@
+package dev.balsa.lab.grading;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The account that a learning platform names in the path of an upload.
+ *
+ * @param name the account's name
+ * @param id distinguishes accounts with the same name
+ * @param attempt increases with each upload of the account; 0 if the platform has no such number
+ */
+record Uploader(String name, String id, long attempt) {
+  /** Stands for a path that names no account. */
+  static final Uploader NONE = new Uploader("", "", 0);
+
+  /** {@code Jane Doe_123_assignsubmission_file_}, a directory or a prefix. */
+  private static final Pattern MOODLE = Pattern.compile("(.+?)_(\\d+)_assignsubmission_.*");
+
+  /** {@code Lab 4_jdoe_attempt_2026-01-05-10-00-00_NAME.zip}, or a {@code .txt} receipt. */
+  private static final Pattern BLACKBOARD =
+      Pattern.compile(".*?_([^_]+)_attempt_(\\d{4}(?:-\\d\\d){5})[_.].*");
+
+  /** {@code doejane_late_123_456_NAME.zip}, where 456 is the attachment's id. */
+  private static final Pattern CANVAS =
+      Pattern.compile("([^_]+)(?:_late|_LATE)?_(\\d+)_(\\d{1,18})_.+\\.\\w+");
+
+  /**
+   * Returns the account in a path, or {@link #NONE}. The outermost match wins, because students
+   * choose the names below it.
+   */
+  static Uploader in(String path) {
+    for (String name : path.split("/", -1)) {
+      Matcher moodle = MOODLE.matcher(name);
+      if (moodle.matches()) {
+        return new Uploader(moodle.group(1), moodle.group(2), 0);
+      }
+      Matcher blackboard = BLACKBOARD.matcher(name);
+      if (blackboard.matches()) {
+        long time = Long.parseLong(blackboard.group(2).replace("-", ""));
+        return new Uploader(blackboard.group(1), blackboard.group(1), time);
+      }
+      Matcher canvas = CANVAS.matcher(name);
+      if (canvas.matches()) {
+        return new Uploader(canvas.group(1), canvas.group(2), Long.parseLong(canvas.group(3)));
+      }
+    }
+    return NONE;
+  }
+
+  /** Returns a string that is equal for all uploads of this account; "" for {@link #NONE}. */
+  String key() {
+    return name.isEmpty() ? "" : name + "/" + id;
+  }
+}

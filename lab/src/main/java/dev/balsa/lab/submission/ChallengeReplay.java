@@ -1,0 +1,24 @@
+package dev.balsa.lab.submission;
+
+/**
+ * Replays the solution of a "Break Raft" challenge. Implementations must be thread-safe and should
+ * stop when the calling thread is interrupted.
+ */
+public interface ChallengeReplay {
+  /**
+   * Replays one solution. An exception costs the student only this link.
+   *
+   * @param link a line of {@code challenges.txt}; untrusted
+   * @param studentNumber determines the starting state, so that a copied link fails
+   */
+  Result replay(String link, String studentNumber);
+
+  /**
+   * The outcome of a replay.
+   *
+   * @param challenge the challenge's id, or "" if the link names none
+   * @param solved whether the link produces the required failure
+   * @param reason why the link does not count; ignored if it is solved
+   */
+  record Result(String challenge, boolean solved, String reason) {}
+}

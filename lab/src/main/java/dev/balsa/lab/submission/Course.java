@@ -1,0 +1,229 @@
+package dev.balsa.lab.submission;
+
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.transcript.Assignment;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A course profile: the names and values that differ from course to course. Its file has one {@code
+ * key = value} per line; see docs/teaching.md. Immutable.
+ */
+public final class Course {
+  /** The largest profile, in bytes. */
+  static final int FILE_BYTES_MAX = 16 << 10;
+
+  private static final int FILE_NAME_LENGTH_MAX = 255;
+  private static final String WORD = "[A-Za-z][A-Za-z0-9_.-]{0,39}";
+  private static final String WORD_RULE = "up to 40 letters, digits, _ . and -, first a letter";
+  private static final String LABEL = "\\p{L}[\\p{L}\\p{M}\\p{N} .-]{0,29}";
+  private static final String LABEL_RULE = "up to 30 letters, digits, spaces, . and -";
+
+  private enum Key {
+    DIRECTORY(
+        "CC_E4_{id}",
+        "(?![.-])[\\w.-]{0,40}\\{id}[\\w.-]{0,40}",
+        "{id} once, with letters, digits, _ . and - around it"),
+    ARCHIVE(
+        "{section}_{id}_{name}_E4",
+        "(?![.-])(?!.*(\\{\\w+}).*\\1)(?=.*\\{id})(?:[\\w.-]|\\{(?:id|name|section)}){1,40}",
+        "{id} once, with letters, digits, _ . - and at most one {name} and one {section}"),
+    ID_LABEL("SRN", LABEL, LABEL_RULE),
+    SECTION_LABEL("section", "(?:" + LABEL + ")?", LABEL_RULE + ", or nothing"),
+    VARIABLE(Assignment.VARIABLE, WORD, WORD_RULE),
+    FIRST_VALUE(Assignment.FIRST, WORD, WORD_RULE),
+    SECOND_VALUE(Assignment.SECOND, WORD, WORD_RULE);
+
+    private final String fallback;
+    private final String syntax;
+    private final String rule;
+
+    Key(String fallback, String syntax, String rule) {
+      this.fallback = fallback;
+      this.syntax = syntax;
+      this.rule = rule;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** The course that the lab was written for. */
+  public static final Course DEFAULT = new Course(Map.of());
+
+  private final Map<Key, String> values;
+
+  private Course(Map<Key, String> values) {
+    this.values = values;
+  }
+
+  /**
+   * Returns the profile that {@link #write} saved in a working directory, or the default.
+   *
+   * @throws IOException as {@link #read} does
+   */
+  public static Course of(Path folder) throws IOException {
+    return Files.exists(file(folder)) ? read(file(folder)) : DEFAULT;
+  }
+
+  /**
+   * Reads a profile. Missing keys have their default values.
+   *
+   * @throws IOException if the file is unreadable or invalid; the message names the line
+   */
+  public static Course read(Path file) throws IOException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+    } catch (NoSuchFileException missing) {
+      throw new IOException("Course profile " + file + " does not exist.", missing);
+    } catch (IOException failed) {
+      throw new IOException("Cannot read course profile " + file + ": " + failed, failed);
+    }
+    String where = "Course profile " + file;
+    if (bytes.length > FILE_BYTES_MAX) {
+      throw new IOException(where + " is larger than " + (FILE_BYTES_MAX >> 10) + " KiB.");
+    }
+    Map<Key, String> values = new EnumMap<>(Key.class);
+    List<String> lines =
+        new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", "").lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i).strip();
+      if (!line.isEmpty() && !line.startsWith("#")) {
+        parse(line, values, where + ", line " + (i + 1) + ": ");
+      }
+    }
+    Course course = new Course(values);
+    if (course.get(Key.FIRST_VALUE).equals(course.get(Key.SECOND_VALUE))) {
+      throw new IOException(where + ": first-value and second-value must differ.");
+    }
+    if (!course.hasSections() && course.get(Key.ARCHIVE).contains("{section}")) {
+      throw new IOException(where + ": section-label is empty, so set archive without {section}.");
+    }
+    return course;
+  }
+
+  private static void parse(String line, Map<Key, String> values, String where) throws IOException {
+    int equals = line.indexOf('=');
+    if (equals < 0) {
+      throw new IOException(where + "expected 'key = value', found " + quoted(line) + ".");
+    }
+    String name = line.substring(0, equals).strip();
+    String value = line.substring(equals + 1).strip();
+    for (Key key : Key.values()) {
+      if (key.toString().equals(name)) {
+        if (!value.matches(key.syntax)) {
+          throw new IOException(
+              where + "invalid " + key + " " + quoted(value) + "; expected " + key.rule + ".");
+        }
+        if (values.put(key, value) != null) {
+          throw new IOException(where + key + " is set twice.");
+        }
+        return;
+      }
+    }
+    String keys = Arrays.stream(Key.values()).map(Key::toString).collect(Collectors.joining(", "));
+    throw new IOException(where + "unknown key " + quoted(name) + "; the keys are " + keys + ".");
+  }
+
+  private static String quoted(String text) {
+    return "'" + Printable.of(text, 80) + "'";
+  }
+
+  /** Saves this profile in an existing working directory, where all lab commands then use it. */
+  public void write(Path folder) throws IOException {
+    Files.write(
+        file(folder), Arrays.stream(Key.values()).map(key -> key + " = " + get(key)).toList());
+  }
+
+  private static Path file(Path folder) {
+    return folder.resolve(Layout.HIDDEN).resolve("course.properties");
+  }
+
+  private String get(Key key) {
+    return values.getOrDefault(key, key.fallback);
+  }
+
+  /** Returns the course's term for a student number, such as "SRN". */
+  public String idLabel() {
+    return get(Key.ID_LABEL);
+  }
+
+  /** Returns the course's term for a section, or "" if it has no sections. */
+  public String sectionLabel() {
+    return get(Key.SECTION_LABEL);
+  }
+
+  /** Returns whether students belong to sections. */
+  public boolean hasSections() {
+    return !sectionLabel().isEmpty();
+  }
+
+  /** Returns the variable and the values that a student's leaders write. */
+  public Assignment assignment(Student student) {
+    return new Assignment("", get(Key.VARIABLE), get(Key.FIRST_VALUE), get(Key.SECOND_VALUE))
+        .forStudent(student.srn());
+  }
+
+  /** Returns the name of a student's working directory. */
+  public String directory(String studentNumber) {
+    return get(Key.DIRECTORY).replace("{id}", studentNumber);
+  }
+
+  /** Returns the name of a student's archive, without {@code .zip}. */
+  public String archive(Student student) {
+    return get(Key.ARCHIVE)
+        .replace("{section}", student.section())
+        .replace("{id}", student.srn())
+        .replace("{name}", student.name().replace(' ', '-'));
+  }
+
+  /**
+   * Returns the student that an archive's file name suggests, or {@link Student#NONE}. The name may
+   * have a prefix, and a suffix such as {@code -1} or {@code (1)}.
+   */
+  public Student studentIn(String fileName) {
+    String pattern = get(Key.ARCHIVE);
+    String fields =
+        pattern
+            .replace(".", "\\.")
+            .replace("{section}", "(?<section>[A-Za-z0-9-]+)")
+            .replace("{id}", "(?<id>[A-Za-z0-9-]+?)")
+            .replace("{name}", "(?<name>[^_]+?)");
+    Matcher match =
+        Pattern.compile("(?:^|_)" + fields + "(?:-\\d{1,2}| ?\\(\\d+\\))?\\.\\w+$")
+            .matcher(fileName);
+    if (fileName.length() > FILE_NAME_LENGTH_MAX || !match.find()) {
+      return Student.NONE;
+    }
+    try {
+      return new Student(
+          match.group("id"),
+          pattern.contains("{name}") ? match.group("name").replace('-', ' ') : "",
+          pattern.contains("{section}") ? match.group("section") : "");
+    } catch (IllegalArgumentException invalid) {
+      return Student.NONE;
+    }
+  }
+
+  /** Returns the {@code lab init} options that are still required for a submission, or "". */
+  public String missingOptions(Student student) {
+    return (student.srn().isEmpty() ? " --id NUMBER" : "")
+        + (student.name().isEmpty() ? " --name NAME" : "")
+        + (student.section().isEmpty() && hasSections() ? " --section SECTION" : "");
+  }
+}

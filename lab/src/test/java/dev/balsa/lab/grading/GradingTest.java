@@ -1,0 +1,329 @@
+package dev.balsa.lab.grading;
+
+import static dev.balsa.lab.grading.Submissions.NOON_MILLIS;
+import static dev.balsa.lab.grading.Submissions.under;
+import static dev.balsa.lab.grading.Submissions.with;
+import static dev.balsa.lab.grading.Submissions.zip;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.lab.submission.ArchiveFiles;
+import dev.balsa.lab.submission.ChallengeReplay;
+import dev.balsa.lab.submission.Course;
+import dev.balsa.lab.submission.HandIn;
+import dev.balsa.lab.submission.Student;
+import dev.balsa.testing.SystemTest;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GradingTest {
+  private static final String ASHA = "B_PES1UG20CS001_Asha-Rao_E4";
+  private static final String RAVI = "C_S2_Ravi_E4";
+  private static final byte[] JUNK = "junk".getBytes(UTF_8);
+
+  private static Map<String, byte[]> asha = Map.of();
+  private static Map<String, byte[]> ravi = Map.of();
+
+  @TempDir private Path folder;
+  private final Map<String, byte[]> download = new TreeMap<>();
+  private final StringWriter progress = new StringWriter();
+  private ChallengeReplay replay = (link, _) -> new ChallengeReplay.Result(link, true, "");
+  private Duration timeout = Grading.DEFAULT_TIMEOUT;
+  private boolean needsQuiz;
+
+  @BeforeAll
+  static void doTheLab(@TempDir Path scratch) throws Exception {
+    asha = Submissions.run(scratch, HandIn.ASHA, 0);
+    ravi = Submissions.run(scratch, new Student("S2", "Ravi", "C"), 1);
+  }
+
+  private List<Row> grade(Path root) throws Exception {
+    return new Grading(Course.DEFAULT, false, needsQuiz, replay, timeout)
+        .grade(root, folder.resolve("reports"), new ProgressBar(new PrintWriter(progress), true));
+  }
+
+  private List<Row> gradeDirectory() throws Exception {
+    Submissions.unpack(download, folder.resolve("in"));
+    return grade(folder.resolve("in"));
+  }
+
+  /** Grades the download unpacked, as a ZIP file, and as a ZIP file in a directory. */
+  private List<Row> rows() throws Exception {
+    Path zipped = Files.createDirectories(folder.resolve("zipped"));
+    List<Row> rows = grade(Files.write(zipped.resolve("all.zip"), zip(download)));
+    assertThat(summary(grade(zipped))).isEqualTo(summary(rows));
+    assertThat(summary(gradeDirectory())).isEqualTo(summary(rows));
+    return rows;
+  }
+
+  private static List<String> summary(List<Row> rows) {
+    return rows.stream()
+        .map(row ->
+            String.join(
+                " ",
+                row.result().student().srn().isEmpty()
+                    ? row.account()
+                    : row.result().student().srn(),
+                row.result().passed() ? "ok" : "FAIL",
+                String.valueOf(row.result().quiz())))
+        .toList();
+  }
+
+  /** Uploads this for Ravi beside Asha's archive, and returns why he fails. */
+  private String faultOf(byte[] upload) throws Exception {
+    download.put("asha_1_1_" + ASHA + ".zip", zip(asha));
+    download.put("ravi_2_2_" + RAVI + ".zip", upload);
+    List<Row> rows = gradeDirectory();
+    assertThat(summary(rows)).containsExactly("PES1UG20CS001 ok null", "S2 FAIL null");
+    return rows.getLast().result().fault();
+  }
+
+  @Test
+  void allFormatsHaveTheStepsTheQuizAndTheChallenges() throws Exception {
+    download.put(
+        ASHA + ".zip",
+        zip(with(with(asha, "quiz.json", HandIn.quiz(9)), "challenges.txt", "a\nb")));
+    download.put(RAVI + ".zip", zip(ravi));
+    GradeTable table = new GradeTable(Course.DEFAULT, rows());
+
+    assertThat(table.text())
+        .containsExactly(
+            "section  SRN            name      result  2a  2b  2c  quiz  challenges",
+            "B        PES1UG20CS001  Asha Rao  ok      ok  ok  ok  9/10  2/7",
+            "C        S2             Ravi      ok      ok  ok  ok  -     -",
+            "",
+            "2 students: 2 passed, 0 failed");
+    assertThat(table.csv().get(1)).startsWith("B,PES1UG20CS001,\"Asha Rao\",ok,ok,ok,ok,9,2,,,");
+    assertThat(table.json())
+        .contains(
+            "\"2b\":true", "\"right\":9", "\"challenges\":{\"solved\":[\"a\",\"b\"],\"of\":7}");
+    assertThat(progress.toString()).contains("\r[###############---------------] 1/2 uploads\r");
+  }
+
+  /** The newer upload has the lower score. */
+  @ParameterizedTest
+  @CsvSource({
+    "Asha Rao_12_assignsubmission_file_/%s.zip, Asha Rao_12_assignsubmission_file_/%s (1).zip",
+    "raoasha_123_99_%s.zip, raoasha_late_123_456_%s-1.zip",
+    "raoasha_123_99_z.zip, raoasha_LATE_123_456_a.ZIP",
+    "Lab 4_arao_attempt_2026-01-05-10-00-00_z.zip, Lab 4_arao_attempt_2026-01-06-09-00-00_a.zip",
+    "x/y/%s.zip, a/%s-1.zip"
+  })
+  void theNewestUploadCountsInEveryLayout(String older, String newer) throws Exception {
+    download.put(older.formatted(ASHA), zip(with(asha, "quiz.json", HandIn.quiz(9))));
+    download.put(newer.formatted(ASHA), zip(with(asha, "quiz.json", HandIn.quiz(4))));
+    download.put("__MACOSX/" + older.formatted(ASHA), JUNK);
+    download.put("._" + RAVI + ".zip", JUNK);
+    download.put("index.html", JUNK);
+
+    List<Row> rows = rows();
+    assertThat(summary(rows)).containsExactly("PES1UG20CS001 ok 4/10");
+    assertThat(rows.getFirst().result().notes()).contains("newest of 2 uploads");
+  }
+
+  @Test
+  void withoutAnAttemptNumberTheArchiveThatWasPackedLastCounts() throws Exception {
+    download.put("a.zip", zip(with(asha, "quiz.json", HandIn.quiz(1))));
+    download.put("b.zip", zip(with(asha, "quiz.json", HandIn.quiz(2)), NOON_MILLIS + 9_000, UTF_8));
+    download.put("c.zip", zip(with(asha, "quiz.json", HandIn.quiz(3))));
+
+    List<Row> rows = rows();
+    assertThat(summary(rows)).containsExactly("PES1UG20CS001 ok 2/10");
+    assertThat(rows.getFirst().result().notes()).anyMatch(note -> note.contains("file name b.zip"));
+  }
+
+  @Test
+  void aCorruptUploadCountsOnlyIfItIsKnownToBeTheNewest() throws Exception {
+    download.put("a/" + ASHA + ".zip", zip(asha));
+    download.put("b/" + ASHA + ".zip", JUNK);
+    assertThat(summary(rows())).containsExactly("PES1UG20CS001 ok null");
+
+    Path in = folder.resolve("in");
+    Files.setLastModifiedTime(in.resolve("a/" + ASHA + ".zip"), FileTime.fromMillis(0));
+    List<Row> rows = grade(in);
+    assertThat(summary(rows)).containsExactly("PES1UG20CS001 FAIL null");
+    assertThat(rows.getFirst().result().notes())
+        .contains("an earlier upload passes: a/" + ASHA + ".zip");
+  }
+
+  @Test
+  void everyAccountGetsARow() throws Exception {
+    download.put("Lab_arao_attempt_2026-01-05-10-00-00.txt", JUNK);
+    download.put("Lab_arao_attempt_2026-01-05-10-00-00_x.zip", zip(asha));
+    download.put("Lab_onlyreceipt_attempt_2026-01-05-10-00-00.txt", JUNK);
+    download.put("Jo Li_1_assignsubmission_file_/homework.zip", JUNK);
+    download.put("Jo Li_2_assignsubmission_file_/report.pdf", JUNK);
+    download.put(RAVI + ".rar", JUNK);
+
+    assertThat(summary(rows()))
+        .containsExactly(
+            "PES1UG20CS001 ok null",
+            "S2 FAIL null",
+            "Jo Li FAIL null",
+            "Jo Li FAIL null",
+            "onlyreceipt FAIL null");
+  }
+
+  @Test
+  void repackedAndUnpackedSubmissionsPass() throws Exception {
+    Map<String, byte[]> mac = under("Mes devoirs/CC_E4/", asha);
+    mac.putAll(under("__MACOSX/Mes devoirs/CC_E4/._", asha));
+    mac.put("Mes devoirs/CC_E4/node1/segment", JUNK);
+    mac.put("Mes devoirs/CC_E4/" + ASHA + ".zip", zip(asha));
+    mac.put("../../run.sh", JUNK);
+    byte[] windows = zip(under("Übung\\", asha), NOON_MILLIS, ISO_8859_1);
+    download.putAll(under("Ravi_2_assignsubmission_file_/unpacked/", ravi));
+
+    for (byte[] upload : List.of(zip(mac), windows, zip(Map.of("inner.zip", zip(asha))))) {
+      download.put("upload.zip", upload);
+      assertThat(summary(rows())).containsExactly("PES1UG20CS001 ok null", "S2 ok null");
+    }
+  }
+
+  @Test
+  void anUploadCannotReplaceOneFromAnotherAccount() throws Exception {
+    download.put("asha_1_1_a.zip", zip(asha));
+    download.put("mallory_2_2_a.zip", zip(with(asha, "node1_TRANSCRIPT.ndjson", "")));
+    download.put("trudy_3_3_a.zip", zip(asha));
+
+    List<Row> rows = rows();
+    assertThat(rows.stream().map(row -> row.account() + " " + row.result().passed()))
+        .containsExactly("asha true", "mallory false", "trudy true");
+    assertThat(rows.getLast().result().notes())
+        .contains("this number was submitted by asha and mallory and trudy");
+    assertThat(rows).extracting(Row::report).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void theSameRunUnderTwoNumbersFailsBoth() throws Exception {
+    download.put("a.zip", zip(asha));
+    download.put("b.zip", zip(Submissions.run(folder, new Student("S3", "Copy", "C"), 0)));
+    assertThat(rows().stream().map(row -> row.result().fault()))
+        .containsExactly(
+            "the same run was submitted by S3", "the same run was submitted by PES1UG20CS001");
+  }
+
+  @Test
+  void theReportIsRegenerated() throws Exception {
+    download.put(
+        ASHA + ".zip",
+        zip(with(with(asha, "report.html", "forged"), "machine.txt", "<script>Java 25")));
+    assertThat(Path.of(rows().getFirst().report()))
+        .content(UTF_8)
+        .contains("somerandomhack-mfbuy", "not verified", "&lt;script&gt;Java 25")
+        .doesNotContain("forged", "<script");
+  }
+
+  @Test
+  void aQuizCanBeRequired() throws Exception {
+    needsQuiz = true;
+    download.put(ASHA + ".zip", zip(asha));
+    assertThat(rows().getFirst().result().fault()).isEqualTo("quiz.json is missing or invalid");
+  }
+
+  @Test
+  @SystemTest
+  void aHugeArchive() throws Exception {
+    assertThat(faultOf(new byte[(int) ArchiveFiles.ARCHIVE_BYTES_MAX + 1])).contains("than 64 MiB");
+  }
+
+  @Test
+  @SystemTest
+  void anArchiveWithAnEndlessLine() throws Exception {
+    Map<String, byte[]> bomb = new TreeMap<>(ravi);
+    bomb.put("node1_TRANSCRIPT.ndjson", new byte[25 << 20]);
+    assertThat(faultOf(zip(bomb))).contains("line 1: the line is longer than");
+  }
+
+  @Test
+  @SystemTest
+  void archivesBeyondTheStructuralLimits() throws Exception {
+    Map<String, byte[]> many = new TreeMap<>();
+    while (many.size() <= UploadCheck.NESTED_ARCHIVES_MAX) {
+      many.put(many.size() + ".zip", JUNK);
+    }
+    assertThat(faultOf(zip(many))).contains("contains 6 archives");
+    while (many.size() <= Download.UPLOADS_MAX) {
+      many.put(many.size() + ".zip", JUNK);
+    }
+    byte[] flood = zip(many);
+    assertThat(faultOf(flood)).contains("more than 2000 files");
+    assertThat(grade(Files.write(folder.resolve("flood.zip"), flood))).hasSize(1);
+    byte[] nested = zip(ravi);
+    for (int depth = 0; depth <= UploadCheck.NESTING_MAX; depth++) {
+      nested = zip(Map.of("inner.zip", nested));
+    }
+    assertThat(faultOf(nested)).contains("nested more than 2 deep");
+  }
+
+  @Test
+  void aFileThatOccursTwice() throws Exception {
+    String bytes = new String(zip(with(ravi, "studenu.json", "")), ISO_8859_1);
+    assertThat(faultOf(bytes.replace("studenu.json", "student.json").getBytes(ISO_8859_1)))
+        .isEqualTo("student.json: the archive contains this file twice");
+  }
+
+  @Test
+  void aCheckThatRunsOutOfMemory() throws Exception {
+    replay =
+        (_, _) -> {
+          throw new OutOfMemoryError();
+        };
+    assertThat(faultOf(zip(with(ravi, "challenges.txt", "a")))).contains("too much memory");
+  }
+
+  @Test
+  @SystemTest
+  void aCheckThatIgnoresInterruptsIsAbandoned() throws Exception {
+    Semaphore stuck = new Semaphore(0);
+    replay =
+        (link, _) -> {
+          stuck.acquireUninterruptibly();
+          return new ChallengeReplay.Result(link, true, "");
+        };
+    timeout = Duration.ofMillis(100);
+    int count = Runtime.getRuntime().availableProcessors() + 1;
+    for (int i = 0; i < count; i++) {
+      download.put("user" + i + "_1_1_a.zip", zip(with(ravi, "challenges.txt", "a")));
+    }
+    try {
+      assertThat(gradeDirectory())
+          .hasSize(count)
+          .allMatch(row -> row.result().fault().contains("took more than"));
+    } finally {
+      stuck.release(count);
+    }
+  }
+
+  @Test
+  void aLinkIsNotFollowed() throws Exception {
+    Path in = Files.createDirectory(folder.resolve("in"));
+    Files.createSymbolicLink(in.resolve("a.zip"), Files.write(folder.resolve("a.zip"), zip(asha)));
+    assertThat(grade(in).getFirst().result().fault()).contains("not opened");
+  }
+
+  @Test
+  void untrustedTextIsNeitherAFormulaNorAnEscapeSequence() throws Exception {
+    download.put("=1+1\u001b[2J.zip", zip(with(ravi, "student.json", "\u001b[2J")));
+    download.put(
+        ASHA + ".zip",
+        zip(with(asha, "node1_TRANSCRIPT.ndjson", "{\"\\u001b\":1,\"is\":\"00000000\"}\n")));
+    GradeTable table = new GradeTable(Course.DEFAULT, rows());
+    assertThat(table.csv().getLast()).contains("\"'=1+1?[2J.zip");
+    assertThat(table.text().toString() + table.csv()).doesNotContain("\u001b");
+  }
+}
