@@ -29,7 +29,7 @@ const valueAt = member => [...appliedValuesOf(member).values()].at(-1);
 export const isCompleted = (request, micros) => request.outcome !== undefined && micros >= request.completes;
 
 function respond(request, micros, outcome) {
-  if (request) Object.assign(request, { outcome, responded: micros, completes: micros + TRAVEL_MICROS });
+  if (request) Object.assign(request, { outcome, responded: micros, completes: micros + (request.travel ?? TRAVEL_MICROS) });
 }
 
 /** The request has no response, and the client cannot tell whether it took effect. */

@@ -3,11 +3,12 @@ import { byId } from './dom.js';
 
 const isTyping = target => target.matches('input:not([type=range], [type=checkbox]), textarea');
 
-export function listenToKeys({ togglePlay, step, choose, crash, cut, write, changes, mayAct }) {
+export function listenToKeys({ togglePlay, step, choose, crash, cut, write, changes, inspectNode, inspectMessage, mayAct }) {
   const help = byId('keys');
   byId('help').addEventListener('click', () => help.showModal());
   const act = does => { if (mayAct()) does(); };
   const letters = {
+    i: inspectNode, m: inspectMessage,
     c: () => act(crash), x: () => act(cut), w: () => act(write), l: () => act(() => changes.lead()),
     v: () => act(() => changes.vote()), s: () => act(() => changes.snapshot()), n: () => act(() => changes.join()), '?': () => help.showModal(),
   };

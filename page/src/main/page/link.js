@@ -8,8 +8,10 @@ const MEMBERS_ALLOWED = [3, 9];
 const MICROS_MAX = 600_000_000;
 const SEED_MAX = 2 ** 31 - 1;
 const SLEEP_MILLIS_MAX = 60_000;
+const POSITION_MAX = 999;
 const COMMAND_BYTES_MAX = 1024;
-const BETWEEN_TWO = ['cut', 'mend', 'transfer'];
+const BETWEEN_TWO = ['cut', 'mend', 'transfer', 'drop', 'delay'];
+const ON_A_MESSAGE = ['drop', 'delay'];
 const FOR_A_TIME = ['pause', 'hang'];
 const FOR_ALL = ['heal', 'join', 'withhold-hints'];
 const WORDS = ['kill', 'power', 'start', 'propose', 'read', 'change', 'snapshot', ...FOR_ALL, ...BETWEEN_TWO, ...FOR_A_TIME];
@@ -52,6 +54,7 @@ function actionOf(step, members) {
   if (FOR_A_TIME.includes(what)) action.two = numberOf(two, what, 1, SLEEP_MILLIS_MAX);
   if (what === 'propose' && two) action.two = numberOf(two, what, 0, COMMAND_BYTES_MAX);
   action.text = textOf(text, what);
+  if (ON_A_MESSAGE.includes(what)) numberOf(action.text, what, 1, POSITION_MAX);
   if (what === 'change' && !isAscending(action.text.split(','), members)) fail(what, action.text, '1,2,3');
   return action;
 }

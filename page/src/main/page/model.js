@@ -75,6 +75,12 @@ export const isCandidate = member => member.running && member.role.endsWith('can
 
 export const isCut = (state, one, other) => Boolean(state.cuts[`${one}-${other}`] || state.cuts[`${other}-${one}`]);
 
+export const inFlight = state => state.flights.filter(flight => flight.arrives > state.micros);
+
+/** Returns a message's position, from 1, among those in flight on its link. The simulated network knows it by this. */
+export const positionOf = (state, { from, to, flight }) => inFlight(state)
+  .filter(each => each.flight && each.from === from && each.to === to).findIndex(each => each.flight === flight) + 1;
+
 /** Whether all members that run have the same log and know that all of it is committed. */
 export function allAgree(state) {
   const running = membersOf(state).filter(member => member.running);
@@ -273,6 +279,20 @@ const CHANGES = {
   facts(state, line, member) { member.facts = line; },
   /** A message without a time of arrival was sent to a member of which nothing is heard. */
   send(state, line) { if (line.arrives) state.flights.push(line); },
+  'message-dropped'(state, line) {
+    const flight = state.flights.find(each => each.flight === line.flight);
+    state.flights = state.flights.filter(each => each !== flight);
+    state.losses.push({ ...flight, seq: line.seq, micros: line.micros, why: 'cut' });
+  },
+  /** The message continues more slowly from where it is drawn. */
+  'message-delayed'(state, { flight, micros, arrives }) {
+    state.flights = state.flights.map(each => {
+      if (each.flight !== flight) return each;
+      const took = (each.arrives - (each.departs ?? each.micros)) * (arrives - micros) / (each.arrives - micros);
+      return { ...each, departs: arrives - took, arrives, isDelayed: true };
+    });
+  },
+  progress(state, line, member) { member.progress = line.followers; },
   lost(state, line) { state.losses.push(line); },
   cut(state, line) { state.cuts[`${line.from}-${line.to}`] = true; },
   mended(state, line) { delete state.cuts[`${line.from}-${line.to}`]; },

@@ -1,16 +1,18 @@
 /* Puts the parts together: what the visitor does goes to the playback, what the playback shows goes to the parts. */
 import * as core from './core.js';
+import { Challenges, isChallengeLink } from './challenges.js';
 import { Changes } from './changes.js';
 import { Deeds } from './deeds.js';
 import { byId, prefersCalm, rich } from './dom.js';
 import { Files } from './files.js';
 import { legendOf } from './glyphs.js';
+import { Inspector } from './inspector.js';
 import { listenToKeys } from './keys.js';
 import { LinkError, linkOf, runOf } from './link.js';
 import { Logs } from './logs.js';
-import { isCut, membersOf } from './model.js';
+import { inFlight, isCut, membersOf } from './model.js';
 import { Playback } from './playback.js';
-import { reachesCore, stepOf } from './run.js';
+import { reachesCore, STEP_MICROS, stepOf } from './run.js';
 import { scriptOf } from './script.js';
 import { Sources } from './sources.js';
 import { Speaker } from './speaker.js';
@@ -19,6 +21,7 @@ import { QUESTIONS } from './questions.js';
 import { openScenario, playUnseen } from './scenario.js';
 import { CHAPTERS } from './story.js';
 import { Storyteller } from './storyteller.js';
+import { challengeTexts } from './texts-challenges.js';
 import { liveTexts } from './texts-live.js';
 import { texts } from './texts.js';
 import { listenToTheme } from './theme.js';
@@ -34,10 +37,13 @@ const NOTICE_MILLIS = 1500;
 
 let chosen = 1;
 let drawnPlace;
+let transition;
 
 const playback = new Playback(core, draw);
 const story = new Storyteller(playback, id => { chosen = id; });
-const stage = new Stage({ chooses: choose, toggles: toggleLink });
+const stage = new Stage({ chooses: inspectNode, toggles: toggleLink, inspects: inspectMessage });
+const inspector = new Inspector({ acts: actOnMessage });
+const challenges = new Challenges({ core, playback, notice, parts: () => story.drawParts(3), chooses: choose, inspects: inspectMessage });
 const logs = new Logs({ chooses: choose });
 const files = new Files();
 const speaker = new Speaker(byId('spoken'));
@@ -45,12 +51,35 @@ const deeds = new Deeds(act);
 const changes = new Changes({ acts: act, chooses: choose });
 const watch = new Watch({ goesTo: micros => { playback.goTo(micros); playback.play(); }, chooses: choose, opens: file => sources.openFile(file) });
 const sources = new Sources({ shows: showSource, says: notice });
-/** What tells about the cluster: the story of a simulated one, the verdict on a real one. */
+/** What tells about the cluster: the story or a challenge for a simulated one, the verdict for a real one. */
 let teller = story;
 
 function choose(id) {
   chosen = id;
   draw(true);
+}
+
+function inspectNode(id) {
+  if (!playback.run.core?.isModel) inspector.showNode(id);
+  choose(id);
+}
+
+/** Stops the picture at a moment at which the run can be changed. */
+function inspectMessage(flight) {
+  inspector.showMessage(flight);
+  if (teller === challenges) playback.showEnd();
+  else playback.goTo(teller === story ? Math.ceil(playback.now / STEP_MICROS) * STEP_MICROS : playback.now);
+}
+
+function inspectNextMessage() {
+  const flights = inFlight(playback.state);
+  const next = flights.find(flight => flight.seq > inspector.flight?.seq) ?? flights[0];
+  if (next) inspectMessage(next);
+}
+
+function actOnMessage(what, one, two, position) {
+  if (teller === challenges) challenges.play(`${what}-${one}-${two}-${position}`);
+  else act({ what, one, two, text: `${position}` });
 }
 
 /** What the visitor does by hand is no part of the story. */
@@ -65,6 +94,7 @@ function act(...actions) {
 }
 
 function toggleLink(one, other) {
+  if (teller === challenges) challenges.play(`${isCut(playback.state, one, other) ? 'restore' : 'cut'}-${one}-${other}`);
   if (!mayAct()) return;
   const what = isCut(playback.state, one, other) ? 'mend' : 'cut';
   act({ what, one, two: other }, { what, one: other, two: one });
@@ -98,7 +128,7 @@ function showSource(tape) {
 /** How long a message is in sight at least. When time goes by faster than it is, none can be followed. */
 function flightMicros() {
   const { follows, slower } = playback;
-  if (teller === story || slower < 1) return 0;
+  if (teller !== watch || slower < 1) return 0;
   return FLIGHT_SEEN_MICROS / (follows ? 1 : slower);
 }
 
@@ -116,7 +146,8 @@ function draw(all) {
     deeds.draw(state, chosen);
     changes.draw(state, chosen);
     drawSentence(run.core?.isModel ? { text: texts.onlyAModel } : narration.at(now), playing);
-    teller.check(state, playback);
+    teller.check(state, playback, chosen);
+    inspector.draw(state, run, teller === story || teller === challenges && challenges.isPlayable);
   }
   if (all) drawFrame();
   if (playback.follows) drawPace();
@@ -148,6 +179,7 @@ function drawFrame() {
   byId('node').querySelectorAll('form, .deeds').forEach(part => { part.inert = teller === watch && !playback.follows; });
   const { classList } = document.documentElement;
   classList.toggle('free', teller === story && story.phase === 'free');
+  classList.toggle('challenge', teller === challenges);
   classList.toggle('reading', isReading());
   classList.toggle('scripted', isReading() && story.isOnScript);
   classList.toggle('model', Boolean(playback.run.core?.isModel));
@@ -156,8 +188,8 @@ function drawFrame() {
     classList.toggle('early', teller.isEarly);
     logs.showLast();
   };
-  if (teller.isEarly || teller === watch || prefersCalm.matches || !document.startViewTransition) turn();
-  else document.startViewTransition(() => { turn(); draw(false); });
+  if (teller.isEarly || teller !== story || prefersCalm.matches || !document.startViewTransition) turn();
+  else transition ??= document.startViewTransition(() => { transition = undefined; turn(); draw(false); });
 }
 
 function notice(text) {
@@ -175,7 +207,7 @@ function runAddress() {
 
 async function share() {
   try {
-    history.replaceState(null, '', `#${isReading() ? story.address : runAddress()}`);
+    history.replaceState(null, '', `#${teller === challenges ? challenges.link : isReading() ? story.address : runAddress()}`);
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
     notice(error.message);
@@ -199,13 +231,17 @@ function openAddress() {
   notice('');
   const link = location.hash.slice(1);
   if (sources.open(link)) return;
-  if (sources.name !== 'simulated') sources.choose('simulated');
+  if (sources.name !== 'simulated' || teller === challenges) sources.choose('simulated');
   try {
-    if (link.includes('=')) openLink(link);
+    if (isChallengeLink(link)) {
+      teller = challenges;
+      byId('motto').textContent = challengeTexts.motto;
+      challenges.open(link);
+    } else if (link.includes('=')) openLink(link);
     else if (!story.open(link)) throw new LinkError(texts.noSuchChapter(link));
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
-    story.open('');
+    if (teller === story) story.open('');
     notice(error.message);
   }
   draw(true);
@@ -221,7 +257,8 @@ byId('present').textContent = liveTexts.toNow;
 byId('present').addEventListener('click', () => playback.follow());
 
 function togglePlay() {
-  if (playback.playing) playback.goTo(playback.now);
+  if (teller === challenges) challenges.play('step');
+  else if (playback.playing) playback.goTo(playback.now);
   else playback.play();
 }
 
@@ -241,7 +278,8 @@ function drawPace() {
 }
 
 listenToKeys({
-  togglePlay, step: way => isReading() ? story.turn(way) : playback.step(way),
+  togglePlay, step: way => isReading() ? story.turn(way) : teller !== challenges && playback.step(way),
+  inspectNode: () => inspectNode(chosen), inspectMessage: inspectNextMessage,
   choose: id => { if (playback.state.members[id]) choose(id); },
   crash: () => deeds.crash(), cut: () => deeds.cut(), write: () => deeds.write(), changes, mayAct,
 });
@@ -252,7 +290,11 @@ openAddress();
 
 /** For tests: they ask the model, not the picture. */
 globalThis.balsa = {
-  playback, story, core, sources, chapters: CHAPTERS, questions: QUESTIONS, scriptOf,
+  playback, story, challenges, core, sources, chapters: CHAPTERS, questions: QUESTIONS, scriptOf,
+  visit(address) {
+    history.replaceState(null, '', `#${address}`);
+    openAddress();
+  },
   /** Plays scenarios with a seed, unseen; returns the places of those that did not hold. */
   broken(scenarios, seed) {
     playback.draws = () => {};

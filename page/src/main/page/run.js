@@ -20,6 +20,9 @@ function lineOf(json) {
   return line;
 }
 
+/** Parses the event lines that the core returns. */
+export const parseLines = text => text ? text.trimEnd().split('\n').map(lineOf) : [];
+
 export const stepOf = micros => Math.floor(micros / STEP_MICROS) * STEP_MICROS;
 
 const beginOf = action => action.sent ?? action.micros;
@@ -50,7 +53,7 @@ export class Run {
   }
 
   #take(text) {
-    const news = text ? text.trimEnd().split('\n').map(lineOf) : [];
+    const news = parseLines(text);
     this.lines.push(...news);
     return news;
   }

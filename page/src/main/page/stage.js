@@ -13,6 +13,8 @@ const RING_LENGTH = 2 * Math.PI * RING;
 const WAIT_MICROS_MAX = 300_000;
 /** Below this share of a full ring, it is drawn darker. */
 const SOON = 0.12;
+/** The radius within which a message can be clicked. */
+const MESSAGE_TARGET = 17;
 const LOSS_SHOWN_MICROS = 22_000;
 
 /**
@@ -29,9 +31,9 @@ const isNarrow = matchMedia('(max-width: 760px)');
 const roles = { ...texts.roles, ...liveTexts.roles };
 
 export class Stage {
-  /** @param chooses called with the id of a chosen node; `toggles` with the two ends of a link */
-  constructor({ chooses, toggles }) {
-    Object.assign(this, { chooses, toggles, drawn: new Map() });
+  /** @param chooses called with the id of a chosen node; `toggles` with the two ends of a link; `inspects` with a message */
+  constructor({ chooses, toggles, inspects }) {
+    Object.assign(this, { chooses, toggles, inspects, drawn: new Map() });
     this.links = svg('g');
     this.nodes = svg('g');
     this.clients = svg('g');
@@ -186,8 +188,8 @@ export class Stage {
     }
     const shown = new Set();
     for (const flight of state.flights) {
-      const took = Math.max(flight.arrives - flight.micros, flightMicros);
-      const done = (state.micros - flight.micros) / took;
+      const departs = flight.departs ?? flight.micros;
+      const done = (state.micros - departs) / Math.max(flight.arrives - departs, flightMicros);
       if (done >= 0 && done <= 1) shown.add(this.#drawFlight(flight, done));
     }
     for (const request of state.requests) {
@@ -223,6 +225,9 @@ export class Stage {
     const [x, y, degrees] = this.#onTheWay(flight, prefersCalm.matches ? 0.5 : done);
     const glyph = this.#once(key, () => {
       const made = glyphOf(flight);
+      made.prepend(svg('circle', { r: MESSAGE_TARGET, class: 'target' }));
+      /* A message moves, so it reacts to the press and not to the release. */
+      made.addEventListener('pointerdown', () => this.inspects(flight));
       /* What stands still needs an arrow to say where it goes. */
       if (prefersCalm.matches) made.prepend(svg('path', { d: 'M11,-4l7,4l-7,4z', class: 'arrow', transform: `rotate(${degrees})` }));
       return made;

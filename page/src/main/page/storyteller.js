@@ -160,7 +160,7 @@ export class Storyteller {
     const panel = byId('story');
     const hadFocus = panel.contains(document.activeElement);
     const drawn = { free: () => this.#drawFree(), quiz: () => this.quiz.draw() }[this.phase]?.() ?? this.#drawChapter();
-    panel.replaceChildren(this.#drawParts(), ...drawn);
+    panel.replaceChildren(this.drawParts({ quiz: 1, free: 2 }[this.phase] ?? 0), ...drawn);
     if (hadFocus) this.#focus('.go');
   }
 
@@ -170,13 +170,15 @@ export class Storyteller {
     (panel.querySelector(selector) ?? panel.querySelector('.go') ?? panel.querySelector('.question')).focus({ preventScroll: true });
   }
 
-  #drawParts() {
+  /** Returns the navigation between the parts of the lesson. @param current the place of the part that is shown */
+  drawParts(current) {
     const { parts } = texts;
-    const current = { quiz: 1, free: 2 }[this.phase] ?? 0;
+    /* Break Raft is not the storyteller's, so the page has to see the change of address. */
+    const visit = address => current === 3 ? location.assign(`#${address}`) : this.#visit(address);
     return rowOf({ class: 'parts', 'aria-label': parts.all }, current, [
-      { text: parts.story, onclick: () => this.#visit(this.address) },
-      { text: parts.quiz, onclick: () => this.#visit(PART_ADDRESSES.quiz) },
-      { text: parts.free, onclick: () => { if (this.phase !== 'free') this.#visit(PART_ADDRESSES.free); } },
+      { text: parts.story, onclick: () => visit(this.address) },
+      { text: parts.quiz, onclick: () => visit(PART_ADDRESSES.quiz) },
+      { text: parts.free, onclick: () => { if (current !== 2) visit(PART_ADDRESSES.free); } },
       { text: parts.breakRaft, onclick: () => { location.hash = PART_ADDRESSES.breakRaft; } },
     ]);
   }

@@ -100,6 +100,10 @@ final class ContrastTest {
             "story.open('quiz')",
             "story.draw(document.querySelector('.answers button').click())",
             "story.setFree()",
+            "visit('break-raft')",
+            "visit('break-raft/one-vote')",
+            "challenges.play('timeout-1')",
+            "playback.draws(document.querySelector('.flights .name').click())",
             "sources.choose('recorded')")) {
       chromium.value("balsa." + part);
       assertThat(

@@ -69,6 +69,10 @@ final class TargetsTest {
                   story.setFree(); look();
                   document.getElementById('keys').showModal(); look();
                   document.getElementById('keys').close();
+                  balsa.visit('break-raft'); look();
+                  balsa.visit('break-raft/current-term-commit');
+                  for (const id of [1, 2]) balsa.challenges.play(`timeout-${id}`);
+                  document.querySelector('.flights .name').click(); look();
                   sources.choose('recorded'); look();
                   return [...small].join(', ');
                 })()

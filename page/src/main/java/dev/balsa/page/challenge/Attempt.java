@@ -100,6 +100,10 @@ public final class Attempt {
 
   private boolean apply(Move move) {
     int node = move.node();
+    if ((move.kind() == Move.Kind.STEP || move.kind() == Move.Kind.RUN)
+        && world.network().isIdle()) {
+      return false;
+    }
     switch (move.kind()) {
       case STEP -> step();
       case RUN -> {

@@ -47,7 +47,7 @@ public enum Challenge {
       Property.LINEARIZABILITY,
       "",
       "isolate-A,timeout-B,run,write-B,run,read-A"),
-  PRE_VOTE("pre-vote", 3, null, "", "isolate-C,timeout-C,run,heal,timeout-A,run");
+  PRE_VOTE("pre-vote", 3, null, "", "isolate-C,timeout-C,heal,timeout-A,run");
 
   /** Every challenge begins with leader A and one write that all nodes have applied. */
   private static final String COMMON_SETUP = "timeout-A,run,write-A,run,timeout-A,run";
