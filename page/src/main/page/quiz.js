@@ -1,5 +1,5 @@
 /* The quiz: ten questions drawn at random, each with a demonstration. The best attempt is remembered and can be saved. */
-import { html, rich, rowOf } from './dom.js';
+import { byId, html, rich, rowOf } from './dom.js';
 import { recall, remember } from './memory.js';
 import { leaderOf } from './model.js';
 import { QUESTIONS } from './questions.js';
@@ -21,6 +21,9 @@ const scoreOf = ({ items }) =>
 
 const isCorrect = question => question.chosen === question.correct;
 const feedbackOn = question => isCorrect(question) ? quizTexts.correct : quizTexts.incorrect;
+
+/** On a phone, the text that appears below the options would be off screen. */
+const revealFeedback = id => byId(id).scrollIntoView({ block: 'nearest' });
 
 /** Returns the best attempt so far in the format of quiz.json, or undefined. */
 function bestResult() {
@@ -57,6 +60,7 @@ export class Quiz {
   #answer(question, chosen) {
     question.chosen = chosen;
     this.changed();
+    revealFeedback('why');
   }
 
   #goTo(place) {
@@ -67,6 +71,7 @@ export class Quiz {
       if (!best || scoreOf(this.result) >= scoreOf(best)) remember(RESULT_KEY, JSON.stringify(this.result));
     }
     this.changed();
+    scrollTo(0, 0);
   }
 
   /** Plays the run that demonstrates the answer. */
@@ -74,6 +79,7 @@ export class Quiz {
     const { proof } = question;
     this.demonstrated = question;
     this.changed();
+    revealFeedback('demonstration');
     openScenario(proof, this.playback);
     this.picks(leaderOf(this.playback.state)?.id ?? 1);
     playWatched(proof.play, this.playback, this.picks, () => this.changed());
@@ -131,7 +137,7 @@ export class Quiz {
       html('p', {}, score === ASKED ? quizTexts.allCorrect : quizTexts.review),
       html('p', {}, ...rich(quizTexts.best(scoreOf(best), ASKED))),
       html('div', { class: 'ways' },
-        html('button', { class: 'go', onclick: () => { this.#begin(); this.changed(); } }, quizTexts.again),
+        html('button', { class: 'go', onclick: () => { this.#begin(); this.#goTo(0); } }, quizTexts.again),
         html('a', { class: 'other', download: 'quiz.json', href: file }, quizTexts.save)),
     ];
   }

@@ -31,6 +31,10 @@ final class QuizTest {
   private static final String SHOWN =
       "balsa.questions.find(q => q.question === document.querySelector('h2.question').textContent)";
 
+  /** Makes the draw of questions and the order of options the same in every run. */
+  private static final String SEED_RANDOM =
+      "(seed => Math.random = () => (seed = seed * 48271 % 2147483647) / 2147483647)(1)";
+
   private final Properties key = new Properties();
   private Chromium chromium;
 
@@ -87,13 +91,11 @@ final class QuizTest {
 
   @Test
   void theCorrectOptionAppearsEquallyOftenInEveryPosition() throws InterruptedException {
-    // A seeded generator keeps the result independent of the run.
+    chromium.value(SEED_RANDOM);
     String counts =
         chromium.value(
             """
             (() => {
-              let seed = 1;
-              Math.random = () => (seed = seed * 48271 % 2147483647) / 2147483647;
               const counts = [0, 0, 0, 0];
               for (let attempt = 0; attempt < 400; attempt++) {
                 const quiz = new balsa.story.quiz.constructor({});
@@ -120,6 +122,11 @@ final class QuizTest {
         "Browser.setDownloadBehavior",
         "\"behavior\":\"allow\",\"downloadPath\":\"%s\"".formatted(downloads));
     click("[...document.querySelectorAll('.parts button')].find(b => b.textContent === 'Quiz')");
+    // The first attempt's questions were drawn when the page loaded. Replace them with a fixed
+    // draw.
+    chromium.value(SEED_RANDOM);
+    chromium.value(
+        "(balsa.story.quiz = new balsa.story.quiz.constructor(balsa.story.quiz)).changed()");
     List<String> best = takeQuiz(7);
     assertThat(text(".score")).isEqualTo("7 of 10");
     click(first(".go"));
@@ -142,6 +149,7 @@ final class QuizTest {
     for (int number = 0; number < ASKED; number++) {
       boolean correct = number < correctAnswers;
       String id = chromium.value(SHOWN + ".id");
+      assertThat(visibleCenter(first("h2.question"))).as("question %s is in view", id).isNotEmpty();
       String answer =
           chromium.value(
               "Object.keys(%s.options).find(option => (option === '%s') === %s)"
@@ -150,6 +158,7 @@ final class QuizTest {
           "[...document.querySelectorAll('.answers button')].find(b => b.textContent === %s.options['%s'])"
               .formatted(SHOWN, answer));
       assertThat(text("#why")).startsWith(correct ? "Correct. " : "Not quite. ").contains("§");
+      assertThat(visibleCenter(first("#why b"))).as("feedback on %s is in view", id).isNotEmpty();
       assertThat(text("#story")).doesNotContain("undefined", "NaN", "null");
       items.add("{\"id\": \"%s\", \"answer\": \"%s\"}".formatted(id, answer));
       click(first(".go"));
@@ -183,23 +192,27 @@ final class QuizTest {
 
   /** Scrolls to an element and clicks it with the mouse; fails if something else covers it. */
   private void click(String element) throws InterruptedException {
-    String uncoveredPoint =
-        """
-        (element => {
-          element.scrollIntoView({ block: 'nearest', behavior: 'instant' });
-          const box = element.getBoundingClientRect();
-          const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
-          return element.contains(document.elementFromPoint(x, y)) ? `"x":${x},"y":${y}` : '';
-        })(%s)
-        """
-            .formatted(element);
-    String point = chromium.value(uncoveredPoint);
+    chromium.value(element + ".scrollIntoView({ block: 'nearest', behavior: 'instant' })");
+    String point = visibleCenter(element);
     assertThat(point).as("an uncovered point of %s", element).isNotEmpty();
     for (String type : List.of("mousePressed", "mouseReleased")) {
       chromium.ask(
           "Input.dispatchMouseEvent",
           "\"type\":\"%s\",\"button\":\"left\",\"clickCount\":1,%s".formatted(type, point));
     }
+  }
+
+  /** Returns the center of an element as protocol parameters, or "" if it is not visible. */
+  private String visibleCenter(String element) throws InterruptedException {
+    return chromium.value(
+        """
+        (element => {
+          const box = element.getBoundingClientRect();
+          const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+          return element.contains(document.elementFromPoint(x, y)) ? `"x":${x},"y":${y}` : '';
+        })(%s)
+        """
+            .formatted(element));
   }
 
   private static String first(String selector) {
