@@ -3,6 +3,7 @@ package dev.balsa.lab;
 import dev.balsa.lab.mirror.ConsoleLog;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.Launch;
 import dev.balsa.lab.process.ProcessCluster;
 import dev.balsa.lab.process.ProcessRegistry;
@@ -25,7 +26,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tmux",
     mixinStandardHelpOptions = true,
-    description = "Opens the nodes and their console logs in six tmux panes.")
+    description = {
+      "Opens the nodes and their console logs in six tmux panes.",
+      "To watch them in a browser, run 'balsa page DIRECTORY' in another terminal."
+    })
 final class TmuxCommand implements Callable<Integer> {
   /*
    * The session runs on a tmux server of its own, so it works from within another session and
@@ -111,9 +115,18 @@ final class TmuxCommand implements Callable<Integer> {
       return ExitCode.DONE.number();
     }
     new ProcessBuilder("tmux", "-L", SERVER, "attach", "-t", session).inheritIO().start().waitFor();
-    tmuxQuietly("kill-session", "-t", session);
-    new ProcessRegistry(layout.folder()).stopAll();
+    try {
+      // One at a time and before their shells, so that the recording shows each node stop.
+      new ProcessRegistry(layout.folder()).stopAll();
+    } finally {
+      // The session is already gone if the user has closed all panes.
+      command("kill-session", "-t", "=" + session)
+          .redirectError(ProcessBuilder.Redirect.DISCARD)
+          .start()
+          .waitFor();
+    }
     System.out.println("The session is closed and all its nodes are stopped.");
+    System.out.println("To replay the run: balsa page " + layout.folder().resolve(Recording.FILE));
     return ExitCode.DONE.number();
   }
 
@@ -181,17 +194,17 @@ final class TmuxCommand implements Callable<Integer> {
   }
 
   private static void tmux(String... arguments) throws IOException, InterruptedException {
-    if (tmuxQuietly(arguments) != 0) {
+    if (command(arguments).start().waitFor() != 0) {
       throw new IOException(
           "tmux " + String.join(" ", arguments) + " failed; is it older than 3.1?");
     }
   }
 
-  private static int tmuxQuietly(String... arguments) throws IOException, InterruptedException {
+  private static ProcessBuilder command(String... arguments) {
     List<String> command = new ArrayList<>(List.of("tmux", "-L", SERVER, "-f", "/dev/null"));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     builder.environment().remove("TMUX");
-    return builder.start().waitFor();
+    return builder;
   }
 }
