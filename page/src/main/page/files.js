@@ -2,8 +2,9 @@
  * The panel of the selected node. A lab node shows its real files, a simulated node (which has no files) its state,
  * and a member of an operator's cluster its status. Only a file's actual content is labeled with a shell command.
  */
+import { appliedValuesOf } from './clients.js';
 import { byId, colourOf, html } from './dom.js';
-import { commandOf, valuesOf } from './model.js';
+import { commandOf } from './model.js';
 import { liveTexts } from './texts-live.js';
 
 const ENTRIES_SHOWN_MAX = 8;
@@ -23,7 +24,11 @@ function simulatedSectionsOf(member) {
   return [
     { heading: panelTexts.log, lines: isPartial ? [{ text: panelTexts.earlierEntries }, ...entries] : entries, note: panelTexts.noCommands },
     { heading: panelTexts.persistent, lines: [{ text: panelTexts.vote(term, vote) }] },
-    { heading: panelTexts.stateMachine, lines: [...valuesOf(member)].map(pair => ({ text: pair.join(' = ') })), note: panelTexts.noValues },
+    {
+      heading: panelTexts.stateMachine,
+      lines: member.running ? [...appliedValuesOf(member)].map(pair => ({ text: pair.join(' = ') })) : [],
+      note: member.running ? panelTexts.noValues : panelTexts.lostValues,
+    },
   ];
 }
 

@@ -1,5 +1,6 @@
 /* The time line: a lane for each node that says when it led, in which term, and what broke. */
 import { byId, colourOf, shortName } from './dom.js';
+import { isInternal } from './model.js';
 
 const LEFT = 16;
 const RIGHT = 6;
@@ -34,9 +35,15 @@ export class Lanes {
       else if (kind === 'paused') this.#become(node, micros, 'paused');
       else if (kind === 'dropped') this.gaps.push({ node, from: line.since ?? micros, to: micros });
       if (kind === 'stopped' || kind === 'unobserved') this.#become(node, micros, 'stopped');
-      if (kind === 'stopped' || kind === 'proposed') this.#mark(line);
+      if (kind === 'stopped') this.#mark(line);
+      else if (kind === 'persist' && this.#isWrite(line)) this.#mark({ ...line, kind: 'proposed' });
       else if (kind === 'cut' || kind === 'healed') this.#mark({ ...line, node: 0 });
     }
+  }
+
+  /** Returns whether a leader appends a client's command; lease ticks would cover the whole lane. */
+  #isWrite({ node, entries }) {
+    return this.segments[node]?.at(-1).what === 'leader' && entries.some(([, , text]) => text && !isInternal({ text }));
   }
 
   #become(node, micros, what, term) {

@@ -14,6 +14,7 @@ const ROOMY_ROWS_MAX = 5;
 
 /** The search for columns looks no further back than this many entries. */
 const ENTRIES_SCANNED_MAX = 600;
+const TICKS_IN_FLIGHT_MAX = 32;
 
 /** The lesson writes one key, so its values tell entries apart; an operator looks for keys. */
 function wordOf(entry, showsKey) {
@@ -25,15 +26,22 @@ function wordOf(entry, showsKey) {
   return value === null ? liveTexts.deleted : shortened(typeof value === 'string' ? value : JSON.stringify(value));
 }
 
+function entryKeyOf(entry, isCommitted) {
+  if (!entry) return 'unknown';
+  return isInternal(entry) ? `${entry.term} ${isCommitted}` : undefined;
+}
+
 /** Returns a key that is equal for adjacent indexes that can share a column, or undefined if an index needs its own. */
 function mergeKeyOf(members, index) {
   const cells = members.map(member => {
     const entry = entryAt(member, index);
     if (index <= member.snapshot) return 'snapshot';
-    if (!entry) return index <= member.last ? 'unknown' : 'none';
-    return isInternal(entry) ? `${entry.term} ${index <= member.commit}` : undefined;
+    /* With ten lease ticks per second, the ones in flight would split the last column in every frame. */
+    const isTicking = member.name && member.running && index - member.last < TICKS_IN_FLIGHT_MAX;
+    if (!entry && isTicking && index > member.last) return entryKeyOf(entryAt(member, member.last), true);
+    return entry || index <= member.last ? entryKeyOf(entry, isTicking || index <= member.commit) : 'none';
   });
-  return cells.includes(undefined) || cells.every(cell => cell === 'none') ? undefined : cells.join();
+  return index > Math.max(...members.map(member => member.last)) || cells.includes(undefined) ? undefined : cells.join();
 }
 
 /** Returns the last columns as ranges of indexes. Runs of internal or unknown entries are merged, so that they do not displace the writes. */
@@ -104,7 +112,8 @@ export class Logs {
     return [html('td', { class: 'snapshot', colspan, title: texts.snapshotOf(id, snapshot) }, state || texts.snapshot)];
   }
 
-  #cell(member, { from, to: index }, moves) {
+  #cell(member, { from, to }, moves) {
+    const index = Math.max(from, Math.min(to, member.last));
     const entry = entryAt(member, index);
     const key = `${member.id}/${index}`;
     if (!entry) {
@@ -120,7 +129,7 @@ export class Logs {
     this.cells.set(key, is);
     return html('td', {
       class: looks.filter(look => look).join(' '),
-      title: from < index ? liveTexts.internalEntries(index - from + 1)
+      title: from < to ? liveTexts.internalEntries(index - from + 1)
         : member.isReal ? liveTexts.entry(index, entry, isCommitted) : texts.entry(index, entry, isCommitted, isDurable, member.id),
     }, wordOf(entry, Boolean(member.name)), ' ', html('sup', {}, `${entry.term}`));
   }

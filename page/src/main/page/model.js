@@ -10,6 +10,7 @@ const KEPT_MICROS = 250_000;
 const ENTRIES_KEPT_MAX = 512;
 const ENTRIES_KEPT_MIN = 256;
 const KEYS_KEPT_MAX = 64;
+const POLL_AGE_MICROS = 2_500_000;
 /** How long the slowest write to a disk is remembered. */
 const SLOWEST_MICROS = 60_000_000;
 
@@ -173,6 +174,12 @@ function read(member, { entries, start = 0 }) {
   if (entries.length) [[member.first]] = entries;
 }
 
+/** A polled state is up to two seconds old, so a member's lag is judged against a commit index that is older still. */
+function sampleCommit(member, { micros, commit }) {
+  if (micros < member.sample?.micros + POLL_AGE_MICROS) return;
+  Object.assign(member, { earlierCommit: member.sample?.commit, sample: { micros, commit } });
+}
+
 const CHANGES = {
   started(state, line, member) {
     Object.assign(member, { running: true, paused: false, writes: [], isUnobserved: false });
@@ -180,7 +187,8 @@ const CHANGES = {
       /* A real node reports only the end of its log. */
       write(member, line.entries);
       endLogAt(member, line.entries.at(-1)?.[0] ?? 0);
-      Object.assign(member, { commit: Math.min(member.commit, member.last), snapshot: Math.min(member.snapshot, member.last), isLogUnknown: false });
+      Object.assign(member, { commit: Math.min(member.commit, member.last), snapshot: Math.min(member.snapshot, member.last) });
+      Object.assign(member, { isLogUnknown: false, mayMissWrites: true });
     } else if (line.entries) read(member, line);
   },
   stopped(state, line, member) {
@@ -191,8 +199,9 @@ const CHANGES = {
   state(state, line, member) {
     if (member.isReal) {
       endLogAt(member, line.last);
+      sampleCommit(member, line);
       /* The leader knows nothing about the log of a follower that has never responded to it. */
-      Object.assign(member, { isUnobserved: false, isLogUnknown: Boolean(line.inferred && !line.running && !line.last) });
+      Object.assign(member, { isUnobserved: false, mayMissWrites: false, isLogUnknown: Boolean(line.inferred && !line.running && !line.last) });
       if (line.inferred) member.facts = { isSilent: true };
     }
     const { running, role, term, vote, leader, durable, last, deadline = 0 } = line;
@@ -211,9 +220,12 @@ const CHANGES = {
   },
   leader(state, line, member) {
     member.leader = line.leader;
+    /* Until its first reader connects, a real node reports elections but not the writes that follow them. */
+    if (member.mayMissWrites && line.leader) member.isLogUnknown = true;
     member.term = Math.max(member.term, line.term);
   },
   persist(state, line, member) {
+    if (member.mayMissWrites && line.entries.length) Object.assign(member, { mayMissWrites: false, isLogUnknown: false });
     if (line.start) {
       member.snapshot = line.start;
       forgetEntries(member, Math.max(0, line.start - member.first + 1));

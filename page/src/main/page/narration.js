@@ -1,8 +1,7 @@
 /* What happened, in sentences: one at a time above the picture, and for screen readers. */
-import { liveTexts } from './texts-live.js';
 import { texts } from './texts.js';
 
-const happened = { ...texts.happened, ...liveTexts.happened };
+const { happened } = texts;
 
 /** Elections and commits matter most: a listener cannot hear everything. */
 const MATTERS = new Set(['leader', 'committed', 'stopped']);
@@ -51,9 +50,7 @@ export class Narration {
       case 'send': return this.#readSent(line);
       case 'configuration': return this.#readConfiguration(line);
       case 'restore-snapshot': return ['restored', line.node, line.index];
-      case 'stopped': return [Object.hasOwn(liveTexts.happened, line.why ?? '') ? line.why : 'stopped', line.node];
-      case 'paused': case 'resumed': return [line.kind, line.node];
-      case 'dropped': return ['lostLines', line.node, line.count];
+      case 'stopped': return ['stopped', line.node];
       case 'cut': case 'mended': case 'healed': return [line.kind];
       default: return undefined;
     }

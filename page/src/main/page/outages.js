@@ -24,8 +24,10 @@ export class Outages {
     if (kind === 'send' || kind === 'lost') {
       this.heard.add(node);
       if (this.leaders.has(node)) this.leaders.set(node, micros);
-    } else if (kind === 'started') this.sawStart = true;
-    else if (why === 'silent') this.#lose(this.leaders.get(node) ?? micros, node, ['silent', node]);
+    } else if (kind === 'started') {
+      if (this.isFirst && !this.sawStart) this.current.from = micros;
+      this.sawStart = true;
+    } else if (why === 'silent') this.#lose(this.leaders.get(node) ?? micros, node, ['silent', node]);
     else if (kind === 'stopped' || kind === 'paused') this.#lose(micros, node, [kind, node]);
     else if (kind === 'leader') this.#follow(micros, node, leader);
     else if (kind === 'role' || kind === 'state') {

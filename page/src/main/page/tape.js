@@ -33,6 +33,7 @@ export class Tape {
       if (this.head.files) line.members = line.members.map(member => ({ ...member, name: undefined }));
       for (const { id, name } of line.members) this.#names.set(id, name);
     }
+    if (line.kind === 'explained') line.lines = line.lines.map(this.texts.diagnosis);
     this.lines.push(line);
   }
 

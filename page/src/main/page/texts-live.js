@@ -24,8 +24,10 @@ export function clusterTexts(isLab, nameOf) {
   return {
     members: `${upper(noun)}s`,
     column: noun,
-    logs: isLab ? 'Every node’s log' : 'Raft log of each member',
+    logs: isLab ? 'Each node’s log' : 'Raft log of each member',
     title: Node,
+    /** Translates a sentence of `balsa explain`, but not the commands in it. */
+    diagnosis: text => isLab ? text.replace(/(?<!balsa )\bmember\b/g, 'node').replace(/\bMember\b/g, 'Node') : text,
     whyOf: id => `reported by ${node(id)}`,
     verdicts: {
       unheard: () => [`No ${noun} is running`, `Each ${noun} appears here as soon as it responds.`],
@@ -87,19 +89,18 @@ export const liveTexts = {
 
   roles: { paused: 'frozen', unobserved: 'unknown', silent: 'unreachable' },
   tones: { good: 'Healthy', warn: 'Degraded', bad: 'Unavailable', unknown: 'Partly unknown', none: 'Nothing to show yet' },
-  happened: {},
 
   unseenEntry: 'content not observed',
   unseenEntryMark: '?',
   unknownLog: 'log not observed',
   internalEntries: count => `${counted(count, 'internal entry', 'internal entries')}, such as lease ticks and session renewals`,
   entry: (index, { term, text }, isCommitted) => `Entry ${index}, term ${term}, ${isCommitted ? '' : 'not known to be '}committed: ${
-    text || '(no-op or membership change)'}`,
+    text || 'no-op'}`,
   internal: 'internal',
   deleted: 'deleted',
 
   why: 'Diagnosis',
-  withoutLeader: 'Time without a leader',
+  withoutLeader: 'Without a leader',
   inAll: (micros, count, drawn) => count > drawn ? `${span(micros)}; longest ${drawn} shown` : `${span(micros)} in total`,
   never: 'none observed',
   at: micros => `at ${(micros / 1e6).toFixed(1)} s`,
@@ -126,6 +127,7 @@ export const liveTexts = {
     vote: (term, vote) => `currentTerm = ${term}, votedFor = ${vote ? `node ${vote}` : 'none'}`,
     stateMachine: 'State machine',
     noValues: 'empty',
+    lostValues: 'lost in the crash; rebuilt from the log after a restart',
     files: 'Files',
     unknownFiles: 'not observed at this time',
     emptyFile: '(empty file)',

@@ -69,10 +69,6 @@ export const texts = {
   emptyEntry: 'no-op',
   nodeColumn: 'node',
 
-  title: id => `Node ${id}`,
-  stoppedButDisk: 'stopped; its disk is intact',
-  emptyFile: 'empty',
-  leaderIsNow: address => `Leader is now: ${address ?? 'None'}`,
   ask: id => `Write to node ${id}`,
   crash: id => `Crash node ${id}`,
   start: id => `Restart node ${id}`,

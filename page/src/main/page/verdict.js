@@ -8,7 +8,7 @@ export const runs = member => member.running && !member.paused;
 
 /** Returns how many of the leader's entries a member lacks, or 0 if it lacks only a few. */
 export function behindOf(member, leader) {
-  const behind = leader && !member.isLogUnknown ? leader.last - member.last : 0;
+  const behind = member.last < leader?.earlierCommit && !member.isLogUnknown ? leader.last - member.last : 0;
   return behind < BEHIND_MIN ? 0 : behind;
 }
 

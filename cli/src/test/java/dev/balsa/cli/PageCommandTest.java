@@ -38,6 +38,9 @@ class PageCommandTest {
     Run none = Run.of("page", folder.resolve("none").toString());
     assertThat(none.code()).isEqualTo(ExitCode.USAGE.number());
     assertThat(none.err()).contains("There is no file", "./balsa lab --auto");
+    Run directory = Run.of("page", folder.toString());
+    assertThat(directory.code()).isEqualTo(ExitCode.USAGE.number());
+    assertThat(directory.err()).contains("is not the directory of a lab");
     Path file = Files.writeString(folder.resolve("notes.txt"), "hello");
     assertThat(Run.of("page", file.toString()).err())
         .contains("is no recording that can be shown: its first line does not say so.");

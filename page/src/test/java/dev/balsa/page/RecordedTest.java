@@ -129,6 +129,11 @@ final class RecordedTest {
     assertThat(rows()).contains("node|1|2|3–40", "3|?|?|?");
     assertThat(chromium.value("balsa.playback.lanes.gaps.length")).isEqualTo("1");
 
+    storyAt(250);
+    assertThat(rows())
+        .as("a follower whose writes were not reported")
+        .contains("3|log not observed");
+
     show(HEAD + state(2, "follower", 0));
     assertThat(storyAt(0)).contains("Nodes 1 and 3 are not observed").doesNotContain("stopped");
     assertThat(rows()).contains("1|log not observed");
@@ -172,8 +177,25 @@ final class RecordedTest {
             {"kind":"log","node":1,"nanos":0,"entries":[[1,1,"{\\"k\\": {\\"a\\": 1}}"]%s]}
             """
                 .formatted(ticks)
-            + state(1, "leader", 100));
+            + state(1, "leader", 100)
+            + """
+            {"kind":"proposed","node":1,"nanos":0,"index":100}
+            {"kind":"persist","node":1,"nanos":0,"sequence":1,"entries":[[100,1,"(lease tick)"]]}
+            """);
+    assertThat(chromium.value("balsa.playback.lanes.marks.length")).isEqualTo("0");
     assertThat(rows()).contains("node|1|2–100", "|{\"a\":1} 1|internal 1");
+  }
+
+  @Test
+  void aMemberIsBehindOnlyIfItsStatusIsNotMerelyOlder() throws InterruptedException {
+    String later = "\"nanos\":3000000000";
+    show(
+        HEAD
+            + state(1, "leader", 100)
+            + state(2, "follower", 100)
+            + state(3, "follower", 50)
+            + state(1, "leader", 130).replace("\"nanos\":0", later));
+    assertThat(storyAt(3000)).contains("Node 3 is behind").doesNotContain("30 entries behind");
   }
 
   @Test

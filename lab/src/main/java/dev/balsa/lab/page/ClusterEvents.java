@@ -123,6 +123,8 @@ public final class ClusterEvents implements AutoCloseable {
 
   private void follow(long member, InetSocketAddress client) {
     if (polled.putIfAbsent(member, client) == null) {
+      // A member that has never responded has not stopped responding.
+      stopped.add(member);
       repeat("events of " + member, RETRY_MILLIS, () -> stream(member, client));
       repeat("status of " + member, POLL_MILLIS, () -> poll(member, client));
     }

@@ -61,6 +61,10 @@ final class StatusLines {
       long match = follower.matchIndex();
       state =
           state(running, "follower", status, Math.min(match, status.commitIndex()), match, match);
+      if (follower.heardMillis() < 0) {
+        // It has not responded in this term, so its own term is unknown.
+        state.put("term", EventMerger.number(0));
+      }
     } else {
       return Optional.empty();
     }

@@ -5,7 +5,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import java.util.function.Function;
 
-/** The content of an entry, in a few words; empty if it is no command. */
+/** Summarizes the content of an entry; the summary of a no-op is empty. */
 record EntryText(Function<Bytes, String> commandText) implements Function<Entry, String> {
   /** A longer text is cut. */
   static final int LENGTH_MAX = 64;
@@ -16,7 +16,7 @@ record EntryText(Function<Bytes, String> commandText) implements Function<Entry,
   @Override
   public String apply(Entry entry) {
     if (entry.kind() != EntryKind.COMMAND) {
-      return "";
+      return entry.kind() == EntryKind.CONFIGURATION ? "(membership change)" : "";
     }
     return entry.payload().length() > COMMAND_BYTES_MAX
         ? "more than " + COMMAND_BYTES_MAX + " bytes"
