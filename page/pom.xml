@@ -76,6 +76,8 @@
                 </goals>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
+                  <!-- Only this scope has both JSpecify (provided), for the weakened core, and the runtime libraries of TeaVM. -->
+                  <classpathScope>test</classpathScope>
                   <arguments>
                     <argument>-XX:+UseSerialGC</argument>
                     <argument>-XX:TieredStopAtLevel=1</argument>
