@@ -2,6 +2,7 @@ package dev.balsa.lab;
 
 import dev.balsa.lab.evidence.Browser;
 import dev.balsa.lab.evidence.EvidencePage;
+import dev.balsa.lab.grading.ChallengeJar;
 import dev.balsa.lab.grading.GradeTable;
 import dev.balsa.lab.grading.Grading;
 import dev.balsa.lab.grading.ProgressBar;
@@ -14,7 +15,6 @@ import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.script.MachineFacts;
 import dev.balsa.lab.submission.Archive;
 import dev.balsa.lab.submission.ArchiveFiles;
-import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Challenges;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Inspection;
@@ -44,9 +44,6 @@ import picocli.CommandLine.Spec;
 final class SubmissionCommands {
   private static final String JSON_HELP = "Print the result as one JSON object.";
 
-  private static final ChallengeReplay CHALLENGE_REPLAY =
-      (_, _) -> new ChallengeReplay.Result("", false, "not replayed");
-
   private SubmissionCommands() {}
 
   /** Ends a command with a message and an exit code. */
@@ -70,6 +67,8 @@ final class SubmissionCommands {
         names = "--any-build",
         description = "Accept runs recorded with another build of Balsa that behaves identically.")
     boolean anyBuild;
+
+    final ChallengeJar challengeJar = new ChallengeJar();
 
     abstract ExitCode run() throws ExitException, IOException, InterruptedException;
 
@@ -98,7 +97,7 @@ final class SubmissionCommands {
     }
 
     Grading grading(Course course, boolean needsQuiz) {
-      return new Grading(course, anyBuild, needsQuiz, CHALLENGE_REPLAY, Grading.DEFAULT_TIMEOUT);
+      return new Grading(course, anyBuild, needsQuiz, challengeJar, Grading.DEFAULT_TIMEOUT);
     }
 
     void print(Result result) {
@@ -204,7 +203,7 @@ final class SubmissionCommands {
             "Your details are incomplete. Run: balsa lab init --dir " + shown(folder) + missing);
       }
       Inspection inspection = Inspection.ofFolder(folder, course, anyBuild);
-      Result result = Result.of(inspection, CHALLENGE_REPLAY);
+      Result result = Result.of(inspection, challengeJar);
       if (!json) {
         print(result);
       }
@@ -307,8 +306,8 @@ final class SubmissionCommands {
         "Grades a class and prints one row per student.",
         "Searches a directory or ZIP file, such as a bulk download from Moodle, Canvas or "
             + "Blackboard, and grades each student's newest upload. Nothing in an upload is executed.",
-        "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found; "
-            + "2 invalid usage."
+        "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found, or "
+            + "the challenges cannot be replayed; 2 invalid usage."
       })
   static final class Grade extends SubmissionCommand {
     static final class Format {
@@ -354,6 +353,11 @@ final class SubmissionCommands {
       }
       ProgressBar progress = new ProgressBar(err(), ProgressBar.standardErrorIsTerminal());
       List<Row> rows = grading(course, needsQuiz).grade(download, reports, progress);
+      Optional<String> failure = challengeJar.failure();
+      if (failure.isPresent()) {
+        // A table would show every student with no solved challenge.
+        throw new ExitException(ExitCode.FAILED, "Cannot replay the challenges. " + failure.get());
+      }
       GradeTable table = new GradeTable(course, rows);
       if (format.json) {
         out().println(table.json());

@@ -71,7 +71,11 @@ class SubmissionCommandsTest {
     assertThat(folder.resolve(FILE + ".html")).isNotEmptyFile();
     assertThat(lab("check", archive.toString())).isZero();
     assertThat(lab("check", folder.toString())).isZero();
-    assertThat(lab("grade", folder.toString(), "--reports", folder + "/reports")).isZero();
+
+    // Without the launcher there is no challenges.jar. That stops the teacher, but not the student.
+    assertThat(lab("grade", folder.toString(), "--reports", folder + "/reports"))
+        .isEqualTo(ExitCode.FAILED.number());
+    assertThat(printed.toString()).contains("Cannot replay the challenges.");
   }
 
   @Test
