@@ -134,7 +134,10 @@ const leaderReturn = chapterOf('restart', {
   focus: 'old',
   steps: {
     disk: { holds: (state, { old }) => state.members[old].term === 1 && !has('pizza')(state.members[old]) },
-    restart: { play: [[startAll, millisPass(1)]], holds: (state, { old }) => state.members[old].role === 'follower' },
+    restart: {
+      play: [[startAll, millisPass(0.5)]],
+      holds: (state, { old }) => state.members[old].role === 'follower' && state.members[old].term === 1,
+    },
     term: { play: [[nothing, (state, { old, term }) => state.members[old].term === term]], holds: (state, { term }) => term === 2 },
     catchUp: { play: [[nothing, settled]], holds: everyoneHas('pizza') },
     redirect: { play: [[writeTo('old', 'tacos'), allCompleted]], holds: (state, { leader }) => state.requests[0].outcome.leader === leader },

@@ -67,7 +67,7 @@ export const challengeTexts = {
     chooseNode: 'Choose a node',
     node: id => `Node ${id}`,
     state: ({ running, role, term, vote, leader }, hearsLeader) => `${capitalized(running ? role : 'stopped')} in term ${term}, ${
-      vote ? `voted for node ${vote}` : 'no vote recorded'}.${hearsLeader ? ` It cannot time out while leader ${leader} can reach it.` : ''}`,
+      vote ? `voted for node ${vote}` : 'no vote recorded'}.${hearsLeader ? ` In this game, it cannot time out while leader ${leader} can reach it.` : ''}`,
     timeout: 'Time out',
     heartbeat: 'Send heartbeats',
     crash: 'Crash',
@@ -143,12 +143,12 @@ export const challengeTexts = {
       ...LEADER_COMPLETENESS,
       title: 'Figure 8',
       rule: 'A leader commits by counting replicas only for entries from its own term (§5.4.2). *Here, it commits any entry that a majority has stored.*',
-      start: 'As in Figure 8(a), a leader replicated entry 3 to one follower. It then crashed. Each AppendEntries request carries at most one write.',
+      start: 'A leader replicated entry 3 to one follower, like entry 2 in Figure 8(a), and then crashed. Each AppendEntries request carries at most one write.',
       goal: 'Get entry 3 committed, and then elect a leader that does not have it.',
       hints: [
         'First elect a node that lacks entry 3. As soon as it leads, isolate and crash it. Its own entry 3, a no-op with a higher term, is then on no other disk.',
         'Restart the old leader and let it time out until it wins. Deliver one round at a time until it commits entry 3, then isolate and crash it '
-          + 'before its no-op reaches a majority. Now bring back the other crashed node. It may need two timeouts.',
+          + 'before its no-op reaches a majority. Now restart and reconnect the other crashed node. It may need two timeouts.',
       ],
       restored: 'An entry from an earlier term is not committed merely because a majority stores it. It can still be overwritten, '
         + 'but no node has applied it and no client has been told that it succeeded.',

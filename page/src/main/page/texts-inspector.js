@@ -2,7 +2,8 @@
 const rpcNameOf = message => message.replace('Response', ' response');
 
 function outcomeOf({ message, entries = [], success, granted }) {
-  if (message === 'AppendEntries') return entries.length ? `AppendEntries, entry ${entries.map(([index]) => index).join(' and ')}` : 'AppendEntries, empty';
+  const carried = ['empty', `entry ${entries[0]?.[0]}`][entries.length] ?? `entries ${entries[0][0]} to ${entries.at(-1)[0]}`;
+  if (message === 'AppendEntries') return `AppendEntries, ${carried}`;
   if (message === 'AppendEntriesResponse') return success ? 'AppendEntries accepted' : 'AppendEntries rejected';
   if (message.endsWith('Response')) return `${message === 'PreVoteResponse' ? 'PreVote' : 'Vote'} ${granted ? 'granted' : 'denied'}`;
   return message;
@@ -37,7 +38,7 @@ export const inspectorTexts = {
   nodeNote({ running, role, progress }) {
     if (!running) return 'This is the persistent state, which survives a crash. commitIndex is volatile and is lost.';
     return role === 'leader' && progress
-      ? 'For each follower, nextIndex is the next entry to send, and matchIndex is the highest entry known to be replicated there.'
-      : 'The first three fields are stored on disk. commitIndex is the highest entry that this node knows to be committed.';
+      ? 'For each follower, nextIndex is the next index to send, and matchIndex is the highest index known to be replicated there.'
+      : 'The first three fields are stored on disk. commitIndex is the index of the highest entry that this node knows to be committed.';
   },
 };

@@ -16,7 +16,7 @@ export const questionTexts = {
     },
     correct: 'split-votes', source: inPaper('§5.2'),
     why: 'Usually one node times out first and wins before the others become candidates. Randomness only helps Raft make progress: '
-      + 'safety comes from the rule that a node votes at most once per term.',
+      + 'two leaders in one term are ruled out because each node votes once and a majority is needed.',
     run: 'Five followers start together, each with a different election timeout. One of them becomes the leader.',
   },
   'heartbeats': {
@@ -54,8 +54,8 @@ export const questionTexts = {
       'crash': 'At least one leader crashed',
     },
     correct: 'elections', source: inPaper('§5.1'),
-    why: 'A new term begins when a node becomes a candidate. The election may fail, so a term can have no leader at all, and a slow '
-      + 'node or network can trigger an election as well as a crash can.',
+    why: 'A new term begins when a node becomes a candidate. The election may fail, so a term can have no leader at all, and an election needs no crash: '
+      + 'a slow node or network can trigger one.',
     run: 'After a network fault, the term rises at least twice. No node crashes, and only one new leader is elected.',
   },
   'persistent-vote': {
@@ -201,7 +201,7 @@ export const questionTexts = {
       'entry-only': 'The commands at index 2 match, but earlier ones may not',
     },
     correct: 'prefix', source: inPaper('§5.3'),
-    why: 'By the _Log Matching Property_, the logs agree up to that entry. A leader creates one entry per index, and a follower accepts '
+    why: 'By the _Log Matching Property_, the logs agree up to that entry. A leader creates at most one entry per index in its term, and a follower accepts '
       + 'entries only if the preceding entry matches the leader’s.',
     run: 'The leader reaches only one follower, and later none. Their logs match through index 2, which is not committed.',
   },
@@ -240,8 +240,8 @@ export const questionTexts = {
       'everywhere': 'An entry is committed only when every node has stored it',
     },
     correct: 'up-to-date', source: inPaper('§5.4.1 and §5.4.3'),
-    why: 'The majority that stored the entry and the majority that votes have a node in common. That node compares the terms of '
-      + 'the last entries, and the lengths of the logs only if those terms are equal.',
+    why: 'The majority that stored the entry and the majority that votes have a node in common. That node votes only for '
+      + 'a log at least as up-to-date as its own (last term first, then length), and such a log contains the entry.',
     run: 'Two nodes miss a committed entry, and the leader crashes. The new leader is one of the nodes that have the entry.',
   },
   'up-to-date': {
@@ -255,7 +255,7 @@ export const questionTexts = {
     correct: 'later-term', source: inPaper('§5.4.1'),
     why: 'A voter first compares the terms of the last entries. Length decides only between logs that end in the same term, because '
       + 'a long log may be full of entries that were never committed.',
-    run: 'Three nodes remain, so a candidate needs every vote. A node with a shorter log wins, with the vote of the longest log.',
+    run: 'Three nodes remain, so a candidate needs every vote. A node with a shorter log wins, and even the node with the longest log votes for it.',
   },
   'figure-8': {
     question: 'A leader has replicated an entry from an earlier term to three of five nodes. When can it consider the entry committed?',
@@ -319,8 +319,8 @@ export const questionTexts = {
       'rolled-back': 'No; the next leader rolls it back',
     },
     correct: 'unknown', source: inPaper('§8'),
-    why: 'The outcome depends on whether the entry survives in a later leader’s log. So the client retries with the same serial number, which '
-      + 'lets the state machine recognize a command that it has already executed.',
+    why: 'The outcome depends on whether the entry survives in a later leader’s log. So the client gives each command a serial number '
+      + 'and reuses it on a retry, which lets the state machine recognize a command that it has already executed.',
     run: 'Two leaders in turn crash before they respond. The first write takes effect, and the second does not.',
   },
   'follower-read': {
@@ -371,12 +371,12 @@ export const questionTexts = {
       'recommit': 'Entries stored on only three nodes would be rolled back',
     },
     correct: 'disjoint', source: inPaper('§6 and Figure 10'),
-    why: 'The nodes cannot all switch at the same moment, and two of the old three need not overlap with three of the new five. In '
+    why: 'The nodes cannot all switch at the same moment, and two of the old three need not overlap with three of the new five, so one term could have two leaders. In '
       + '_joint consensus_, every decision needs a majority of both configurations.',
     run: 'Two nodes join. The leader commits the joint configuration and then the new one.',
   },
   'pre-vote': {
-    question: 'PreVote is an extension of Raft: a node first asks whether it could win an election. What does this prevent?',
+    question: 'PreVote is an extension of Raft: a node first asks whether it could win an election. Which problem of basic Raft does this solve?',
     options: {
       'disruption': 'A rejoining node forcing a healthy leader to step down',
       'two-leaders': 'Two leaders being elected in the same term',
@@ -385,7 +385,7 @@ export const questionTexts = {
     },
     correct: 'disruption', source: 'Ongaro’s dissertation, §9.6',
     why: 'Without PreVote, an isolated node increments its term at every timeout, and that term deposes the leader when the node '
-      + 'rejoins. Basic Raft is safe without it; PreVote improves availability.',
+      + 'rejoins. Basic Raft already keeps outdated nodes from winning; PreVote only improves availability.',
     run: 'An isolated follower times out repeatedly but keeps its term. When it rejoins, the leader is undisturbed.',
   },
 };

@@ -3,6 +3,7 @@
  * sentence explains. *Stars* mark a term where it is defined. Functions receive the facts at the end of their step (script.js).
  * `paper` cites the extended Raft paper, and `note` says what comes from elsewhere.
  */
+const REWIND_NOTE = 'This chapter starts from the end of chapter 6.';
 const MODEL_NOTE = 'These servers are a simplified model. The real Raft code starts in chapter 4.';
 
 export const chapterTexts = {
@@ -94,7 +95,7 @@ export const chapterTexts = {
       append: 'The client sends its write to the leader, which appends it to its own log at index 2.',
       replicate: 'Next comes *log replication*: the leader sends the entry in *AppendEntries* messages, and each follower stores it on disk and acknowledges it.',
       ask: { question: 'How many nodes must have stored the entry before the leader may respond with OK?', answers: ['One', 'Three', 'All five'], right: 1 },
-      commit: 'Once a majority has stored the leader’s new entry, it is *committed*, which means that it is permanent; its cell turns solid.',
+      commit: 'As soon as the leader learns that a majority has stored its new entry, the entry is *committed*, or permanent; its cell turns solid.',
       apply: 'The leader applies the entry to its *state machine*, the data that clients see (lunch = soup), and responds with OK.',
       followers: 'Every AppendEntries, even a heartbeat, carries the *commit index*, the highest index known to be committed, so the followers apply the entry too.',
       order: 'All nodes apply the same entries in the same order, so their state machines go through the same states.',
@@ -103,13 +104,13 @@ export const chapterTexts = {
   'leader-crash': {
     title: 'The leader crashes',
     topic: 'Does the cluster survive without it?',
-    paper: '§5.2 and §8',
+    paper: '§5.2, §5.3 and §8',
     sentences: {
       start: ({ old }) => `Every write goes through node ${old}, so let us check that we have not built another single point of failure.`,
       crash: ({ old }) => `Node ${old} crashes and its heartbeats stop, so the election timeouts run down; for now, no write can succeed.`,
       elected: ({ leader, term }) => `The first timeout starts a new election, in which node ${leader} collects a majority of the votes and becomes the leader of term ${term}.`,
       ask: { question: 'The soup was committed by the old leader. What happens to it?', answers: ['It is lost', 'It stays', 'Nodes vote on it'], right: 1 },
-      noOp: 'The soup stays: it is in the new leader’s log, and a leader only ever appends to its own log, starting with its no-op.',
+      noOp: 'The soup stays: it is in the new leader’s log, and a leader never deletes its own entries; it only appends, starting with its no-op.',
       write: 'The client sends pizza to the new leader, and the write commits because the running nodes still form a majority.',
       tolerance: 'Five nodes tolerate two failures; after a third, the cluster would stop committing writes until a majority is back.',
     },
@@ -118,7 +119,7 @@ export const chapterTexts = {
     title: 'The leader returns',
     topic: 'How does a node catch up?',
     paper: '§5.1, §5.3 and §8',
-    note: 'A Balsa server forwards such a request to the leader on the client’s behalf.',
+    note: 'In the paper, a follower redirects clients. A Balsa server forwards their requests to the leader instead.',
     sentences: {
       disk: ({ old }) => `A node keeps its term, its vote and its log on disk, so node ${old} still has term 1 and the soup, but it knows nothing of the pizza.`,
       ask: { question: 'The old leader restarts. Which role does it take?', answers: ['Leader', 'Candidate', 'Follower'], right: 2 },
@@ -151,7 +152,7 @@ export const chapterTexts = {
     title: 'Log repair',
     topic: 'How do conflicting logs become equal?',
     paper: '§5.3 and Figure 7',
-    note: 'Balsa normally skips many entries per rejection, as the end of §5.3 suggests. That is turned off here.',
+    note: 'Balsa normally skips many entries per rejection, an optimization that §5.3 describes. That is turned off here.',
     sentences: {
       diverged: ({ old }) => `In this new cluster, node ${old} was cut off while it led term 1, and it appended three entries that were never committed.`,
       check: 'Every AppendEntries names the index and term of the entry that precedes the new ones, and the follower must have that entry: the *consistency check*.',
@@ -173,7 +174,7 @@ export const chapterTexts = {
     note: 'Balsa already compares the logs in the PreVote round (chapter 14), so that is where you see the rejection.',
     sentences: {
       danger: 'Followers copy their leader’s log, so a leader that lacked a committed entry would erase it everywhere.',
-      write: ({ behind }) => `Let us try it in our first cluster: we cut off node ${behind}, and the other four nodes commit pizza without it.`,
+      write: ({ behind }) => `We rewind to the end of chapter 6 and cut off node ${behind}; the other four nodes commit pizza without it.`,
       crash: ({ behind }) => `Now the leader crashes and the network heals, and node ${behind}, which has already timed out, is the first to seek support.`,
       ask: { question: ({ behind }) => `Node ${behind} has a head start. Can it win the election?`, answers: ['It can', 'It cannot'], right: 1 },
       rejected: ({ behind }) => `Node ${behind} is rejected, because no node votes for a candidate whose log is behind its own: the *election restriction*.`,
@@ -186,7 +187,8 @@ export const chapterTexts = {
     title: 'Figure 8',
     topic: 'Is a majority always enough to commit?',
     paper: '§5.4.2 and Figure 8',
-    note: 'The soup entry is padded to fill a message, so that it travels without the no-op that follows it.',
+    note: 'The soup entry is padded to fill a message, so that it travels without the no-op that follows it. '
+      + 'Terms are one lower than in the figure, and term 3 goes to the other node with the soup.',
     sentences: {
       start: 'The subtlest rule of Raft is explained by Figure 8 of the paper, which we now replay in a new cluster; watch index 2.',
       soup: ({ first, ally }) => `Node ${first}, the leader of term 1, appends soup at index 2, but a partition lets the entry reach only node ${ally}.`,
@@ -207,10 +209,10 @@ export const chapterTexts = {
     title: 'Reads',
     topic: 'Which node may answer a read?',
     paper: '§8',
-    note: 'Ongaro’s dissertation has the details in §6.4. Balsa offers both kinds of read; linearizable is the default.',
+    note: 'Ongaro’s dissertation has the details in §6.4. Balsa’s reads are linearizable by default; local reads are optional.',
     sentences: {
       start: 'A read changes nothing, so it is tempting to let any node answer it from its own state machine.',
-      write: ({ behind }) => `In our first cluster, we cut off node ${behind}, and client B changes lunch to pizza and receives an OK.`,
+      write: ({ behind }) => `We rewind to chapter 6 and cut off node ${behind}; client B changes lunch to pizza and receives an OK.`,
       ask: {
         question: ({ behind }) => `Client A now reads from the state machine of node ${behind}. What does it get?`,
         answers: ['Soup', 'Pizza', 'An error'],
@@ -219,9 +221,9 @@ export const chapterTexts = {
       stale: ({ behind }) => `Node ${behind} returns soup, although a newer write has already completed: this is a *stale read*.`,
       linearizable: 'A *linearizable* read reflects every write that completed before the read began, as if there were only one server.',
       leader: 'Asking the leader is not quite enough, because it may have been replaced without knowing it, as in chapter 9.',
-      confirm: 'So the leader, which must have committed an entry in its term, notes its commit index and sends a round of heartbeats.',
+      confirm: 'So the leader waits until an entry of its term is committed, notes its commit index, and sends a round of heartbeats.',
       fresh: 'A majority responds, which confirms its leadership, so it returns the value as of that commit index: pizza.',
-      isolated: 'A leader that is cut off gets no such confirmation, so it rejects the read rather than risk returning a stale value.',
+      isolated: 'A leader that is cut off gets no such confirmation, so it never returns a value; in Balsa it soon steps down and rejects the read.',
     },
   },
   'pre-vote': {
@@ -229,23 +231,24 @@ export const chapterTexts = {
     topic: 'Can a returning node disrupt the cluster?',
     note: 'PreVote is not in the Raft paper. It is an extension from Ongaro’s dissertation, §9.6.',
     sentences: {
-      start: 'Our first cluster is healthy again, and we can now explain the extra step that you saw before each election.',
+      start: 'We rewind to chapter 6 once more to explain the extra step that you saw before each election.',
       cut: ({ away }) => `We cut off node ${away}, so it hears no heartbeats and its election timeout expires.`,
       basic: 'In basic Raft it would start a new term at every timeout, and on its return that higher term would force a healthy leader to step down.',
       preVote: 'With *PreVote*, a node first becomes a *pre-candidate*, which asks whether a majority would vote for it before it increments its term.',
       term: ({ away }) => `Node ${away} asks again and again, but it gets no response, so it stays in term 1.`,
       ask: { question: 'We reconnect the node. What happens to the leader?', answers: ['It steps down', 'It stays leader'], right: 1 },
-      heal: ({ away }) => `Nodes that still hear from a leader grant no pre-vote, so node ${away} simply becomes a follower again, without an election.`,
+      heal: ({ away }) => `Nodes that still hear from a leader grant no pre-vote, and the next heartbeat makes node ${away} a follower again, without an election.`,
     },
   },
   snapshots: {
     title: 'Snapshots',
     topic: 'Must the log grow forever?',
     paper: '§7',
+    note: REWIND_NOTE,
     sentences: {
       start: 'Every write adds an entry, so the log would eventually fill the disk and take ever longer to replay after a restart.',
       grow: ({ behind }) => `Node ${behind} crashes, and while it is down, the client changes lunch three times.`,
-      compact: 'Each running node now saves its state machine in a *snapshot* and discards the committed entries that the snapshot covers.',
+      compact: 'Each running node, on its own, saves its state machine in a *snapshot* and discards the committed entries that it covers.',
       ask: {
         question: ({ behind }) => `Node ${behind} restarts and needs entries 3 to 5. What does the leader send?`,
         answers: ['The entries', 'Its snapshot', 'Nothing'],
@@ -259,17 +262,17 @@ export const chapterTexts = {
     title: 'Membership changes',
     topic: 'How do we add nodes safely?',
     paper: '§6',
-    note: 'The “catch-up” entry, which records the new nodes in the log, is Balsa’s own.',
+    note: `${REWIND_NOTE} The “catch-up” entry, which records the new nodes in the log, is Balsa’s own.`,
     sentences: {
       start: 'The set of nodes that vote is the cluster’s *configuration*, and Raft changes it by replicating special log entries.',
       join: 'We want to grow from five nodes to seven, so we start nodes 6 and 7 with empty logs.',
-      catchUp: 'They join as non-voting members, or *learners*, so that they can copy the log without holding up any commit.',
+      catchUp: 'They join as non-voting members, which Balsa calls *learners*, so that they can copy the log without holding up any commit.',
       ask: {
         question: 'The nodes cannot all switch to the new configuration at the same instant. Is a direct switch safe?',
         answers: ['It is safe', 'It is unsafe'],
         right: 1,
       },
-      danger: 'Three nodes could form a majority of the old five while the other four form a majority of the new seven, and each could elect a leader.',
+      danger: 'Three nodes are a majority of the old five, and the other four are a majority of the new seven, so one term could have two leaders.',
       joint: 'So the leader first appends an entry for *joint consensus*, in which every decision needs three of the old five and four of the new seven.',
       done: 'Once that entry is committed, the leader appends the new configuration, and from then on any four of the seven nodes are a majority.',
     },
@@ -278,9 +281,11 @@ export const chapterTexts = {
     title: 'Summary',
     topic: 'What should you remember?',
     paper: 'Figure 2 and Figure 3',
+    note: REWIND_NOTE,
     sentences: {
       election: 'A majority elects at most one leader per term, and only a node whose log is at least as up-to-date as its voters’ logs can win.',
-      replication: 'The leader appends each write to its log and commits it once a majority has stored it, counting only entries of its current term.',
+      replication: 'The leader commits an entry of its current term once a majority has stored it, and all earlier entries are committed with it.',
+      check: 'A follower accepts entries only if its log matches the leader’s just before them, and it replaces any entries that conflict.',
       safety: 'As a result, no two nodes ever apply different entries at the same index, which the paper calls *State Machine Safety*.',
       next: 'Now it is your turn: take the quiz, experiment in free play, or remove one of these rules and break Raft.',
     },

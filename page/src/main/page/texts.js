@@ -99,7 +99,7 @@ export const texts = {
     learns: ids => `*${nodeList(ids)}* will catch up on the log before voting.`,
     joint: (before, after) => `*Joint consensus:* decisions need a majority of the old ${before} and of the new ${after}.`,
     vote: count => `The new configuration has ${count} ${count === 1 ? 'voter' : 'voters'}.`,
-    handsOver: (from, to) => `*Node ${from}* transfers leadership: node ${to} is to start an election now.`,
+    handsOver: (from, to) => `*Node ${from}* transfers leadership: it tells node ${to} to start an election now.`,
     snapshot: (id, index) => `*Node ${id}* replaces its log up to index ${index} with a snapshot.`,
     snapshotSent: from => `*Node ${from}* has discarded the missing entries, so it sends InstallSnapshot.`,
     restored: (id, index) => `*Node ${id}* loads a snapshot of the state at index ${index}.`,
@@ -135,8 +135,8 @@ export const texts = {
   sent: {
     title: 'A shared run',
     same: 'This is *the same run*: the same seed and actions produced exactly the same events here.',
-    otherBuild: 'The link was made with a different build of Balsa, and the events differ here. *This is another run.*',
-    different: 'The events differ from those that the link records. *This is another run*: the link was modified.',
+    otherBuild: 'The link was made with a different build of Balsa, and the events differ here. *This is a different run.*',
+    different: 'The events differ from those that the link records. *This is a different run*: the link was modified.',
     text: 'Play it from the beginning, or go to any moment and do something else.',
   },
 };

@@ -134,7 +134,7 @@ final class PageTest {
 
     chromium.open(address + link.replace("soup", "soap"));
     assertThat(chromium.value("document.querySelector('.proof').textContent"))
-        .contains("This is another run");
+        .contains("This is a different run");
   }
 
   @Test

@@ -57,7 +57,7 @@ public enum Requirement {
   /** LC-30. */
   LC_30("the old leader rejoins as a follower and catches up"),
   /** LC-31. */
-  LC_31("the old leader does not write again"),
+  LC_31("the old leader's client does not repeat its write"),
   /** LC-32. */
   LC_32("the cluster survives repeated crashes and restarts"),
   /** LC-33. */

@@ -48,7 +48,7 @@ final class Guide {
           "One node is not a majority",
           "Node 3 cannot become the leader, because that takes votes from a majority: two of the"
               + " three nodes. Any two majorities overlap, and a node votes only once per term"
-              + " (election round), so a term never has two leaders. As a pre-candidate, node 3"
+              + " (period in office), so a term never has two leaders. As a pre-candidate, node 3"
               + " keeps asking whether it could win before it starts a term. This check, PreVote,"
               + " is an extension of Raft.",
           "Press Space to start nodes 1 and 2.",
@@ -105,7 +105,7 @@ final class Guide {
   static final Step FREE =
       new Step(
           "Experiment",
-          "Predict the outcome, then try it. Can one node lead if you stop the other two? What"
+          "Predict the outcome, then try it. Can one node commit if you stop the other two? What"
               + " does a paused leader do when it resumes? Does an isolated follower disturb the"
               + " leader when it reconnects?",
           "Select a node with 1-3 and use the keys below. Press o to open the page.",
