@@ -20,8 +20,14 @@ export function requestLine({ what, one, text, client = 'A', micros }, number) {
   };
 }
 
-/** Returns a node's state machine as the core has rebuilt it: after a restart it is empty until the commit index is known. */
-export const appliedValuesOf = member => valuesOf({ ...member, commit: member.commitIndex ?? member.commit });
+/**
+ * Returns the contents of a node's state machine. A simulated Raft node keeps it in memory, so it is lost in a crash and stays
+ * empty after a restart until the node learns the commit index.
+ */
+export function appliedValuesOf(member) {
+  if (member.isReal || member.role === 'server') return valuesOf(member);
+  return member.running ? valuesOf({ ...member, commit: member.commitIndex }) : new Map();
+}
 
 const valueAt = member => [...appliedValuesOf(member).values()].at(-1);
 

@@ -26,7 +26,7 @@ function simulatedSectionsOf(member) {
     { heading: panelTexts.persistent, lines: [{ text: panelTexts.vote(term, vote) }] },
     {
       heading: panelTexts.stateMachine,
-      lines: member.running ? [...appliedValuesOf(member)].map(pair => ({ text: pair.join(' = ') })) : [],
+      lines: [...appliedValuesOf(member)].map(pair => ({ text: pair.join(' = ') })),
       note: member.running ? panelTexts.noValues : panelTexts.lostValues,
     },
   ];

@@ -28,7 +28,7 @@ export function unknownCluster(members) {
 }
 
 const unknownMember = id => ({
-  id, running: false, paused: false, role: 'follower', term: 0, vote: 0, leader: 0, commit: 0, durable: 0, last: 0,
+  id, running: false, paused: false, role: 'follower', term: 0, vote: 0, leader: 0, commit: 0, commitIndex: 0, durable: 0, last: 0,
   deadline: 0, first: 1, snapshot: 0, log: [], writes: [], votes: [], values: new Map(), explained: [], facts: {},
   slowest: { micros: 0, took: 0 },
 });

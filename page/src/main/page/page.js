@@ -180,6 +180,7 @@ function drawFrame() {
   const { classList } = document.documentElement;
   classList.toggle('free', teller === story && story.phase === 'free');
   classList.toggle('challenge', teller === challenges);
+  classList.toggle('quiz', teller === story && story.phase === 'quiz');
   classList.toggle('reading', isReading());
   classList.toggle('scripted', isReading() && story.isOnScript);
   classList.toggle('model', Boolean(playback.run.core?.isModel));

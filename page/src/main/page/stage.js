@@ -2,7 +2,7 @@
 import { appliedValuesOf, isCompleted } from './clients.js';
 import { byId, colourOf, prefersCalm, shortened, shortName, svg } from './dom.js';
 import { glyphOf, wordGlyphOf } from './glyphs.js';
-import { absenceOf, isCut, membersOf, placeOf, valuesOf, votersOf } from './model.js';
+import { absenceOf, isCut, membersOf, placeOf, votersOf } from './model.js';
 import { liveTexts } from './texts-live.js';
 import { texts } from './texts.js';
 
@@ -128,7 +128,7 @@ export class Stage {
     body.number.setAttribute('y', term ? 5 : 9);
     body.term.textContent = term ? texts.term(term) : '';
     body.role.textContent = roles[look !== 'follower' ? look : place !== 'votes' ? place : look];
-    const [key, value] = [...this.#valuesOf(member)].at(-1) ?? [];
+    const [key, value] = [...appliedValuesOf(member)].at(-1) ?? [];
     body.value.textContent = key ? `${shortened(key)} = ${shortened(String(value))}` : '';
     const waits = this.waiting.includes(member.id);
     body.track.classList.toggle('none', !waits);
@@ -137,12 +137,6 @@ export class Stage {
     body.votes.replaceChildren(...Array.from({ length: ballots }, (_, place) => svg('circle', {
       r: 4 * this.zoom, cx: (place - (ballots - 1) / 2) * 12 * this.zoom, class: place < member.votes.length ? 'vote yes' : 'vote',
     })));
-  }
-
-  /** A simulated node keeps its state machine in memory, so it loses it in a crash. */
-  #valuesOf(member) {
-    if (member.isReal || member.role === 'server') return valuesOf(member);
-    return member.running ? appliedValuesOf(member) : [];
   }
 
   /** Draws each client with its last requests and their outcomes. @param idle the clients to draw even without a request */

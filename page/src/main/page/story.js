@@ -158,7 +158,7 @@ const partition = chapterOf('partition', {
     elected: { play: [[nothing, aLeaderIsElected], [nothing, millisPass(40)]] },
     majority: { play: [[writeTo('leader', 'curry', 'B'), state => isCompleted(state.requests.at(-1), state.micros)]], holds: clientSees('ok', 'B') },
     twoLeaders: {
-      play: [[nothing, onLine(line => line.kind === 'resumed')], [nothing, millisPass(10)]],
+      play: [[nothing, onLine(line => line.kind === 'resumed')], [nothing, millisPass(38)]],
       holds: state => `${withRole(state, 'leader').map(member => member.term).sort()}` === '2,3',
     },
     heal: {

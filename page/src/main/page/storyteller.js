@@ -62,6 +62,7 @@ export class Storyteller {
 
   /** Shows what an address names: a chapter, the quiz or free play. Returns false for any other address. */
   open(address) {
+    scrollTo(0, 0);
     if (address === PART_ADDRESSES.quiz || address === PART_ADDRESSES.free) {
       this.#openCluster();
       if (address === PART_ADDRESSES.quiz) this.ask();
@@ -79,7 +80,6 @@ export class Storyteller {
   #visit(address) {
     this.#record(address);
     this.open(address);
-    scrollTo(0, 0);
   }
 
   #record(address) {

@@ -61,7 +61,8 @@ final class StoryTest {
     // Backward, so that no step inherits anything from the one before it.
     load("#one-server");
     for (String address : new ArrayList<>(views.keySet()).reversed()) {
-      if (address.contains("/")) {
+      // Loading the page is slow, so that is done once per chapter and on one device.
+      if (isPhone || address.contains("/")) {
         chromium.value("reader.follow('%s')".formatted(address));
       } else {
         load(address);
@@ -84,7 +85,9 @@ final class StoryTest {
       if (SAVES_SCREENSHOTS) {
         saveScreenshot("%s-%03d-%s".formatted(device, views.size(), address.substring(1)));
       }
-      String since = address.contains("/") ? begin : "balsa.playback.now";
+      // The moments within a step are drawn alike on both devices, so one check is enough.
+      boolean rewinds = address.contains("/") && device.equals("desktop");
+      String since = rewinds ? begin : "balsa.playback.now";
       String found = chromium.value("reader.violations(%s)".formatted(since));
       if (!found.isEmpty()) {
         violations.add(address + ": " + found);

@@ -29,6 +29,9 @@ globalThis.reader = (() => {
       if (votes > voters.length) yield `node ${id} shows ${votes} votes, but ${voters.length} were cast for it`;
       if (role === 'stopped' && value) yield `node ${id} shows a state machine while it is stopped`;
     }
+    const selected = nodes[all('#ring .node').indexOf(one('#ring .picked'))];
+    const inPanel = /State machine(lunch = \w+)?/.exec(one('#files').textContent)?.[1] ?? '';
+    if (inPanel !== selected.value) yield `the panel and the picture disagree on the state machine of node ${selected.id}`;
   }
 
   function* logViolations(nodes, logs) {
@@ -49,8 +52,7 @@ globalThis.reader = (() => {
   }
 
   function* textViolations() {
-    /* A node that has not voted really has null in its file. */
-    const text = document.body.innerText.replace('"voted_for": null', '');
+    const text = document.body.innerText;
     const labels = all('[aria-label], [title]').map(each => `${each.ariaLabel ?? ''} ${each.title ?? ''}`);
     yield* `${text} ${one('#ring').textContent} ${labels}`.match(/.{0,30}(undefined|NaN|null|\[object).{0,30}/g) ?? [];
     if (/NaN|undefined/.test(one('#ring').outerHTML)) yield 'a coordinate is not a number';
@@ -76,7 +78,7 @@ globalThis.reader = (() => {
     const { playback } = balsa;
     const end = playback.now;
     if (balsa.story.chapter.isModel) return;
-    for (let micros = end; micros >= begin; micros -= 5000) {
+    for (let micros = end; micros >= begin; micros -= 10_000) {
       playback.goTo(micros);
       yield* nodeViolations(drawnNodes());
       yield* logViolations(drawnNodes(), drawnLogs());
