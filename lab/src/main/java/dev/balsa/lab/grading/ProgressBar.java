@@ -1,6 +1,6 @@
 package dev.balsa.lab.grading;
 
-import java.io.Console;
+import dev.balsa.lab.screen.Terminal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -33,8 +33,7 @@ public final class ProgressBar {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
     } catch (IOException notLinux) {
-      Console console = System.console();
-      return console != null && console.isTerminal();
+      return Terminal.present();
     }
   }
 

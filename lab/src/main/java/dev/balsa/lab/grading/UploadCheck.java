@@ -114,7 +114,7 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
         throw new RejectedException("archives are nested more than " + NESTING_MAX + " deep");
       }
       ZipEntry newest =
-          archives.stream().max(Comparator.comparing(ZipEntry::getTime)).orElseThrow();
+          archives.stream().max(Comparator.comparingLong(ZipEntry::getTime)).orElseThrow();
       Graded inner = archive(upload, zip.getInputStream(newest), depth + 1);
       Result result =
           archives.size() == 1

@@ -223,14 +223,20 @@ final class Exercise {
 
   private Outcome secondWrite() {
     String write = assignment.variable() + " = " + assignment.second();
-    return scenes.second() == null
-        ? failure(
-            "The other nodes did not have "
+    Ended ends = scenes.ends();
+    if (ends == null || scenes.second() == null) {
+      return failure(
+          "The other nodes did not have "
+              + write
+              + " while the old leader was down. Stop the current leader, and restart it only"
+              + " when the others have a new leader and that value.");
+    }
+    return Outcome.pass(
+        secondValue.values().stream().allMatch(each -> isAfter(each, ends))
+            ? "The other nodes committed " + write + " while node " + ends.node() + " was down."
+            : "This step was repeated: the other nodes already had "
                 + write
-                + " while the old leader was down. Stop the current leader, and restart it only"
-                + " when the others have a new leader and that value.")
-        : Outcome.pass(
-            "The other nodes had committed " + write + " before the old leader returned.");
+                + " and committed the new leader's no-op entry instead.");
   }
 
   private Outcome rejoin() {

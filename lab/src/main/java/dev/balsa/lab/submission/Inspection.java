@@ -6,6 +6,7 @@ import dev.balsa.lab.replay.Replay;
 import dev.balsa.lab.replay.Terms;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.lab.transcript.CoreBuild;
+import dev.balsa.lab.transcript.Line;
 import dev.balsa.lab.transcript.MisfitException;
 import dev.balsa.lab.transcript.TranscriptReader;
 import java.io.IOException;
@@ -135,7 +136,8 @@ public record Inspection(
     try {
       return json == null ? null : Quiz.score(json);
     } catch (IllegalArgumentException invalid) {
-      notes.add(ArchiveFiles.QUIZ + " was ignored: " + invalid.getMessage());
+      notes.add(
+          ArchiveFiles.QUIZ + " was ignored: it is not a result saved by this version's page");
       return null;
     }
   }
@@ -189,27 +191,37 @@ public record Inspection(
   }
 
   /** Derives the nodes' ports from the names of their files. */
-  private static Layout layout(Material material) throws MisfitException {
+  private static Layout layout(Material material) throws IOException, MisfitException {
     int basePort = Integer.MAX_VALUE;
-    int size = 0;
+    int size = size(material);
     for (String file : material.files()) {
       if (file.endsWith(".storage")) {
         String port = file.substring(file.indexOf('_') + 1, file.indexOf(".storage"));
         basePort = Math.min(basePort, Integer.parseInt(port));
       }
-      size += file.endsWith("_TRANSCRIPT.ndjson") ? 1 : 0;
     }
-    if (size < NODES_MIN || basePort == Integer.MAX_VALUE) {
-      throw new MisfitException(
-          "node" + (size + 1) + "_TRANSCRIPT.ndjson",
-          0,
-          "this file is missing; the lab must be run with at least three nodes");
+    if (basePort == Integer.MAX_VALUE) {
+      throw new MisfitException("", 0, "the nodes' .storage files are missing");
     }
     try {
       return new Layout(Path.of(""), size, basePort);
     } catch (IllegalArgumentException impossible) {
       throw new MisfitException(
           "127.0.0.1_" + basePort + ".storage", 0, String.valueOf(impossible.getMessage()));
+    }
+  }
+
+  /** Returns the cluster's size at node 1's first start; a node that ran later is not counted. */
+  private static int size(Material material) throws IOException, MisfitException {
+    String file = ArchiveFiles.FIRST_TRANSCRIPT;
+    if (!material.files().contains(file)) {
+      throw new MisfitException(file, 0, "this file is missing; the lab has not been run");
+    }
+    try (TranscriptReader reader = new TranscriptReader(file, material.open(file))) {
+      // The replay reports a missing start, and a cluster that is too small.
+      return reader.next() instanceof Line.Start start
+          ? Math.clamp(start.configuration().voters().size(), NODES_MIN, Layout.SIZE_MAX)
+          : NODES_MIN;
     }
   }
 

@@ -44,7 +44,9 @@ public record Quiz(int right, int of) {
    */
   static Quiz score(String json) {
     Map<String, @Nullable Object> fields = PythonJson.parseObject(json);
-    if (!SCHEMA.equals(fields.get("schema")) || !(fields.get("items") instanceof List<?> items)) {
+    if (!(fields.get("schema") instanceof BigDecimal schema)
+        || schema.compareTo(SCHEMA) != 0
+        || !(fields.get("items") instanceof List<?> items)) {
       throw new IllegalArgumentException("expected \"schema\": " + SCHEMA + " and \"items\"");
     }
     int right = 0;

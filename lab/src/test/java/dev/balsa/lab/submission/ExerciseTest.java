@@ -98,7 +98,9 @@ class ExerciseTest {
     step2a();
     restartTooEarly();
     repeat2bAnd2c();
-    assertThat(inspect().fault()).isEmpty();
+    Inspection inspection = inspect();
+    assertThat(inspection.fault()).isEmpty();
+    assertThat(inspection.steps()).anyMatch(step -> step.outcome().text().contains("was repeated"));
   }
 
   @Test
@@ -214,5 +216,15 @@ class ExerciseTest {
     Files.write(transcript, lines);
     assertThat(Inspection.ofFolder(folder, false).fault())
         .startsWith("node2_TRANSCRIPT.ndjson, line 21: ");
+  }
+
+  @Test
+  void aFinishedRunSurvivesALaterStartOfAFourthNode() throws Exception {
+    step2a();
+    steps2bAnd2c();
+    inspect();
+    Files.copy(
+        folder.resolve("node3_TRANSCRIPT.ndjson"), folder.resolve("node4_TRANSCRIPT.ndjson"));
+    assertThat(Inspection.ofFolder(folder, false).fault()).isEmpty();
   }
 }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Working folders as an honest student leaves them, without processes. */
@@ -101,7 +102,7 @@ public final class HandIn {
     return "{\"id\": \"" + id + "\", \"answer\": \"" + answer + "\", \"right\": true}";
   }
 
-  static TreeMap<String, String> key() throws IOException {
+  static SortedMap<String, String> key() throws IOException {
     Properties properties = new Properties();
     try (InputStream in = Quiz.class.getResourceAsStream("quiz-key.properties")) {
       properties.load(in);
