@@ -54,6 +54,22 @@
   </dependencies>
 
   <profiles>
+    <!-- RealNodesTest needs the lab. The launcher runs no tests, and builds the page without the lab's modules. -->
+    <profile>
+      <id>real-nodes</id>
+      <activation>
+        <property>
+          <name>!launcher</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-lab</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Writes index.html and challenges.jar for ./balsa and for releases. The browser tests translate the page themselves. -->
     <profile>
       <id>launcher</id>

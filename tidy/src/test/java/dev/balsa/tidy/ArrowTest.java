@@ -39,7 +39,7 @@ final class ArrowTest {
           arrow("shedlock", LIBRARY + " testkit"),
           arrow("spring-integration", LIBRARY + " testkit"),
           arrow("playground", "core"),
-          arrow("page", "core playground"),
+          arrow("page", "core playground server lab"),
           arrow("etcd-api", ""),
           arrow("server", LIBRARY + " etcd-api"),
           arrow("lab", LIBRARY + " etcd-api server simulator"),
