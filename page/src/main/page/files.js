@@ -57,7 +57,8 @@ const statusSectionOf = member => ({
 function sectionsOf(member, head) {
   if (!head) return simulatedSectionsOf(member);
   return [
-    ...head.files ? fileSectionsOf(member) : [statusSectionOf(member)],
+    ...head.files ? fileSectionsOf(member) : [],
+    statusSectionOf(member),
     ...member.explained.length ? [{ heading: liveTexts.why, lines: statusLines(member.explained) }] : [],
   ];
 }

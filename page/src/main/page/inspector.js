@@ -74,9 +74,12 @@ export class Inspector {
       this.close();
       return;
     }
-    const heading = member ? inspectorTexts.node(member) : inspectorTexts.heading(this.flight);
-    const note = member ? inspectorTexts.nodeNote(member) : inspectorTexts.notes[this.flight.message] ?? '';
-    const fields = Object.entries(member ? nodeFields(member) : messageFields(this.flight)).filter(([, value]) => value !== undefined);
+    const { nameOf = String, head } = run;
+    const named = this.flight && { ...this.flight, from: nameOf(this.flight.from), to: nameOf(this.flight.to) };
+    const heading = member ? inspectorTexts.node(member) : inspectorTexts.heading(named);
+    const isForOperator = head && !head.files;
+    const note = member ? inspectorTexts.nodeNote(member) : isForOperator ? '' : inspectorTexts.notes[named.message] ?? '';
+    const fields = Object.entries(member ? nodeFields(member) : messageFields(named)).filter(([, value]) => value !== undefined);
     const position = mayAct && flight?.flight ? positionOf(state, flight) : 0;
     const shown = JSON.stringify([heading, note, fields, position]);
     if (shown === this.drawn) return;

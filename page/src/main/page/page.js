@@ -60,7 +60,9 @@ function choose(id) {
 }
 
 function inspectNode(id) {
-  if (!playback.run.core?.isModel) inspector.showNode(id);
+  /* A real node's state is in the node panel, which the inspector would cover. */
+  if (teller === watch) inspector.close();
+  else if (!playback.run.core?.isModel) inspector.showNode(id);
   choose(id);
 }
 

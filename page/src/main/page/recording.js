@@ -11,7 +11,8 @@ const ID_MAX = 65_535;
 const PAUSE_MICROS = 1_000_000;
 
 const NUMBERS = ['node', 'nanos', 'from', 'to', 'term', 'vote', 'leader', 'commit', 'durable', 'last', 'index', 'sequence',
-  'match', 'arrives', 'count', 'since', 'heardMillis', 'behind', 'syncMicros', 'roomBytes', 'shiftNanos', 'start', 'keep', 'tailBytes'];
+  'match', 'arrives', 'count', 'since', 'heardMillis', 'behind', 'syncMicros', 'roomBytes', 'shiftNanos', 'start', 'keep', 'tailBytes',
+  'omitted', 'prev', 'prevTerm', 'lastIndex', 'lastTerm'];
 const TRUTHS = ['running', 'granted', 'success', 'inferred', 'isDiskFull'];
 const TEXTS = ['message', 'why', 'what', 'reason', 'name', 'text'];
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];

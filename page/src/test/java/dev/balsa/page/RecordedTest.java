@@ -157,7 +157,7 @@ final class RecordedTest {
             {"kind":"file","node":1,"nanos":0,"name":"c","keep":0,"text":"end","tailBytes":3}
             """);
     assertThat(text("files"))
-        .isEqualTo("$ cat a(content not observed)$ cat b(no such file)$ tail -c 3 cend");
+        .startsWith("$ cat a(content not observed)$ cat b(no such file)$ tail -c 3 cendStatus");
   }
 
   @Test

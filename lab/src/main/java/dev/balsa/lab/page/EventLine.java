@@ -4,6 +4,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.server.json.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,8 +50,13 @@ record EventLine(
    */
   List<String> json(Map<String, Long> more, NodeNumbers numbers) {
     List<JsonValue> entries = fields.getOrDefault(ENTRIES, new JsonValue.Null()).elements();
-    if (kind.equals("send")) {
-      entries = entries.subList(0, Math.min(ENTRIES_SENT_MAX, entries.size()));
+    if (kind.equals("send") && entries.size() > ENTRIES_SENT_MAX) {
+      Map<String, JsonValue> shortened = new LinkedHashMap<>(fields);
+      long omitted = fields.getOrDefault("omitted", new JsonValue.Null()).number();
+      shortened.put(
+          "omitted", new JsonValue.Num(Long.toString(omitted + entries.size() - ENTRIES_SENT_MAX)));
+      shortened.put(ENTRIES, new JsonValue.Array(entries.subList(0, ENTRIES_SENT_MAX)));
+      return new EventLine(nanos, order, kind, node, pair, shortened).json(more, numbers);
     }
     List<String> lines = new ArrayList<>();
     int from = 0;

@@ -56,7 +56,21 @@ public final class EventMerger {
           Map.entry("received", List.of("message", "from", "to", "term", "granted")),
           Map.entry(
               "send",
-              List.of("message", "from", "to", "term", "granted", "success", "match", "entries")));
+              List.of(
+                  "message",
+                  "from",
+                  "to",
+                  "term",
+                  "granted",
+                  "success",
+                  "match",
+                  "entries",
+                  "omitted",
+                  "prev",
+                  "prevTerm",
+                  "commit",
+                  "lastIndex",
+                  "lastTerm")));
 
   private static final Set<String> RARE =
       Set.of("started", "state", "role", "leader", "restore-snapshot");

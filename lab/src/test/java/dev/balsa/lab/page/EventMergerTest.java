@@ -205,4 +205,12 @@ class EventMergerTest {
     take(random, -1, "\"kind\":\"leader\",\"leader\":" + random);
     assertThat(merger.release(LATER).getLast()).contains("\"node\":3,\"leader\":3");
   }
+
+  @Test
+  void aMessageKeepsItsFieldsAndCountsTheEntriesThatAreLeftOut() {
+    String entries = "[1,1,\"\"],".repeat(5) + "[1,1,\"\"]";
+    take(1, 0, message("send", ",\"prevTerm\":7,\"omitted\":10,\"entries\":[" + entries + "]"));
+    take(2, 0, message("received", ""));
+    assertThat(merger.release(LATER).getFirst()).contains("\"prevTerm\":7", "\"omitted\":12");
+  }
 }
