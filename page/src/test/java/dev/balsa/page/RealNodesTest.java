@@ -134,7 +134,7 @@ final class RealNodesTest {
                         })))) {
       cluster.startAll();
       open(server);
-      performSteps(node -> press("Crash node", node), node -> press("Start node", node));
+      performSteps(node -> press("Crash node", node), node -> press("Restart node", node));
     }
     assertThatTheRecordingShowsEveryStep();
   }
