@@ -145,10 +145,8 @@ public final class EvidencePage {
         out.append("<li><b>")
             .append(step.outcome().passed() ? "✓" : "✗")
             .append("</b> ")
-            .append(text(step.requirement().title()))
-            .append(": <span class=\"soft\">")
             .append(text(step.outcome().text()))
-            .append("</span></li>\n");
+            .append("</li>\n");
       }
     }
     out.append("</ul>\n")

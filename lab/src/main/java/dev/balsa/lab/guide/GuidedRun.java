@@ -1,6 +1,7 @@
 package dev.balsa.lab.guide;
 
 import dev.balsa.lab.check.NodeView;
+import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.process.ProcessCluster;
 import dev.balsa.lab.screen.Controls;
 import dev.balsa.lab.screen.Pictures;
@@ -95,6 +96,7 @@ public final class GuidedRun {
       }
       run.stop();
     }
+    report.unmet().stream().distinct().map(GuidedRun::failure).forEach(System.out::println);
     return report.failures() == 0;
   }
 
@@ -144,7 +146,8 @@ public final class GuidedRun {
     report.unmet().stream()
         .skip(earlierFailures)
         .distinct()
-        .forEach(unmet -> text.add("Check failed (see transcript.txt): " + unmet.title() + "."));
+        .map(GuidedRun::failure)
+        .forEach(text::add);
     String wrong = trouble;
     if (wrong != null) {
       text.add(wrong);
@@ -172,6 +175,10 @@ public final class GuidedRun {
         free ? controls.selected() : 0,
         controls.showFiles(),
         footer);
+  }
+
+  private static String failure(Requirement unmet) {
+    return "Check failed (see transcript.txt): " + unmet.title() + ".";
   }
 
   private void stop() {

@@ -2,7 +2,6 @@ package dev.balsa.lab.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.submission.HandIn;
 import dev.balsa.lab.submission.Inspection;
@@ -48,7 +47,7 @@ class EvidencePageTest {
 
   @Test
   void requirementsAreShownInWords() {
-    assertThat(page).contains(Requirement.LC_24.title()).doesNotContain("LC-");
+    assertThat(page).contains("became leader in term 1").doesNotContain("LC-");
   }
 
   @Test
