@@ -2,10 +2,12 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
-import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,18 +34,36 @@ class EtcdProcessTest {
         .put(
             "ETCD_LISTEN_CLIENT_URLS",
             "http://127.0.0.1:" + ports.get(1) + ",http://127.0.0.1:" + ports.get(2));
-    Process process = builder.start();
-    try (BufferedReader log = process.errorReader(StandardCharsets.UTF_8)) {
-      assertThat(log.lines().filter(line -> line.startsWith("{")).findFirst().orElseThrow())
+    Path log = folder.resolve("stderr");
+    Process process = builder.redirectError(log.toFile()).start();
+    try {
+      assertThat(awaitFirstLine(process, log))
           .endsWith("\"msg\":\"ready to serve client requests\"}");
       assertThat(Run.client("set", "--endpoints", "127.0.0.1:" + ports.get(2), "k", "v").code())
           .isZero();
       process.toHandle().destroy();
       assertThat(process.waitFor()).isEqualTo(143);
-      assertThat(log.lines()).anyMatch(line -> line.contains("this member stops"));
+      assertThat(log).content().contains("this member stops");
       assertThat(folder.resolve("default.etcd")).isNotEmptyDirectory();
     } finally {
       process.destroyForcibly();
     }
+  }
+
+  /** Returns the first JSON line of the log, or fails with the threads of the silent process. */
+  private static String awaitFirstLine(Process process, Path log) throws IOException {
+    try {
+      Await.until("the member logs a line", () -> Files.readString(log).contains("}\n"));
+    } catch (AssertionError silent) {
+      String jstack = Path.of(System.getProperty("java.home"), "bin", "jstack").toString();
+      Process dump = new ProcessBuilder(jstack, Long.toString(process.pid())).start();
+      String threads = new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      throw new AssertionError(Files.readString(log) + threads, silent);
+    }
+    return Files.readString(log)
+        .lines()
+        .filter(line -> line.startsWith("{"))
+        .findFirst()
+        .orElseThrow();
   }
 }
