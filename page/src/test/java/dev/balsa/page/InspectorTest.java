@@ -91,7 +91,7 @@ final class InspectorTest {
   private void click(String element) throws InterruptedException {
     String place =
         chromium.value(
-            "(({ x, y, width, height }) => `\"x\":${x + width / 2},\"y\":${y + height / 2}`)(%s.getBoundingClientRect())"
+            "(r => `\"x\":${r.x + r.width / 2},\"y\":${r.y + r.height / 2}`)(%s.getBoundingClientRect())"
                 .formatted(element));
     for (String type : new String[] {"mousePressed", "mouseReleased"}) {
       chromium.ask(

@@ -33,10 +33,7 @@ public final class LinkReplay implements BiFunction<String, String, List<String>
         String owner = author.isEmpty() ? "without a student number" : "for student " + author;
         return List.of(challenge.id(), "the link was made " + owner);
       }
-      String fault;
-      synchronized (RemovedRule.class) {
-        fault = challenge.fault(author, parts.group(4));
-      }
+      String fault = fault(challenge, author, parts.group(4));
       String version = LinkReplay.class.getPackage().getImplementationVersion();
       if (!fault.isEmpty() && !parts.group(3).equals(version)) {
         fault += "; the link was made with core " + parts.group(3) + ", and this is " + version;
@@ -45,5 +42,10 @@ public final class LinkReplay implements BiFunction<String, String, List<String>
     } catch (IllegalArgumentException malformed) {
       return List.of("", String.valueOf(malformed.getMessage()));
     }
+  }
+
+  /** {@link RemovedRule} is global, so only one replay can run at a time. */
+  private static synchronized String fault(Challenge challenge, String student, String moves) {
+    return challenge.fault(student, moves);
   }
 }
