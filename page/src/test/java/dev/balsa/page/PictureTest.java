@@ -38,7 +38,8 @@ final class PictureTest {
     chromium.ask(
         "Emulation.setDeviceMetricsOverride",
         "\"width\":1280,\"height\":800,\"deviceScaleFactor\":1.5,\"mobile\":false");
-    chromium.prefer("prefers-color-scheme: " + scheme);
+    // Otherwise the picture may be taken while the ring moves aside for the logs.
+    chromium.prefer("prefers-color-scheme: " + scheme, "prefers-reduced-motion: reduce");
     chromium.value(MOMENT);
     File file = new File("target", scheme.equals("dark") ? "page-dark.png" : "page.png");
     file.getParentFile().mkdirs();
