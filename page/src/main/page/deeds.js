@@ -2,7 +2,7 @@
 import { byId } from './dom.js';
 import { isCut, membersOf } from './model.js';
 import { between } from './scenario.js';
-import { liveTexts } from './texts-live.js';
+import { liveTexts } from './live/texts-live.js';
 import { texts } from './texts.js';
 
 export class Deeds {

@@ -1,31 +1,31 @@
 /* Puts the parts together: what the visitor does goes to the playback, what the playback shows goes to the parts. */
 import * as core from './core.js';
-import { Challenges, isChallengeLink } from './challenges.js';
+import { Challenges, isChallengeLink } from './challenges/challenges.js';
 import { Changes } from './changes.js';
 import { Deeds } from './deeds.js';
 import { byId, prefersCalm, rich } from './dom.js';
-import { Files } from './files.js';
-import { legendOf } from './glyphs.js';
-import { Inspector } from './inspector.js';
+import { Files } from './picture/files.js';
+import { legendOf } from './picture/glyphs.js';
+import { Inspector } from './picture/inspector.js';
 import { listenToKeys } from './keys.js';
 import { LinkError, linkOf, runOf } from './link.js';
-import { Logs } from './logs.js';
+import { Logs } from './picture/logs.js';
 import { inFlight, isCut, membersOf } from './model.js';
 import { Playback } from './playback.js';
 import { reachesCore, STEP_MICROS, stepOf } from './run.js';
-import { scriptOf } from './script.js';
-import { Sources } from './sources.js';
+import { scriptOf } from './story/script.js';
+import { Sources } from './live/sources.js';
 import { Speaker } from './speaker.js';
-import { Stage } from './stage.js';
-import { QUESTIONS } from './questions.js';
+import { Stage } from './picture/stage.js';
+import { QUESTIONS } from './quiz/questions.js';
 import { openScenario, playUnseen } from './scenario.js';
-import { CHAPTERS } from './story.js';
-import { Storyteller } from './storyteller.js';
-import { challengeTexts } from './texts-challenges.js';
-import { liveTexts } from './texts-live.js';
+import { CHAPTERS } from './story/story.js';
+import { Storyteller } from './story/storyteller.js';
+import { challengeTexts } from './challenges/texts-challenges.js';
+import { liveTexts } from './live/texts-live.js';
 import { texts } from './texts.js';
 import { listenToTheme } from './theme.js';
-import { Watch } from './watch.js';
+import { Watch } from './live/watch.js';
 
 const SLOWER = [200, 100, 50, 25, 10, 4, 1];
 /** Real messages take a millisecond, and what took hours need not be looked at for hours. */

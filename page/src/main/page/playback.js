@@ -1,7 +1,7 @@
 /* Plays a run: where the eye is, how slowly time goes by, and what was said and drawn of it. */
-import { Lanes } from './lanes.js';
+import { Lanes } from './picture/lanes.js';
 import { Narration } from './narration.js';
-import { Outages } from './outages.js';
+import { Outages } from './live/outages.js';
 import { Run, STEP_MICROS, stepOf } from './run.js';
 import { States } from './states.js';
 

@@ -25,21 +25,21 @@ import java.util.stream.Collectors;
  */
 public final class PageFile {
   private static final Pattern STYLE =
-      Pattern.compile("<link rel=\"stylesheet\" href=\"([\\w.-]+)\">\\n?");
+      Pattern.compile("<link rel=\"stylesheet\" href=\"([\\w./-]+)\">\\n?");
   private static final Pattern SCRIPT =
       Pattern.compile("<script type=\"module\" src=\"([\\w.-]+)\"></script>");
   private static final Pattern IMPORT =
-      Pattern.compile("(?m)^import (?:\\{[^}]*}|\\* as \\w+) from '\\./([\\w.-]+)';\\n");
+      Pattern.compile("(?m)^import (?:\\{[^}]*}|\\* as \\w+) from '(\\.[\\w./-]+)';\\n");
   private static final Pattern EXPORT = Pattern.compile("(?m)^export (?=const|class|function)");
   private static final Pattern COMMENT = Pattern.compile("(?ms)^ *+/\\*(?:(?!\\*/).)*+\\*/\\n");
   private static final Pattern INDENT = Pattern.compile("(?m)^ ++");
   private static final Pattern CORE_EXPORTS = Pattern.compile("export\\s*\\{([^}]*)}\\s*;?\\s*$");
   private static final Pattern RENAMED = Pattern.compile("([\\w$]+)\\s+as\\s+([\\w$]+)");
-  private static final String CORE = "core.js";
+  private static final Path CORE = Path.of("core.js");
 
   private final Path folder;
-  private final Set<String> seen = new HashSet<>();
-  private final Map<String, String> modules = new LinkedHashMap<>();
+  private final Set<Path> seen = new HashSet<>();
+  private final Map<Path, String> modules = new LinkedHashMap<>();
 
   private PageFile(Path folder, String core, String version) {
     this.folder = folder;
@@ -92,7 +92,7 @@ public final class PageFile {
     if (!script.find()) {
       throw new IOException("index.html names no module");
     }
-    add(script.group(1));
+    add(Path.of(script.group(1)));
     String code = "\n" + String.join("\n", modules.values());
     String policy =
         ("default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; connect-src"
@@ -110,14 +110,14 @@ public final class PageFile {
   }
 
   /** Adds a module after those it imports. */
-  private void add(String name) throws IOException {
+  private void add(Path name) throws IOException {
     if (!seen.add(name)) {
       return;
     }
     String text = Files.readString(folder.resolve(name));
     Matcher imports = IMPORT.matcher(text);
     while (imports.find()) {
-      add(imports.group(1));
+      add(name.resolveSibling(imports.group(1)).normalize());
     }
     String body = EXPORT.matcher(IMPORT.matcher(text).replaceAll("")).replaceAll("");
     modules.put(name, dense(body).strip() + "\n");

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,10 +80,7 @@ final class PageFileTest {
   void filesAreShortAndNoMarkupIsMadeFromText() throws IOException {
     Pattern markup =
         Pattern.compile("innerHTML|outerHTML|insertAdjacentHTML|document\\.write|eval\\(");
-    List<Path> files;
-    try (Stream<Path> all = Files.list(REAL)) {
-      files = all.toList();
-    }
+    List<Path> files = sources();
     assertThat(files).hasSizeGreaterThan(10);
     for (Path file : files) {
       assertThat(Files.readAllLines(file)).as("%s", file).hasSizeLessThanOrEqualTo(LINES_MAX);
@@ -96,8 +92,8 @@ final class PageFileTest {
   @Test
   void sentencesStandInTheFilesOfTexts() throws IOException {
     List<String> sentences = new ArrayList<>();
-    try (DirectoryStream<Path> scripts = Files.newDirectoryStream(REAL, "*.js")) {
-      for (Path script : scripts) {
+    for (Path script : sources()) {
+      if (script.toString().endsWith(".js")) {
         String code = BLOCK_COMMENT.matcher(Files.readString(script)).replaceAll("");
         if (!script.getFileName().toString().startsWith("texts")) {
           TEXT.matcher(code)
@@ -109,6 +105,12 @@ final class PageFileTest {
       }
     }
     assertThat(sentences).isEmpty();
+  }
+
+  private static List<Path> sources() throws IOException {
+    try (Stream<Path> all = Files.walk(REAL)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
   }
 
   private void write(String name, String text) throws IOException {

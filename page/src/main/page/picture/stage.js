@@ -1,10 +1,10 @@
 /* The picture: machines in a ring, what each is, and the messages between them. */
-import { appliedValuesOf, isCompleted } from './clients.js';
-import { byId, colourOf, prefersCalm, shortened, shortName, svg } from './dom.js';
+import { appliedValuesOf, isCompleted } from '../clients.js';
+import { byId, colourOf, prefersCalm, shortened, shortName, svg } from '../dom.js';
 import { glyphOf, wordGlyphOf } from './glyphs.js';
-import { absenceOf, isCut, membersOf, placeOf, votersOf } from './model.js';
-import { liveTexts } from './texts-live.js';
-import { texts } from './texts.js';
+import { absenceOf, isCut, membersOf, placeOf, votersOf } from '../model.js';
+import { liveTexts } from '../live/texts-live.js';
+import { texts } from '../texts.js';
 
 const DISC = 34;
 const RING = 43;

@@ -1,8 +1,8 @@
 /* Every machine's log, as a table: a column for each index, a row for each node. */
-import { byId, colourOf, html, shortened } from './dom.js';
-import { commandOf, entryAt, isInternal, membersOf } from './model.js';
-import { liveTexts } from './texts-live.js';
-import { texts } from './texts.js';
+import { byId, colourOf, html, shortened } from '../dom.js';
+import { commandOf, entryAt, isInternal, membersOf } from '../model.js';
+import { liveTexts } from '../live/texts-live.js';
+import { texts } from '../texts.js';
 
 const COLUMNS_MIN = 6;
 /** Older columns are left out, so that a long log costs no more to draw than a short one. */

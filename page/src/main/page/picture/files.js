@@ -2,10 +2,10 @@
  * The panel of the selected node. A lab node shows its real files, a simulated node (which has no files) its state,
  * and a member of an operator's cluster its status. Only a file's actual content is labeled with a shell command.
  */
-import { appliedValuesOf } from './clients.js';
-import { byId, colourOf, html } from './dom.js';
-import { commandOf } from './model.js';
-import { liveTexts } from './texts-live.js';
+import { appliedValuesOf } from '../clients.js';
+import { byId, colourOf, html } from '../dom.js';
+import { commandOf } from '../model.js';
+import { liveTexts } from '../live/texts-live.js';
 
 const ENTRIES_SHOWN_MAX = 8;
 const TERM_OF_LOG_LINE = /^\{"term": (\d+), "command"/;

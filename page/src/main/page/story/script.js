@@ -13,11 +13,11 @@
  * A move is `[actionsOf, isOver]` as in scenario.js. All of these functions also receive the facts: the names that were cast, and
  * the current `leader` and its `term`.
  */
-import { leaderOf } from './model.js';
+import { leaderOf } from '../model.js';
 import { plainServers } from './plain-servers.js';
-import { Run, STEP_MICROS } from './run.js';
-import { MEMBERS, playSteps, SEED } from './scenario.js';
-import { States } from './states.js';
+import { Run, STEP_MICROS } from '../run.js';
+import { MEMBERS, playSteps, SEED } from '../scenario.js';
+import { States } from '../states.js';
 
 const chaptersUpTo = chapter => chapter.after ? [...chaptersUpTo(chapter.after), chapter] : [chapter];
 

@@ -1,6 +1,6 @@
 /* The time line: a lane for each node that says when it led, in which term, and what broke. */
-import { byId, colourOf, shortName } from './dom.js';
-import { isInternal } from './model.js';
+import { byId, colourOf, shortName } from '../dom.js';
+import { isInternal } from '../model.js';
 
 const LEFT = 16;
 const RIGHT = 6;

@@ -1,7 +1,7 @@
 /* A student's solutions, and the links that carry them. `balsa lab grade` reads the same links. */
 import { MOVES_MAX } from './attempt.js';
-import { LinkError } from './link.js';
-import { recall, remember } from './memory.js';
+import { LinkError } from '../link.js';
+import { recall, remember } from '../memory.js';
 import { challengeTexts } from './texts-challenges.js';
 
 export const CHALLENGE_IDS = Object.keys(challengeTexts.challenges);

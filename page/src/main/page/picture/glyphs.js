@@ -1,6 +1,6 @@
 /* What a message looks like, in flight and in the legend. Shapes tell kinds apart; colour only says the term. */
-import { colourOf, html, svg } from './dom.js';
-import { texts } from './texts.js';
+import { colourOf, html, svg } from '../dom.js';
+import { texts } from '../texts.js';
 
 const ENTRIES_DRAWN_MAX = 4;
 const ENTRY = 14;

@@ -1,10 +1,10 @@
 /* The quiz questions. Each has a scenario in which the real core demonstrates the answer, as its `run` text describes. */
-import { configurationOf, entryAt, leaderOf, membersOf } from './model.js';
+import { configurationOf, entryAt, leaderOf, membersOf } from '../model.js';
 import { questionTexts } from './texts-questions.js';
 import {
   aLeaderIsElected, all, countOf, crashLeader, cutOff, everyNode, everyoneHas, followersOf, has, heal, isOnDisk, kill, leaderHas,
   lunchIs, lunchOf, millisPass, nothing, settled, start, startAll, writes,
-} from './scenario.js';
+} from '../scenario.js';
 
 /* The page is joined into one script, so these building blocks stay out of the top-level scope. */
 function buildProofs() {

@@ -1,9 +1,9 @@
 /* The controls of a challenge: moves on the chosen node, and on the messages in flight. */
-import { byId, html, svg } from './dom.js';
-import { glyphOf } from './glyphs.js';
-import { inFlight, isCut, membersOf, positionOf } from './model.js';
+import { byId, html, svg } from '../dom.js';
+import { glyphOf } from '../picture/glyphs.js';
+import { inFlight, isCut, membersOf, positionOf } from '../model.js';
 import { challengeTexts } from './texts-challenges.js';
-import { inspectorTexts } from './texts-inspector.js';
+import { inspectorTexts } from '../picture/texts-inspector.js';
 
 /** A move names a message by one digit. */
 const MOVE_POSITION_MAX = 9;

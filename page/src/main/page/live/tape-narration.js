@@ -1,6 +1,6 @@
 /* Describes the events of a real cluster, one sentence at a time. */
-import { isInternal } from './model.js';
-import { Narration } from './narration.js';
+import { isInternal } from '../model.js';
+import { Narration } from '../narration.js';
 
 /** A screen reader cannot announce everything; these come first. */
 const IMPORTANT_EVENTS = new Set(['leader', 'committed', 'killed', 'interrupted', 'silent']);

@@ -1,6 +1,6 @@
 /* Takes the story's place when the lines come from real members: their state, the reasons, and the times without a leader. */
-import { byId, html, rich } from './dom.js';
-import { absenceOf, leaderOf, membersOf, placeOf } from './model.js';
+import { byId, html, rich } from '../dom.js';
+import { absenceOf, leaderOf, membersOf, placeOf } from '../model.js';
 import { liveTexts } from './texts-live.js';
 import { behindOf, runs, verdictOf } from './verdict.js';
 

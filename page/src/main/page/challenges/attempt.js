@@ -1,6 +1,6 @@
 /* An attempt at a challenge: the moves so far, and their event lines as a source for the playback. */
-import { requestLine } from './clients.js';
-import { parseLines } from './run.js';
+import { requestLine } from '../clients.js';
+import { parseLines } from '../run.js';
 
 export const MOVES_MAX = 200;
 /** The time from one delivery to the next, as in `Lockstep`. */

@@ -1,9 +1,9 @@
 /* The panel beside the picture: the story, one sentence at a time, and the quiz and free play. Each has an address after the `#`. */
-import { byId, html, rich, rowOf } from './dom.js';
-import { Quiz } from './quiz.js';
+import { byId, html, rich, rowOf } from '../dom.js';
+import { Quiz } from '../quiz/quiz.js';
 import { scriptOf } from './script.js';
 import { CHAPTERS, FIRST_WITH_LOGS, GOALS } from './story.js';
-import { texts } from './texts.js';
+import { texts } from '../texts.js';
 
 const PAPER_URL = 'https://raft.github.io/raft.pdf';
 /** A chapter, and optionally the number of a step in it. */

@@ -1,6 +1,6 @@
 /* Break Raft: the student plays moves on a core that lacks one rule, until the failure that the rule prevents occurs. */
 import { Attempt, MOVES_MAX, partsOf } from './attempt.js';
-import { byId, html, rich, rowOf } from './dom.js';
+import { byId, html, rich, rowOf } from '../dom.js';
 import { MovePanel } from './move-panel.js';
 import { CHALLENGE_IDS, parseSolutionLink, solutionLinkOf, Solutions, STUDENT_NUMBER } from './solutions.js';
 import { challengeTexts } from './texts-challenges.js';

@@ -1,5 +1,5 @@
 /* Where the lines come from: simulated here, told by members as it happens, or recorded. One is shown at a time. */
-import { byId, html, turnsAmong } from './dom.js';
+import { byId, html, turnsAmong } from '../dom.js';
 import { headOf, LIMITS, RecordingError, recordingOf } from './recording.js';
 import { LiveTape, Tape } from './tape.js';
 import { liveTexts } from './texts-live.js';

@@ -1,9 +1,9 @@
 /* The quiz: ten questions drawn at random, each with a demonstration. The best attempt is remembered and can be saved. */
-import { byId, html, rich, rowOf } from './dom.js';
-import { recall, remember } from './memory.js';
-import { leaderOf } from './model.js';
+import { byId, html, rich, rowOf } from '../dom.js';
+import { recall, remember } from '../memory.js';
+import { leaderOf } from '../model.js';
 import { QUESTIONS } from './questions.js';
-import { openScenario, playWatched } from './scenario.js';
+import { openScenario, playWatched } from '../scenario.js';
 import { quizTexts } from './texts-quiz.js';
 
 const ASKED = 10;

@@ -1,5 +1,5 @@
 /* Summarizes the health of a real cluster. It claims only what the observed events support. */
-import { isCut, leaderOf, majorityOf, membersOf, placeOf } from './model.js';
+import { isCut, leaderOf, majorityOf, membersOf, placeOf } from '../model.js';
 
 /** A smaller lag is just the entries that are in flight. */
 const BEHIND_MIN = 8;

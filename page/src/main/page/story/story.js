@@ -1,10 +1,10 @@
 /* What happens in each chapter of the story, and what its sentences claim. script.js describes the format. */
-import { isCompleted, TRAVEL_MICROS } from './clients.js';
-import { configurationOf, entryAt, majorityOf, membersOf, votersOf } from './model.js';
+import { isCompleted, TRAVEL_MICROS } from '../clients.js';
+import { configurationOf, entryAt, majorityOf, membersOf, votersOf } from '../model.js';
 import {
   aLeaderIsElected, all, countOf, crashLeader, cutOff, everyNode, everyoneHas, followersOf, has, heal, isOnDisk, kill, lunchIs,
   lunchOf, millisPass, nothing, settled, startAll,
-} from './scenario.js';
+} from '../scenario.js';
 import { chapterTexts } from './texts-story.js';
 
 /** Longer than any election timeout. */

@@ -1,6 +1,6 @@
 /* Shows the Figure 2 fields of the node or message that was clicked. */
-import { byId, html } from './dom.js';
-import { commandOf, entryAt, inFlight, positionOf } from './model.js';
+import { byId, html } from '../dom.js';
+import { commandOf, entryAt, inFlight, positionOf } from '../model.js';
 import { inspectorTexts } from './texts-inspector.js';
 
 const ENTRIES_LISTED_MAX = 4;
