@@ -156,7 +156,7 @@ final class BreakRaftTest {
         .isEqualTo("true");
     if (Boolean.getBoolean("balsa.screenshots")) {
       Path directory = Files.createDirectories(Path.of("target/screenshots"));
-      String name = "challenge-%s-%d-%s.png".formatted(device, challenge.ordinal() + 1, moment);
+      String name = "challenge-%s-%s-%s.png".formatted(device, challenge.id(), moment);
       ImageIO.write(chromium.picture(), "png", directory.resolve(name).toFile());
     }
   }
