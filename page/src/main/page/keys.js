@@ -3,7 +3,7 @@ import { byId } from './dom.js';
 
 const isTyping = target => target.matches('input:not([type=range], [type=checkbox]), textarea');
 
-export function listenToKeys({ togglePlay, step, choose, crash, cut, write, changes, inspectNode, inspectMessage, mayAct }) {
+export function listenToKeys({ togglePlay, step, choose, crash, cut, write, changes, inspectNode, inspectMessage, intercepts, mayAct }) {
   const help = byId('keys');
   byId('help').addEventListener('click', () => help.showModal());
   const act = does => { if (mayAct()) does(); };
@@ -23,7 +23,7 @@ export function listenToKeys({ togglePlay, step, choose, crash, cut, write, chan
     else if (key === 'ArrowRight' && !isSlider) step(1);
     else if (byId('letters').checked) {
       if (/^[1-9]$/.test(key)) choose(Number(key));
-      else letters[key.toLowerCase()]?.();
+      else if (!intercepts(key.toLowerCase())) letters[key.toLowerCase()]?.();
     }
   });
 }

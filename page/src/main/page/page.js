@@ -260,8 +260,8 @@ byId('present').textContent = liveTexts.toNow;
 byId('present').addEventListener('click', () => playback.follow());
 
 function togglePlay() {
-  if (teller === challenges) challenges.play('step');
-  else if (playback.playing) playback.goTo(playback.now);
+  if (teller === challenges) return;
+  if (playback.playing) playback.goTo(playback.now);
   else playback.play();
 }
 
@@ -283,6 +283,7 @@ function drawPace() {
 listenToKeys({
   togglePlay, step: way => isReading() ? story.turn(way) : teller !== challenges && playback.step(way),
   inspectNode: () => inspectNode(chosen), inspectMessage: inspectNextMessage,
+  intercepts: letter => teller === challenges && challenges.press(letter),
   choose: id => { if (playback.state.members[id]) choose(id); },
   crash: () => deeds.crash(), cut: () => deeds.cut(), write: () => deeds.write(), changes, mayAct,
 });

@@ -2,7 +2,7 @@
 import { Attempt, MOVES_MAX, partsOf } from './attempt.js';
 import { byId, html, rich, rowOf } from '../dom.js';
 import { MovePanel } from './move-panel.js';
-import { CHALLENGE_IDS, parseSolutionLink, solutionLinkOf, Solutions, STUDENT_NUMBER } from './solutions.js';
+import { CHALLENGE_IDS, keyOf, parseSolutionLink, solutionLinkOf, Solutions, STUDENT_NUMBER } from './solutions.js';
 import { challengeTexts } from './texts-challenges.js';
 
 /** A step takes 100 ms of simulated time. */
@@ -10,6 +10,7 @@ const STEP_SLOWER = 7;
 const RUN_SLOWER = 4;
 /** The example has its own starting state, so that watching it solves nothing. */
 const EXAMPLE_STUDENT = 'example';
+const SHORTCUTS = { d: 'deliver-once', t: 'timeout', c: 'power', x: 'isolate', w: 'client-write' };
 const SOLUTIONS_FILE_BYTES_MAX = 64 * 1024;
 
 export const isChallengeLink = link => /^break-raft(\/|$)/.test(link);
@@ -27,7 +28,7 @@ export class Challenges {
    * @param notice shows an error, or hides it if the text is empty
    */
   constructor({ core, playback, parts, notice, chooses, inspects }) {
-    Object.assign(this, { core, playback, parts, notice, solutions: new Solutions(core), hints: 0 });
+    Object.assign(this, { core, playback, parts, notice, solutions: new Solutions(core), hints: {}, unfinished: new Map() });
     this.panel = new MovePanel({ plays: move => this.play(move), undoes: count => this.#undo(count), chooses, inspects });
   }
 
@@ -38,9 +39,9 @@ export class Challenges {
    */
   open(link) {
     const [, id] = link.split('/');
-    this.hints = 0;
     this.challenge = CHALLENGE_IDS.includes(id) ? id : undefined;
-    this.#begin(this.solutions.student, []);
+    const { student: own } = this.solutions;
+    this.#begin(own, this.unfinished.get(keyOf(id, own)) ?? []);
     if (!id || this.challenge) return;
     const { challenge, student, moves } = parseSolutionLink(this.core, link);
     this.challenge = challenge;
@@ -117,13 +118,31 @@ export class Challenges {
     const { attempt, challenge, student } = this;
     this.isSolved = !this.replay && attempt.outcome === 'BROKEN' && this.solutions.offer(challenge, student, attempt.moves);
     this.drawnFor = undefined;
+    this.panelFor = undefined;
+    /* The controls apply to the state after the move, even while the picture is still on its way there. */
+    this.endState = structuredClone(this.playback.states.at(attempt.end));
+    if (!challenge || this.replay) return;
+    this.unfinished.set(keyOf(challenge, student), attempt.outcome === 'OPEN' ? [...attempt.moves] : []);
+    history.replaceState(null, '', attempt.moves.length ? `#${this.link}` : `#break-raft/${challenge}`);
+  }
+
+  /** Handles a shortcut, and returns false if the key has no meaning here. */
+  press(letter) {
+    if (!Object.hasOwn(SHORTCUTS, letter)) return false;
+    byId(SHORTCUTS[letter])?.click();
+    return true;
+  }
+
+  get #isOwn() {
+    return keyOf(this.challenge, this.student) === keyOf(this.challenge, this.solutions.student);
   }
 
   /** Draws the text and the controls. The outcome appears only when the picture has reached it. */
   check(state, playback, chosen) {
     const isAtEnd = playback.now >= this.attempt.end;
     const mode = !this.challenge || this.replay ? 'none' : this.isPlayable ? 'all' : 'undo';
-    if (isAtEnd) this.panel.draw(state, chosen, mode, this.attempt.moves.length);
+    if (this.panelFor !== chosen) this.panel.draw(this.endState, chosen, mode, this.attempt.moves.length);
+    this.panelFor = chosen;
     if (this.drawnFor === `${isAtEnd}`) return;
     this.drawnFor = `${isAtEnd}`;
     this.#drawText(isAtEnd);
@@ -188,7 +207,7 @@ export class Challenges {
     const task = [
       html('p', {}, ...rich(`${rule} ${start}`)),
       html('p', { class: 'question' }, goal),
-      ...this.student === solutions.student ? [] : [html('p', { class: 'hint' }, challengeTexts.otherStudent(this.student))],
+      ...this.#isOwn ? [] : [html('p', { class: 'hint' }, challengeTexts.otherStudent(this.student))],
     ];
     return [
       rowOf({ class: 'places' }, CHALLENGE_IDS.indexOf(challenge), CHALLENGE_IDS.map((id, place) => ({
@@ -202,18 +221,19 @@ export class Challenges {
 
   #drawHints() {
     const { hints } = challengeTexts.challenges[this.challenge];
-    const isLast = this.hints === hints.length;
+    const shown = this.hints[this.challenge] ?? 0;
+    const isLast = shown === hints.length;
     const onclick = () => {
       if (isLast) this.#beginReplay(true);
       else {
-        this.hints++;
+        this.hints[this.challenge] = shown + 1;
         this.#drawText();
       }
     };
     return [
-      html('div', { 'aria-live': 'polite' }, ...hints.slice(0, this.hints).map(hint => html('p', { class: 'hint' }, ...rich(hint)))),
+      html('div', { 'aria-live': 'polite' }, ...hints.slice(0, shown).map(hint => html('p', { class: 'hint' }, ...rich(hint)))),
       html('div', { class: 'ways' }, html('button', { class: 'other', id: 'hint', onclick },
-        isLast ? challengeTexts.watchSolution : challengeTexts.hint(this.hints + 1))),
+        isLast ? challengeTexts.watchSolution : challengeTexts.hint(shown + 1))),
     ];
   }
 
@@ -231,7 +251,8 @@ export class Challenges {
     const next = CHALLENGE_IDS[CHALLENGE_IDS.indexOf(challenge) + 1];
     return [
       this.#drawViolation(),
-      html('p', { class: 'hint' }, this.student ? challengeTexts.solvedFor(this.student) : challengeTexts.solvedAsPractice),
+      html('p', { class: 'hint' }, !this.#isOwn ? challengeTexts.otherStudent(this.student)
+        : this.student ? challengeTexts.solvedFor(this.student) : challengeTexts.solvedAsPractice),
       html('div', { class: 'ways' },
         html('button', { class: 'go', id: 'restore', onclick: () => this.#beginReplay(false) }, challengeTexts.restoreRule),
         html('a', { class: 'other', href: next ? `#break-raft/${next}` : '#break-raft' }, next ? challengeTexts.next : challengeTexts.all),

@@ -6,14 +6,17 @@ import { challengeTexts } from './texts-challenges.js';
 
 export const CHALLENGE_IDS = Object.keys(challengeTexts.challenges);
 export const STUDENT_NUMBER = /^[\w-]{0,40}$/;
-const SOLUTION_LINK = /^break-raft\/([a-z-]+)\?student=([\w-]{0,40})&core=([0-9a-f]{8})&moves=(.*)$/;
+const SOLUTION_LINK = /^break-raft\/([a-z-]+)\?student=([\w-]{0,40})&start=(\d{1,7})&core=[0-9a-f]{8}&moves=(.*)$/;
 const STUDENT_KEY = 'balsa.student';
 const SOLUTIONS_KEY = 'balsa.challenges';
 const LINKS_KEPT_MAX = 100;
 const LINK_CHARACTERS_MAX = 200 + 12 * MOVES_MAX;
 
+/** Student numbers are compared without regard to case, as in grading. */
+export const keyOf = (challenge, student) => `${student.toUpperCase()} ${challenge}`;
+
 export const solutionLinkOf = (core, challenge, student, moves) =>
-  `break-raft/${challenge}?student=${student}&core=${core.BUILD}&moves=${moves}`;
+  `break-raft/${challenge}?student=${student}&start=${core.startId(challenge, student)}&core=${core.BUILD}&moves=${moves}`;
 
 /**
  * Parses an untrusted link, without its `#`.
@@ -21,10 +24,11 @@ export const solutionLinkOf = (core, challenge, student, moves) =>
  * @throws LinkError if it is malformed
  */
 export function parseSolutionLink(core, link) {
-  const [, challenge, student, build, moves] = link.length <= LINK_CHARACTERS_MAX && SOLUTION_LINK.exec(link) || [];
+  const [, challenge, student, start, moves] = link.length <= LINK_CHARACTERS_MAX && SOLUTION_LINK.exec(link) || [];
   const fault = challenge ? core.checkMoves(challenge, moves) : challengeTexts.incomplete;
   if (fault) throw new LinkError(challengeTexts.badLink(fault));
-  return { challenge, student, build, moves: moves.split(',').filter(move => move) };
+  if (Number(start) !== core.startId(challenge, student)) throw new LinkError(challengeTexts.badLink(challengeTexts.otherStart));
+  return { challenge, student, moves: moves.split(',').filter(move => move) };
 }
 
 export class Solutions {
@@ -44,7 +48,7 @@ export class Solutions {
 
   /** Returns the current student's link for a challenge, or undefined. */
   linkOf(challenge) {
-    return this.#links.get(`${this.student} ${challenge}`);
+    return this.#links.get(keyOf(challenge, this.student));
   }
 
   get solved() {
@@ -72,7 +76,7 @@ export class Solutions {
   }
 
   #put(challenge, student, moves) {
-    this.#links.set(`${student} ${challenge}`, solutionLinkOf(this.core, challenge, student, moves));
+    this.#links.set(keyOf(challenge, student), solutionLinkOf(this.core, challenge, student, moves));
   }
 
   #parse(text) {

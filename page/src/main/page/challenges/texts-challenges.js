@@ -20,6 +20,7 @@ export const challengeTexts = {
   load: 'Load challenges.txt',
   nothingLoaded: 'This file contains no solutions. Choose a challenges.txt that this page saved.',
   incomplete: 'it is incomplete or names no challenge',
+  otherStart: 'its starting state does not belong to its student number',
   badLink: fault => `This link cannot be opened: ${fault}. Copy it again.`,
   tooManyMoves: count => `An attempt is limited to ${count} moves. Undo some, or start over.`,
   otherStudent: student => `These moves came from a link ${student ? `of student ${student}` : 'without a student number'}. They do not count for you.`,

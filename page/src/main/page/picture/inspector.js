@@ -94,6 +94,7 @@ export class Inspector {
       html('h3', {}, html('b', { id: 'inspected' }, heading), close),
       html('dl', {}, ...fields.flatMap(([name, value]) => [html('dt', {}, name), html('dd', {}, `${value}`)])),
       html('p', {}, note),
+      ...position && document.documentElement.matches('.reading') ? [html('p', {}, inspectorTexts.leavesStory)] : [],
       ...position ? [html('div', { class: 'deeds' }, act('delay'), act('drop'))] : []);
     byId('inspector').hidden = false;
     if (hadFocus) close.focus({ preventScroll: true });

@@ -13,6 +13,7 @@ export const inspectorTexts = {
   close: 'Close',
   drop: 'Drop',
   delay: 'Delay',
+  leavesStory: 'If you delay or drop it, the run continues in free play.',
   heading: ({ message, from, to }) => `${rpcNameOf(message)}, ${from} → ${to}`,
   summary: flight => `${flight.from} → ${flight.to}: ${outcomeOf(flight)}`,
   entry: (index, term, command) => `${index}: ${command || 'no-op'} (term ${term})`,
@@ -36,9 +37,9 @@ export const inspectorTexts = {
   log: (last, term) => last ? `ends at index ${last}${term ? `, term ${term}` : ''}` : 'empty',
   forNode: (id, value) => `${id}:\u00a0${value}`,
   nodeNote({ running, role, progress }) {
-    if (!running) return 'This is the persistent state, which survives a crash. commitIndex is volatile and is lost.';
+    if (!running) return 'This is what the node’s disk holds. commitIndex is volatile and is lost.';
     return role === 'leader' && progress
       ? 'For each follower, nextIndex is the next index to send, and matchIndex is the highest index known to be replicated there.'
-      : 'The first three fields are stored on disk. commitIndex is the index of the highest entry that this node knows to be committed.';
+      : 'Raft requires the first three fields to be stored on disk. commitIndex is the index of the highest entry that this node knows to be committed.';
   },
 };

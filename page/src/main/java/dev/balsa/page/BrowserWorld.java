@@ -182,6 +182,12 @@ public final class BrowserWorld {
     return Challenge.of(challenge).fault(student, moves).isEmpty();
   }
 
+  /** Returns the number that identifies a student's starting state in links. */
+  @JSExport
+  public static int startId(String challenge, String student) {
+    return Challenge.of(challenge).startId(student);
+  }
+
   /** Returns the model solution for a student's starting state. */
   @JSExport
   public static String solution(String challenge, String student) {

@@ -112,15 +112,35 @@ final class BreakRaftTest {
 
   @Test
   void anotherStudentsLinkIsReplayedButNotCredited() throws InterruptedException {
-    String link = "break-raft/one-vote?student=B2&core=00000000&moves=";
+    String link =
+        "break-raft/one-vote?student=B2&start=%d&core=00000000&moves="
+            .formatted(Challenge.ONE_VOTE.startId("B2"));
     visit(link + Challenge.ONE_VOTE.solution("B2"));
-    assertThat(text("#story")).contains("Election Safety is violated.", "student B2");
+    assertThat(text("#story"))
+        .contains("Election Safety is violated.", "They do not count for you.");
     assertThat(text("#save")).isEmpty();
     click("#undo");
     assertThat(text("#outcome")).isEmpty();
 
     visit(link + "step,crash-9");
     assertThat(text("#notice")).contains("move 2 is malformed");
+    visit(link.replace("B2", STUDENT) + "step");
+    assertThat(text("#notice")).contains("starting state does not belong");
+  }
+
+  @Test
+  void controlsAreCurrentDuringAnAnimationAndMovesSurviveAReload() throws InterruptedException {
+    visit("break-raft/one-vote");
+    chromium.press("t");
+    chromium.value(
+        "['deliver-all', 'choose-2', 'power'].forEach(id => document.getElementById(id).click())");
+    chromium.press("x");
+    String moves = "timeout-1,run,crash-2,isolate-2";
+    assertThat(chromium.value("location.hash")).endsWith("moves=" + moves);
+    chromium.open(chromium.value("location.href"));
+    visit("break-raft/pre-vote");
+    visit("break-raft/one-vote");
+    assertThat(chromium.value("balsa.challenges.attempt.moves")).isEqualTo(moves);
   }
 
   private void play(String move) throws InterruptedException {

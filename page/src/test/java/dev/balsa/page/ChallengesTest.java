@@ -102,6 +102,13 @@ final class ChallengesTest {
   }
 
   @Test
+  void aCutLosesTheMessagesInFlightEvenIfItIsRestoredImmediately() {
+    String moves =
+        Challenge.ONE_VOTE.solution("A1").replaceFirst("step", "isolate-1,isolate-2,heal,step");
+    assertThat(fault(Challenge.ONE_VOTE, moves)).contains("do not cause");
+  }
+
+  @Test
   void aReadThatMissesOnlyANoOpIsNotStale() {
     String moves = Challenge.READ_CONFIRMATION.solution("A1").replaceAll("write-.,run,", "");
     assertThat(fault(Challenge.READ_CONFIRMATION, moves)).contains("do not cause");
@@ -114,6 +121,9 @@ final class ChallengesTest {
     assertThat(weakened.apply(link(challenge, "A1", moves), "a1").getLast()).isEmpty();
     assertThat(weakened.apply(link(challenge, "A1", moves), "B2").getLast())
         .isEqualTo("the link was made for student A1");
+    assertThat(weakened.apply(link(challenge, "A1", moves).replace("=A1", "=B2"), "B2").getLast())
+        .isEqualTo("the link has another student's starting state");
+    assertThat(weakened.apply(link(challenge, "a1", moves), "A1").getLast()).isEmpty();
     assertThat(weakened.apply(link(challenge, "B2", moves), "B2").getLast())
         .isEqualTo("the moves do not cause the failure");
   }
@@ -161,7 +171,7 @@ final class ChallengesTest {
   }
 
   private static String link(Challenge challenge, String student, String moves) {
-    return "http://127.0.0.1/#break-raft/%s?student=%s&core=%s&moves=%s"
-        .formatted(challenge.id(), student, version, moves);
+    return "http://127.0.0.1/#break-raft/%s?student=%s&start=%d&core=%s&moves=%s"
+        .formatted(challenge.id(), student, challenge.startId(student), version, moves);
   }
 }

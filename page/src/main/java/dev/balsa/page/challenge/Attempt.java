@@ -151,6 +151,16 @@ public final class Attempt {
     } else {
       world.cut(one, other);
       world.cut(other, one);
+      // A message would otherwise survive a cut that is restored before the next step.
+      dropAll(one, other);
+      dropAll(other, one);
+    }
+  }
+
+  private void dropAll(int from, int to) {
+    boolean dropped = true;
+    while (dropped) {
+      dropped = world.network().drop(from, to, 1);
     }
   }
 

@@ -39,7 +39,7 @@ public enum Challenge {
       Property.LEADER_COMPLETENESS,
       "cut-A-C,cut-A-D,cut-A-E,write-A,run,crash-A,heal",
       "timeout-E,step,step,step,step,isolate-E,crash-E,restart-A,timeout-A,run,timeout-A,"
-          + "step,step,step,step,step,step,step,step,step,step,isolate-A,crash-A,step,"
+          + "step,step,step,step,step,step,step,step,step,step,isolate-A,crash-A,"
           + "restart-E,heal,timeout-E,run,timeout-E,run"),
   READ_CONFIRMATION(
       "read-confirmation",
@@ -97,6 +97,11 @@ public enum Challenge {
 
   String setup() {
     return setup.isEmpty() ? COMMON_SETUP : COMMON_SETUP + "," + setup;
+  }
+
+  /** Returns a number that identifies a student's starting state in links. */
+  public int startId(String student) {
+    return new Start(this, student).id();
   }
 
   /** Returns the model solution for a student's starting state, as text for {@link Move#parse}. */

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 public final class LinkReplay implements BiFunction<String, String, List<String>> {
   private static final Pattern LINK =
       Pattern.compile(
-          "[^#]*#break-raft/([a-z-]{1,40})\\?student=([\\w-]{0,40})&core=([0-9a-f]{8})&moves=(.*)");
+          "[^#]*#break-raft/([a-z-]{1,40})\\?student=([\\w-]{0,40})&start=(\\d{1,7})"
+              + "&core=([0-9a-f]{8})&moves=(.*)");
 
   /**
    * Replays an untrusted solution link from the given student's starting state.
@@ -33,10 +34,13 @@ public final class LinkReplay implements BiFunction<String, String, List<String>
         String owner = author.isEmpty() ? "without a student number" : "for student " + author;
         return List.of(challenge.id(), "the link was made " + owner);
       }
-      String fault = fault(challenge, author, parts.group(4));
+      if (Integer.parseInt(parts.group(3)) != challenge.startId(student)) {
+        return List.of(challenge.id(), "the link has another student's starting state");
+      }
+      String fault = fault(challenge, author, parts.group(5));
       String version = LinkReplay.class.getPackage().getImplementationVersion();
-      if (!fault.isEmpty() && !parts.group(3).equals(version)) {
-        fault += "; the link was made with core " + parts.group(3) + ", and this is " + version;
+      if (!fault.isEmpty() && !parts.group(4).equals(version)) {
+        fault += "; the link was made with core " + parts.group(4) + ", and this is " + version;
       }
       return List.of(challenge.id(), fault);
     } catch (IllegalArgumentException malformed) {

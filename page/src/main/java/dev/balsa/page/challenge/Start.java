@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A student's starting state for a challenge. The student number determines which node plays which
- * part and how many elections have taken place.
+ * A student's starting state for a challenge. The student number, ignoring case, determines which
+ * node plays which part and how many elections have taken place.
  */
 final class Start {
   private static final int MODULUS = 1_000_003;
@@ -14,19 +14,27 @@ final class Start {
   private final Challenge challenge;
   private final List<Integer> nodes = new ArrayList<>();
   private final int earlierElections;
+  private final int id;
 
   Start(Challenge challenge, String student) {
     this.challenge = challenge;
     String text = student + "/" + challenge.id();
     int hash = 0;
     for (int i = 0; i < text.length(); i++) {
-      hash = (hash * 1009 + text.charAt(i)) % MODULUS;
+      char letter = text.charAt(i);
+      int upperCase = i < student.length() && letter >= 'a' ? letter - 'a' + 'A' : letter;
+      hash = (hash * 1009 + upperCase) % MODULUS;
     }
+    id = hash;
     for (int node = 1; node <= challenge.nodes(); node++) {
       nodes.add(hash % node, node);
       hash /= node;
     }
     earlierElections = hash % (EARLIER_ELECTIONS_MAX + 1);
+  }
+
+  int id() {
+    return id;
   }
 
   /** Returns the moves that lead to this state. */
