@@ -241,7 +241,10 @@ final class RealNodesTest {
     // The recording is written by another observer, which must also have seen this state.
     Await.until(
         "the page shows what cat shows",
-        () -> (shown[0] = chromium.value(SHOWN_FILES)).equals(cat()) && isRecorded(shown[0]));
+        () -> {
+          shown[0] = chromium.value(SHOWN_FILES);
+          return shown[0].equals(cat()) && isRecorded(shown[0]);
+        });
     steps.add(shown[0]);
   }
 
