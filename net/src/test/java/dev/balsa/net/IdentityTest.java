@@ -157,9 +157,10 @@ class IdentityTest {
         RawPeer silent = RawPeer.connect(members.address(1), two(22, 11), 1)) {
       one.awaitEvent("connected 2 INBOUND");
       try (Node two = node(two(33, 22, 11), knowsOne()).start()) {
-        two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.FORMER_LIFE);
         two.awaitConnected(1);
         silent.awaitEnd();
+        // Either side can dial first, so the rejection can arrive in either direction.
+        assertThat(two.events()).anyMatch(event -> event.contains("reason=FORMER_LIFE"));
         assertThat(two.count("retired")).isZero();
       }
     }

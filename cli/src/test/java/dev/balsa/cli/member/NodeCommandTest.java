@@ -50,7 +50,7 @@ class NodeCommandTest {
     CommandLine line = Main.commandLine("node");
     line.parseArgs("node", "--node", "2");
     String usage = line.getSubcommands().get("node").getUsageMessage(CommandLine.Help.Ansi.OFF);
-    assertThat(usage).contains("(default: VARIABLE)");
+    assertThat(usage).containsIgnoringWhitespaces("(default: the course profile's, else VARIABLE)");
   }
 
   @Test
