@@ -11,18 +11,24 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
- * The source tree, read once: every text file that is not built, ignored or an editor's settings.
+ * The text files of the source tree, read once. Users run Balsa in the checkout and leave lab
+ * directories, data and reports there, so the root contributes only modules and known entries.
  */
 final class Tree {
   private static final Set<String> SKIPPED_FOLDERS =
       Set.of(".git", ".idea", ".vscode", ".settings", "target", "node_modules");
+  private static final Pattern KNOWN_IN_ROOT =
+      Pattern.compile(
+          "\\.(ci|editorconfig|gitattributes|github|gitignore|mvn)|[A-Z]+(\\.md)?"
+              + "|balsa|bin|docs|examples|mvnw(\\.cmd)?|packaging|pom\\.xml");
   private static final Set<String> BINARY_ENDINGS =
       Set.of("png", "jpg", "gif", "ico", "woff2", "jar", "gz", "zip", "jsa", "aot", "bin", "class");
 
   static final Path ROOT = findRoot();
-  static final List<Source> FILES = read();
+  static final List<Source> FILES = read(ROOT);
 
   private Tree() {}
 
@@ -53,10 +59,10 @@ final class Tree {
     return folder;
   }
 
-  private static List<Source> read() {
+  static List<Source> read(Path root) {
     List<Source> files = new ArrayList<>();
     try {
-      Files.walkFileTree(ROOT, new Reader(files));
+      Files.walkFileTree(root, new Reader(root, files));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -65,31 +71,36 @@ final class Tree {
   }
 
   private static final class Reader extends SimpleFileVisitor<Path> {
+    private final Path root;
     private final List<Source> files;
 
-    Reader(List<Source> files) {
+    Reader(Path root, List<Source> files) {
+      this.root = root;
       this.files = files;
     }
 
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-      String name = folder.equals(ROOT) ? "" : folder.getFileName().toString();
-      // A node that runs from here writes into this folder; elsewhere "data" is a name like any
-      // other.
-      return SKIPPED_FOLDERS.contains(name) || folder.equals(ROOT.resolve("data"))
+      String name = folder.equals(root) ? "" : folder.getFileName().toString();
+      return SKIPPED_FOLDERS.contains(name) || isStray(folder)
           ? FileVisitResult.SKIP_SUBTREE
           : FileVisitResult.CONTINUE;
     }
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      String path = ROOT.relativize(file).toString().replace('\\', '/');
+      String path = root.relativize(file).toString().replace('\\', '/');
       String ending = path.substring(path.lastIndexOf('.') + 1);
-      // In a linked work tree .git is a file, and it holds a path of this machine.
-      if (attributes.isRegularFile() && !path.equals(".git") && !BINARY_ENDINGS.contains(ending)) {
+      if (attributes.isRegularFile() && !isStray(file) && !BINARY_ENDINGS.contains(ending)) {
         files.add(Source.of(path, Files.readString(file)));
       }
       return FileVisitResult.CONTINUE;
+    }
+
+    private boolean isStray(Path entry) {
+      return root.equals(entry.getParent())
+          && !KNOWN_IN_ROOT.matcher(entry.getFileName().toString()).matches()
+          && !Files.exists(entry.resolve("pom.xml"));
     }
   }
 }
