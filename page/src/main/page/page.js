@@ -51,7 +51,7 @@ const deeds = new Deeds(act);
 const changes = new Changes({ acts: act, chooses: choose });
 const watch = new Watch({ goesTo: micros => { playback.goTo(micros); playback.play(); }, chooses: choose, opens: file => sources.openFile(file) });
 const sources = new Sources({ shows: showSource, says: notice });
-/** What tells about the cluster: the story or a challenge for a simulated one, the verdict for a real one. */
+/** The panel that describes the cluster: the story or a challenge if it is simulated, the verdict if it is real. */
 let teller = story;
 
 function choose(id) {

@@ -8,7 +8,7 @@ import { challengeTexts } from './texts-challenges.js';
 /** A step takes 100 ms of simulated time. */
 const STEP_SLOWER = 7;
 const RUN_SLOWER = 4;
-/** The example has its own starting state, so that watching it solves nothing. */
+/** The example is played as another student, so that watching it earns no credit. */
 const EXAMPLE_STUDENT = 'example';
 const SHORTCUTS = { d: 'deliver-once', t: 'timeout', c: 'power', x: 'isolate', w: 'client-write' };
 const SOLUTIONS_FILE_BYTES_MAX = 64 * 1024;

@@ -28,7 +28,7 @@ export function parseSolutionLink(core, link) {
   const fault = challenge ? core.checkMoves(challenge, moves) : challengeTexts.incomplete;
   if (fault) throw new LinkError(challengeTexts.badLink(fault));
   if (Number(start) !== core.startId(challenge, student)) throw new LinkError(challengeTexts.badLink(challengeTexts.otherStart));
-  return { challenge, student, moves: moves.split(',').filter(move => move) };
+  return { link, challenge, student, moves: moves.split(',').filter(move => move) };
 }
 
 export class Solutions {
@@ -38,7 +38,8 @@ export class Solutions {
     this.core = core;
     const student = recall(STUDENT_KEY) ?? '';
     this.student = STUDENT_NUMBER.test(student) ? student : '';
-    for (const { challenge, student: author, moves } of this.#parse(recall(SOLUTIONS_KEY) ?? '')) this.#put(challenge, author, moves);
+    /* These are not replayed, so each keeps the version of the core that it was made with. */
+    for (const each of this.#parse(recall(SOLUTIONS_KEY) ?? '')) this.#links.set(keyOf(each.challenge, each.student), each.link);
   }
 
   setStudent(student) {
@@ -58,7 +59,7 @@ export class Solutions {
   /** Keeps the moves if they solve the challenge, and returns whether they do. */
   offer(challenge, student, moves) {
     if (!this.core.solves(challenge, student, `${moves}`)) return false;
-    this.#put(challenge, student, moves);
+    this.#links.set(keyOf(challenge, student), solutionLinkOf(this.core, challenge, student, moves));
     remember(SOLUTIONS_KEY, [...this.#links.values()].slice(-LINKS_KEPT_MAX).map(link => `#${link}`).join('\n'));
     return true;
   }
@@ -73,10 +74,6 @@ export class Solutions {
     const valid = this.#parse(text).filter(({ challenge, student, moves }) => this.offer(challenge, student, moves));
     if (valid.length) this.setStudent(valid[0].student);
     return valid.length;
-  }
-
-  #put(challenge, student, moves) {
-    this.#links.set(keyOf(challenge, student), solutionLinkOf(this.core, challenge, student, moves));
   }
 
   #parse(text) {

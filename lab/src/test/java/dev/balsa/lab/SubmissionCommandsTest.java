@@ -72,7 +72,7 @@ class SubmissionCommandsTest {
     assertThat(lab("check", archive.toString())).isZero();
     assertThat(lab("check", folder.toString())).isZero();
 
-    // Without the launcher there is no challenges.jar. That stops the teacher, but not the student.
+    // Without the launcher there is no challenges.jar, so grade fails although submit succeeded.
     assertThat(lab("grade", folder.toString(), "--reports", folder + "/reports"))
         .isEqualTo(ExitCode.FAILED.number());
     assertThat(printed.toString()).contains("Cannot replay the challenges.");

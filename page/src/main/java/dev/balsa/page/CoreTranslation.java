@@ -28,9 +28,9 @@ final class CoreTranslation {
    *
    * @param weakened the jar from {@link WeakenedCore}, whose classes take precedence
    * @param classPath the class path of this JVM
-   * @param folder receives TeaVM's output
+   * @param directory receives TeaVM's output
    */
-  static String translate(Path weakened, String classPath, Path folder) throws IOException {
+  static String translate(Path weakened, String classPath, Path directory) throws IOException {
     List<File> entries = new ArrayList<>(List.of(weakened.toFile()));
     Stream.of(classPath.split(Pattern.quote(File.pathSeparator)))
         .map(File::new)
@@ -38,7 +38,7 @@ final class CoreTranslation {
     TeaVMTool tool = new TeaVMTool();
     tool.setTargetType(TeaVMTargetType.JAVASCRIPT);
     tool.setMainClass(BrowserWorld.class.getName());
-    tool.setTargetDirectory(folder.toFile());
+    tool.setTargetDirectory(directory.toFile());
     tool.setTargetFileName(FILE);
     tool.setJsModuleType(JSModuleType.ES2015);
     tool.setOptimizationLevel(TeaVMOptimizationLevel.ADVANCED);
@@ -56,7 +56,7 @@ final class CoreTranslation {
     if (!problems.isEmpty()) {
       throw new IOException("TeaVM does not know: " + String.join("\n", problems));
     }
-    return Files.readString(folder.resolve(FILE));
+    return Files.readString(directory.resolve(FILE));
   }
 
   private static String text(Problem problem) {

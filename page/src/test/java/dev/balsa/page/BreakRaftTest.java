@@ -96,6 +96,17 @@ final class BreakRaftTest {
   }
 
   @Test
+  void aRememberedSolutionKeepsTheVersionOfTheCoreThatItWasMadeWith() throws Exception {
+    String link =
+        "#break-raft/pre-vote?student=%s&start=%d&core=00000000&moves=heal"
+            .formatted(STUDENT, Challenge.PRE_VOTE.startId(STUDENT));
+    chromium.value("localStorage.setItem('balsa.challenges', '%s')".formatted(link));
+    chromium.open(FinishedPage.address() + "#break-raft");
+    assertThat(chromium.value("decodeURIComponent(document.getElementById('save').href)"))
+        .contains(link);
+  }
+
+  @Test
   void theLastHintPlaysASolutionThatEarnsNothing() throws InterruptedException {
     visit("break-raft/read-confirmation");
     click("#hint");
