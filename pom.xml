@@ -27,31 +27,30 @@
     <url>https://balsa.dev</url>
   </scm>
 
-  <!-- A module depends only on modules above it. -->
+  <!-- The main code of a directory depends only on the directories above it. -->
   <modules>
-    <module>bom</module>
-    <module>test-support</module>
-    <module>core</module>
-    <module>log</module>
-    <module>node</module>
-    <module>net</module>
-    <module>kv</module>
-    <module>structures</module>
-    <module>etcd-api</module>
-    <module>server</module>
-    <module>simulator</module>
-    <module>testkit</module>
-    <module>micrometer</module>
-    <module>opentelemetry</module>
-    <module>shedlock</module>
-    <module>spring-integration</module>
-    <module>playground</module>
-    <module>page</module>
-    <module>lab</module>
-    <module>bench</module>
+    <module>engine/core</module>
+    <module>engine/log</module>
+    <module>engine/node</module>
+    <module>engine/net</module>
+    <module>engine/kv</module>
+    <module>library/bom</module>
+    <module>library/balsa</module>
+    <module>library/micrometer</module>
+    <module>library/opentelemetry</module>
+    <module>library/shedlock</module>
+    <module>library/spring-integration</module>
+    <module>etcd/api</module>
+    <module>etcd/server</module>
+    <module>testing/support</module>
+    <module>testing/simulator</module>
+    <module>testing/testkit</module>
+    <module>testing/launcher</module>
+    <module>testing/architecture</module>
+    <module>teaching/lab</module>
+    <module>teaching/page</module>
     <module>cli</module>
-    <module>launcher</module>
-    <module>tidy</module>
+    <module>bench</module>
   </modules>
 
   <properties>
@@ -146,11 +145,6 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-simulator</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.balsa</groupId>
-        <artifactId>balsa-playground</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -21,12 +21,11 @@ log=$directory/build.log
 # Compares contents rather than modification times, so that a copy of a built checkout needs no build.
 checksum=$(
   cd "$root"
-  set +f
   if [ "$1" = page ]; then
-    set -- pom.xml core playground page ! -path '*/target/*' ! -path '*/src/test/*'
+    set -- pom.xml engine/core teaching/page ! -path '*/target/*' ! -path '*/src/test/*'
   else
-    set -- pom.xml ./*/pom.xml ./*/src/main docs/faq.md
-    for module in playground page launcher test-support; do set -- "$@" ! -path "./$module/*"; done
+    set -- pom.xml docs/faq.md cli engine etcd library testing teaching/lab
+    set -- "$@" \( -name target -o -path '*/src/test' -o -path testing/support \) -prune -o \( -name pom.xml -o -name faq.md -o -path '*/src/main/*' \)
   fi
   find "$@" -type f -exec cksum {} + | LC_ALL=C sort | cksum
 )
@@ -113,7 +112,7 @@ maven() {
     fi
     fail "Maven failed. Its output is in $log"
   fi
-  for product in $products; do mv -f "$output/maven/balsa-$module/$product" "$directory"; done
+  for product in $products; do mv -f "$output/maven/balsa-${module##*/}/$product" "$directory"; done
   rm -rf "$output/maven"
 }
 
@@ -147,7 +146,7 @@ case $1 in
     maven cli balsa.jar
     record_cache -XX:+UseSerialGC -jar "$output/balsa.jar" --help
     ;;
-  page) maven page 'index.html challenges.jar' ;;
+  page) maven teaching/page 'index.html challenges.jar' ;;
   etcd) record_cache "$2" -cp "$output/balsa.jar" dev.balsa.cli.etcd.TrainingRun ;;
 esac
 echo "$checksum" >"$directory/built-from"

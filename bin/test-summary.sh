@@ -4,7 +4,7 @@
 unset CDPATH
 cd -- "$(dirname -- "$0")/.." || exit 1
 set +f
-find ./*/target/surefire-reports -name 'TEST-*.xml' "$@" -exec grep -h -E '^ *<(testsuite|testcase|skipped)[ />]' {} + 2>/dev/null |
+find ./*/target/surefire-reports ./*/*/target/surefire-reports -name 'TEST-*.xml' "$@" -exec grep -h -E '^ *<(testsuite|testcase|skipped)[ />]' {} + 2>/dev/null |
   awk '
     function attribute(name) {
       return match($0, " " name "=\"[^\"]*\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : ""

@@ -39,5 +39,5 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: test-reports
-          path: '*/target/surefire-reports/'
+          path: '**/target/surefire-reports/'
           retention-days: 14

@@ -1,0 +1,63 @@
+package dev.balsa.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.world.World;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Random clusters under faults; each must stay safe and recover when the faults end. {@code
+ * -Dbalsa.seed=N} runs a single seed.
+ */
+@QuickTest
+@FaultsTest
+class RandomClusterTest {
+  private static final int SEEDS = Effort.choose(100, 1_000, 5_000);
+
+  /** The number of seeds that together take every rare path. */
+  private static final int SEEDS_FOR_ALL_MARKS = 1_000;
+
+  private static final long ONE = Long.getLong("balsa.seed", 0);
+
+  /** Paths that no server takes among peers that keep to the protocol; other tests take them. */
+  private static final Set<Mark> NEVER_MET = Set.of(Mark.ANSWER_BEYOND_LOG, Mark.COLD_READ_EMPTY);
+
+  /** Paths that are taken so seldom that a run may miss them; other tests take them. */
+  private static final Set<Mark> HARDLY_MET = Set.of(Mark.CHANGE_WAITS);
+
+  @Test
+  void everySeedIsSafeAndRecovers() {
+    Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    if (ONE != 0) {
+      run(ONE, marks);
+      return;
+    }
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      run(seed, marks);
+      if (seed == SEEDS_FOR_ALL_MARKS) {
+        Set<Mark> expected = EnumSet.allOf(Mark.class);
+        expected.removeAll(NEVER_MET);
+        expected.removeAll(HARDLY_MET);
+        marks.removeAll(HARDLY_MET);
+        assertThat(marks).as("rare paths that were taken").containsExactlyElementsOf(expected);
+      }
+    }
+  }
+
+  private static void run(long seed, Set<Mark> marks) {
+    World world = new World(seed, marks);
+    try {
+      world.run();
+    } catch (AssertionError | RuntimeException failure) {
+      String replay =
+          "./mvnw -pl engine/core -am test -Dtest=RandomClusterTest -Dbalsa.seed=" + seed;
+      throw new AssertionError(
+          "seed " + seed + " " + world.chaos() + "; replay: " + replay, failure);
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package dev.balsa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.testing.Sources;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
+
+/**
+ * A program that a page shows. Its source stands in a file of its own, and starts three members.
+ *
+ * @param name of its class
+ */
+record ExampleProgram(String name, String source) {
+  private static final Path ROOT = Sources.root();
+
+  static ExampleProgram of(String name) throws Exception {
+    Path file = ROOT.resolve("library/balsa/src/test/examples/" + name + ".java");
+    return new ExampleProgram(name, Files.readString(file));
+  }
+
+  /** The text of a page of the repository. */
+  static String page(String path) throws Exception {
+    return Files.readString(ROOT.resolve(path));
+  }
+
+  /**
+   * Compiles it and runs it, with free addresses, long timeouts and its data in a folder.
+   *
+   * @return what it prints
+   */
+  String run(Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve(name + ".java"), fitted(folder));
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    int result =
+        compiler.run(
+            null,
+            null,
+            null,
+            "-proc:none",
+            "-Xlint:all",
+            "-Xlint:-path,-try",
+            "-Werror",
+            "-d",
+            folder.toString(),
+            "-cp",
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+            file.toString());
+    assertThat(result).isZero();
+    return printed(folder);
+  }
+
+  private String fitted(Path folder) throws Exception {
+    String settings = Clusters.class.getName() + ".SETTINGS";
+    String fitted =
+        source
+            .replaceAll("Balsa\\.cluster\\(.*\\)", "$0.settings(" + settings + ")")
+            .replaceAll("NodeSettings\\.of\\(.*\\)", "$0.withLimits(" + settings + ".node())");
+    assertThat(fitted).contains(settings);
+    List<String> free = Clusters.addresses(3);
+    for (int i = 0; i < 3; i++) {
+      assertThat(fitted).contains("127.0.0.1:800" + i);
+      fitted = fitted.replace("127.0.0.1:800" + i, free.get(i));
+    }
+    assertThat(fitted).contains("\"data/");
+    return fitted.replace("\"data/", "\"" + folder.resolve("data") + "/");
+  }
+
+  private String printed(Path folder) throws Exception {
+    PrintStream before = System.out;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    try (URLClassLoader loader = new FolderFirst(folder.toUri().toURL())) {
+      System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+      var main = loader.loadClass(name).getDeclaredMethod("main", String[].class);
+      main.setAccessible(true);
+      main.invoke(null, (Object) new String[0]);
+    } finally {
+      System.setOut(before);
+    }
+    return printed.toString(StandardCharsets.UTF_8);
+  }
+
+  /** The class path may have the program, too, with other addresses. */
+  private final class FolderFirst extends URLClassLoader {
+    FolderFirst(URL folder) {
+      super(new URL[] {folder});
+    }
+
+    @Override
+    protected Class<?> loadClass(String wanted, boolean resolve) throws ClassNotFoundException {
+      if (!wanted.equals(name) && !wanted.startsWith(name + "$")) {
+        return super.loadClass(wanted, resolve);
+      }
+      synchronized (getClassLoadingLock(wanted)) {
+        Class<?> loaded = findLoadedClass(wanted);
+        return loaded == null ? findClass(wanted) : loaded;
+      }
+    }
+  }
+}

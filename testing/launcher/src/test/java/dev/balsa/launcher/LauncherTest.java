@@ -1,0 +1,254 @@
+package dev.balsa.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher trusts nothing around it. The JDK of these tests only prints how it was called. */
+@SystemTest
+class LauncherTest {
+  private static final String PROGRAM_BUILD = "-B -Dlauncher -pl cli -am package";
+  private static final String PAGE_BUILD = "-B -Dlauncher -pl teaching/page -am package";
+
+  @TempDir Path folder;
+  private Checkout checkout;
+
+  @BeforeEach
+  void makeCheckout() throws IOException {
+    checkout = Checkout.make(folder.resolve("a checkout with ü"));
+  }
+
+  @Test
+  void whatPeopleExportChangesNothing() throws Exception {
+    Path noise = Checkout.write(folder.resolve("noise.sh"), "echo noise; cd /\n");
+    checkout
+        .with("CDPATH", ".:" + folder)
+        .with("BASH_ENV", noise.toString())
+        .with("ENV", noise.toString())
+        .with("IFS", "/a")
+        .with("GREP_OPTIONS", "--invert-match")
+        .with("SHELLOPTS", "braceexpand:noglob:noclobber")
+        .with("BASH_FUNC_cd%%", "() {  builtin cd \"$@\" && echo entered\n}")
+        .with("BASH_FUNC_find%%", "() {  echo found\n}");
+    List<String> lines = checkout.run(folder, "a checkout with ü/balsa", "get", "a key");
+    assertThat(lines).contains("<get>", "<a key>");
+    assertThat(lines.stream().takeWhile(line -> !line.startsWith("LC_ALL=")))
+        .isNotEmpty()
+        .allMatch(line -> line.matches("Buil(ding|t) Balsa.*"));
+    assertThat(checkout.mavenCalls()).hasSize(1);
+    String jar = checkout.root.toRealPath().resolve("target/launcher/balsa.jar").toString();
+    assertThat(lines).contains("<-jar>", "<" + jar + ">");
+  }
+
+  @Test
+  void theSameFromBashWhateverItsShIs() throws Exception {
+    checkout.with("CDPATH", ".:" + folder).with("BASH_FUNC_cd%%", "() {  echo entered\n}");
+    List<String> lines = checkout.run(folder, "bash", "a checkout with ü/balsa", "get", "a key");
+    assertThat(lines).contains("<get>", "<a key>").doesNotContain("entered");
+    assertThat(checkout.mavenCalls()).hasSize(1);
+  }
+
+  @Test
+  void argumentsArriveAsTheyWereGiven() throws Exception {
+    List<String> lines =
+        checkout.run(
+            folder, "a checkout with ü/balsa", "set", "", "*", "two  spaces", "café", "$HOME");
+    int jar = lines.indexOf("<-jar>");
+    assertThat(lines.subList(jar + 2, lines.size()))
+        .containsExactly("<set>", "<>", "<*>", "<two  spaces>", "<café>", "<$HOME>");
+  }
+
+  @Test
+  void aLinkLeadsToTheCheckout() throws Exception {
+    Path link = Files.createSymbolicLink(folder.resolve("b"), checkout.root.resolve("balsa"));
+    Path relative = Files.createSymbolicLink(folder.resolve("c"), Path.of("b"));
+    assertThat(checkout.run(folder, link.toString(), "status")).contains("<status>");
+    assertThat(checkout.run(Path.of("/"), relative.toString(), "status")).contains("<status>");
+  }
+
+  @Test
+  void javaGetsAUtf8LocaleWhereThereIsNone() throws Exception {
+    assertThat(locale(checkout)).matches("LC_ALL=.*(?i:utf-?8)");
+    assertThat(locale(checkout.with("LC_ALL", "C"))).matches("LC_ALL=.*(?i:utf-?8)");
+    assertThat(locale(checkout.with("LC_ALL", "xx_YY.UTF-8"))).doesNotContain("xx_YY");
+  }
+
+  @Test
+  void aUtf8LocaleStays() throws Exception {
+    String chosen = locale(checkout).substring("LC_ALL=".length());
+    assertThat(locale(checkout.with("LC_CTYPE", chosen))).isEqualTo("LC_ALL=unset");
+  }
+
+  private String locale(Checkout where) throws IOException, InterruptedException {
+    return where.run(folder, where.root.resolve("balsa").toString(), "status").stream()
+        .filter(line -> line.startsWith("LC_ALL="))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void itBuildsWhenContentsChangeAndNotWhenTimesDo() throws Exception {
+    assertThat(built(checkout)).isTrue();
+    assertThat(built(checkout)).isFalse();
+    Path source = checkout.root.resolve("cli/src/main/java/A.java");
+    Files.setLastModifiedTime(source, FileTime.fromMillis(System.currentTimeMillis() + 60_000));
+    assertThat(built(checkout)).isFalse();
+
+    FileTime before = Files.getLastModifiedTime(source);
+    Files.writeString(source, "class B {}");
+    Files.setLastModifiedTime(source, before);
+    assertThat(built(checkout)).isTrue();
+    Files.move(source, source.resolveSibling("B.java"));
+    assertThat(built(checkout)).isTrue();
+    Files.delete(source.resolveSibling("B.java"));
+    assertThat(built(checkout)).isTrue();
+    assertThat(built(checkout)).isFalse();
+  }
+
+  @Test
+  void aReleaseBringsItsJavaAndIsNeverBuilt() throws Exception {
+    checkout.becomeRelease();
+    Path program = checkout.root.toRealPath().resolve("lib");
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "page"))
+        .contains("<-Dbalsa.page=" + program.resolve("page/index.html") + ">")
+        .contains("<" + program.resolve("balsa.jar") + ">");
+    assertThat(checkout.mavenCalls()).isEmpty();
+  }
+
+  @Test
+  void thePageIsBuiltWhenItIsAskedForAndOnlyIfItsSourcesChanged() throws Exception {
+    String balsa = checkout.root.resolve("balsa").toString();
+    checkout.run(folder, balsa, "page", "--help");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD);
+    String page = checkout.root.toRealPath().resolve("target/launcher/page/index.html").toString();
+    assertThat(checkout.run(folder, balsa, "page"))
+        .contains("<-Dbalsa.page=" + page + ">")
+        .endsWith("<page>");
+    checkout.run(folder, balsa, "page");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
+    Files.writeString(checkout.root.resolve("teaching/page/src/main/page/page.js"), "changed");
+    checkout.run(folder, balsa, "page");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD, PAGE_BUILD);
+  }
+
+  @Test
+  void doctorBuildsThePageSoThatAClassNeedsNoNetworkLater() throws Exception {
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "doctor"))
+        .endsWith("<doctor>");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
+  }
+
+  @Test
+  void theProgramAndTheServerEachGetAnAotCache() throws Exception {
+    String balsa = checkout.root.resolve("balsa").toString();
+    Path output = checkout.root.toRealPath().resolve("target/launcher");
+    assertThat(checkout.run(folder, balsa, "status"))
+        .contains("<-XX:AOTCache=" + output.resolve("balsa.aot") + ">");
+    assertThat(checkout.run(folder, balsa, "etcd"))
+        .contains("<-XX:AOTCache=" + output.resolve("etcd/balsa.aot") + ">");
+    assertThat(checkout.mavenCalls()).hasSize(1);
+  }
+
+  @Test
+  void concurrentLaunchersBuildOnce() throws Exception {
+    Checkout.write(
+        checkout.root.resolve("before-maven.sh"), "until [ -f proceed ]; do sleep 0.1; done");
+    String balsa = checkout.root.resolve("balsa").toString();
+    Process first = checkout.start(folder, balsa, "status");
+    try {
+      Await.until("the first build runs", () -> !checkout.mavenCalls().isEmpty());
+      Process second = checkout.start(folder, balsa, "status");
+      assertThat(second.inputReader().readLine()).startsWith("Waiting for another build in ");
+      Checkout.write(checkout.root.resolve("proceed"), "");
+      assertThat(second.inputReader().lines()).contains("<status>");
+      assertThat(first.inputReader().lines()).contains("<status>");
+      assertThat(checkout.mavenCalls()).hasSize(1);
+    } finally {
+      first.descendants().forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  @Test
+  void aFailedBuildReportsTheErrorAndIsRepeated() throws Exception {
+    assertThat(built(checkout)).isTrue();
+    Path source = checkout.root.resolve("cli/src/main/java/A.java");
+    Files.writeString(source, "class A {");
+    Path failure =
+        Checkout.write(
+            checkout.root.resolve("before-maven.sh"),
+            "echo '[INFO] noise'; echo '[ERROR] A.java:[1,9] reached end of file'; exit 1");
+    Path log = checkout.root.toRealPath().resolve("target/launcher/build.log");
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+        .endsWith(
+            "[ERROR] A.java:[1,9] reached end of file",
+            "Cannot build Balsa: Maven failed. Its output is in " + log,
+            "exit code 1");
+    Files.delete(failure);
+    assertThat(built(checkout)).isTrue();
+  }
+
+  @Test
+  void aFailedDownloadSuggestsAProxyOrMirror() throws Exception {
+    Checkout.write(
+        checkout.root.resolve("before-maven.sh"), "echo 'wget: Failed to fetch maven.zip'; exit 1");
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+        .contains("wget: Failed to fetch maven.zip")
+        .anyMatch(line -> line.contains("https_proxy") && line.contains("MVNW_REPOURL"))
+        .endsWith("exit code 1");
+  }
+
+  @Test
+  void theProxyAndTheMirrorReachMaven() throws Exception {
+    checkout.with("https_proxy", "http://proxy.example:3128/");
+    checkout.with("MVNW_REPOURL", "https://mirror.example/maven");
+    assertThat(built(checkout)).isTrue();
+    assertThat(checkout.mavenCalls().getFirst())
+        .contains("-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128")
+        .contains("-Dmaven.repo.central=https://mirror.example/maven");
+  }
+
+  @Test
+  void anUnwritableOutputDirectoryIsReported() throws Exception {
+    Checkout.write(checkout.root.resolve("target"), "a file blocks the directory, even for root");
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+        .anyMatch(line -> line.contains("target/launcher is not writable"))
+        .endsWith("exit code 1");
+  }
+
+  @Test
+  void aCopyIsAsGoodAsTheFirstOne() throws Exception {
+    assertThat(built(checkout)).isTrue();
+    Path copy = folder.resolve("copy");
+    try (Stream<Path> files = Files.walk(checkout.root)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(checkout.root.relativize(file).toString()));
+      }
+    }
+    assertThat(built(checkout.at(copy))).isFalse();
+  }
+
+  private boolean built(Checkout where) throws IOException, InterruptedException {
+    int before = where.mavenCalls().size();
+    List<String> lines = where.run(folder, where.root.resolve("balsa").toString(), "status");
+    assertThat(lines).contains("<status>");
+    return where.mavenCalls().size() > before;
+  }
+
+  @Test
+  void withoutAJdkItSaysSo() throws Exception {
+    Files.delete(folder.resolve("jdk of a test/release"));
+    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+        .anySatisfy(line -> assertThat(line).contains("Balsa needs JDK 25 or newer"))
+        .endsWith("exit code 2");
+  }
+}

@@ -1,0 +1,55 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.balsa</groupId>
+    <artifactId>balsa-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>balsa-simulator</artifactId>
+  <name>Balsa simulator</name>
+  <description>The instrument: a whole cluster in one thread from one seed, and checks of what must hold.</description>
+
+  <properties>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <surefire.pages/>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-kv</artifactId>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <!-- Many seeds pay for the optimizing compiler and a large young generation. Active with -Pfaults, too. -->
+    <profile>
+      <id>faults</id>
+      <activation>
+        <property>
+          <name>balsa.effort</name>
+          <value>long</value>
+        </property>
+      </activation>
+      <properties>
+        <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xms1g -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
+      </properties>
+    </profile>
+    <!-- As for "balsa simulate". Other systems than Linux refuse the option. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <surefire.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</surefire.pages>
+      </properties>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,46 @@
+package dev.balsa.simulator.mutants;
+
+import static dev.balsa.simulator.mutants.Mutant.usual;
+
+import java.util.List;
+
+/** Mistakes in what a client port does for a request, and says of it. */
+final class MutantsOfPort {
+  private static final String LIFECYCLE =
+      "engine/node/src/main/java/dev/balsa/node/RequestLifecycle.java";
+
+  private MutantsOfPort() {}
+
+  static final List<Mutant> ALL =
+      List.of(
+          usual(
+              "P1",
+              "expired work writes all the same",
+              LIFECYCLE,
+              "    return stage.compareAndSet(Stage.WAITING, Stage.PROPOSED);",
+              "    return stage.compareAndSet(Stage.WAITING, Stage.PROPOSED) || true;"),
+          usual(
+              "P2",
+              "refusal comes after the write",
+              LIFECYCLE,
+              "case APPLIED -> Outcome.DONE;",
+              "case APPLIED -> Outcome.NOT_DONE;"),
+          usual(
+              "P3",
+              "time over after the proposal reported as not done",
+              LIFECYCLE,
+              "case PROPOSED -> Outcome.UNKNOWN;",
+              "case PROPOSED -> Outcome.NOT_DONE;"),
+          usual(
+              "P4",
+              "unknown outcome reported as not done",
+              LIFECYCLE,
+              "cause instanceof RequestException.NotDone)",
+              "cause instanceof RequestException)"),
+          usual(
+              "P5",
+              "write reported as done before it is",
+              LIFECYCLE,
+              "case PROPOSED -> Outcome.UNKNOWN;",
+              "case PROPOSED -> Outcome.DONE;"));
+}

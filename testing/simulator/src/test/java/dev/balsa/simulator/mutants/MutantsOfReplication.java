@@ -1,0 +1,195 @@
+package dev.balsa.simulator.mutants;
+
+import static dev.balsa.simulator.mutants.Mutant.hard;
+import static dev.balsa.simulator.mutants.Mutant.usual;
+
+import java.util.List;
+
+/** Mistakes in the replication of the log. */
+final class MutantsOfReplication {
+  private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
+
+  private MutantsOfReplication() {}
+
+  static final List<Mutant> ALL =
+      List.of(
+          hard(
+              "M14",
+              "entries of older terms committed by counting",
+              CORE + "Leader.java",
+              "if (log.termOf(index) != state.term()) {",
+              "if (log.termOf(index) < 0) {"),
+          usual(
+              "M15",
+              "follower acknowledges before sync",
+              CORE + "Follower.java",
+              "state.effects().attest(success(verifiedIndex));",
+              "state.effects().send(success(verifiedIndex));"),
+          usual(
+              "M16",
+              "leader counts its unsynced copy",
+              CORE + "ProgressTracker.java",
+              "return reached(Progress::matchIndex, state.log().durableIndex());",
+              "return reached(Progress::matchIndex, state.log().lastIndex());"),
+          usual(
+              "M17",
+              "log cut without a conflict",
+              CORE + "Follower.java",
+              """
+              while (known < entries.size()
+              """,
+              """
+              while (known < 0
+              """),
+          usual(
+              "M18",
+              "conflict not cut",
+              CORE + "Follower.java",
+              "if (from <= log.lastIndex()) {",
+              """
+              if (from <= log.lastIndex()) {
+                    return entries.size();
+                  }
+                  if (from <= log.lastIndex()) {\
+              """),
+          usual(
+              "M19",
+              "term of the entry before not checked",
+              CORE + "Follower.java",
+              "if (!log.holds(request.prevLogIndex(), request.prevLogTerm())) {",
+              "if (request.prevLogIndex() > log.lastIndex()) {"),
+          usual(
+              "M20",
+              "follower commits entries that it has not verified",
+              CORE + "Follower.java",
+              "Math.min(request.leaderCommit(), verifiedIndex)",
+              "Math.min(request.leaderCommit(), log.lastIndex())"),
+          usual(
+              "M21",
+              "late answer lowers the match index",
+              CORE + "Progress.java",
+              "matchIndex = Math.max(matchIndex, match);",
+              "matchIndex = match;"),
+          usual(
+              "M22a",
+              "late answer raises the match index to all that was sent since",
+              CORE + "Progress.java",
+              "matchIndex = Math.max(matchIndex, match);",
+              "matchIndex = Math.max(matchIndex, nextIndex - 1);"),
+          hard(
+              "M22b",
+              "answers of earlier terms counted",
+              CORE + "Raft.java",
+              "!(message instanceof Message.PreVoteResponse)) {",
+              "!(message instanceof Message.PreVoteResponse)"
+                  + " && !(message instanceof Message.AppendEntriesResponse)) {"),
+          usual(
+              "M23",
+              "conflict hint off by one",
+              CORE + "Progress.java",
+              "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 1);",
+              "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 2);"),
+          hard(
+              "G1",
+              "a heartbeat that overtakes entries names the last one sent",
+              "engine/node/src/main/java/dev/balsa/node/transport/SendQueue.java",
+              "heartbeat.withoutPosition()",
+              "heartbeat"),
+          usual(
+              "G2",
+              "a silent follower is sent its entries again",
+              CORE + "Replication.java",
+              "follower.probe(follower.nextIndex());",
+              "follower.probe(follower.matchIndex() + 1);"),
+          usual(
+              "G3",
+              "follower acknowledges entries before its term is durable",
+              CORE + "Follower.java",
+              "state.hardStateDurable() ? stored : 0;",
+              "stored;"),
+          usual(
+              "M24",
+              "entry before that is discarded taken for a conflict",
+              CORE + "RaftLog.java",
+              "(index < start.index() || termOf(index) == term)",
+              "index >= start.index() && termOf(index) == term"),
+          usual(
+              "R7",
+              "follower acknowledges its last index, not the verified one",
+              CORE + "Follower.java",
+              "long stored = Math.min(verifiedIndex, state.log().durableIndex());",
+              "long stored = state.log().durableIndex();"),
+          usual(
+              "R8",
+              "follower whose log differs ends the round for those after it",
+              CORE + "Replication.java",
+              "replicate(followers.at(i), round, commitDue);",
+              """
+              if (!followers.at(i).isStreaming()) {
+                      break;
+                    }
+                    replicate(followers.at(i), round, commitDue);\
+              """),
+          usual(
+              "R14a",
+              "late refusal lowers the next index below the match index",
+              CORE + "Progress.java",
+              "nextIndex = Math.max(matchIndex + 1, index);",
+              "nextIndex = index;"),
+          usual(
+              "R14b",
+              "success does not raise the next index",
+              CORE + "Progress.java",
+              "nextIndex = Math.max(nextIndex, matchIndex + 1);",
+              ""),
+          usual(
+              "R15",
+              "next index goes back by one for each refusal",
+              CORE + "Progress.java",
+              "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 1);",
+              "probe(prevLogIndex);"),
+          usual(
+              "R16",
+              "leader does not begin with an empty entry",
+              CORE + "Leader.java",
+              "log.append(new Entry(firstOwnIndex, state.term(), EntryKind.NO_OP, Bytes.EMPTY));",
+              ""),
+          usual(
+              "R17",
+              "follower commits one message late",
+              CORE + "Follower.java",
+              """
+                  verifiedIndex = Math.max(verifiedIndex, request.prevLogIndex() + taken);
+                  boolean isNew = taken > known;
+                  state.commitTo(Math.min(request.leaderCommit(), verifiedIndex));
+              """,
+              """
+                  state.commitTo(Math.min(request.leaderCommit(), verifiedIndex));
+                  verifiedIndex = Math.max(verifiedIndex, request.prevLogIndex() + taken);
+                  boolean isNew = taken > known;
+              """),
+          usual(
+              "K1",
+              "commit waits for entries or a heartbeat, however long that takes",
+              CORE + "Replication.java",
+              "if (someLackCommit && !commitWaits) {",
+              "if (someLackCommit) {"),
+          usual(
+              "K2",
+              "follower whose client waits for a commit is told no sooner than others",
+              CORE + "Progress.java",
+              "return sentCommit < awaitedIndex;",
+              "return false;"),
+          usual(
+              "K3",
+              "committed entry leaves the memory before it is durable",
+              CORE + "RaftLog.java",
+              "long last = Math.min(upToIndex, durableIndex);",
+              "long last = upToIndex;"),
+          hard(
+              "ABA",
+              "cut tail counts as durable when its write ends",
+              CORE + "RaftLog.java",
+              "endsInFlight.replace(i, lastIndex);",
+              ""));
+}

@@ -1,0 +1,27 @@
+package dev.balsa.simulator.mutants;
+
+import static dev.balsa.simulator.mutants.Mutant.usual;
+
+import java.util.List;
+
+/** Mistakes of groups that sleep while nothing happens. */
+final class MutantsOfSleep {
+  private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
+
+  private MutantsOfSleep() {}
+
+  static final List<Mutant> ALL =
+      List.of(
+          usual(
+              "Q1",
+              "sleeping follower does not wake when its leader's process is gone",
+              NODE + "agents/ConsensusLoop.java",
+              "events.add(new Event.Disconnected(connection.member()));",
+              ""),
+          usual(
+              "Q2",
+              "message does not wake a sleeping group",
+              NODE + "turns/Quiescence.java",
+              "if (events.isEmpty() && nowNanos < wakeNanos) {",
+              "if (nowNanos < wakeNanos) {"));
+}

@@ -1,0 +1,40 @@
+package dev.balsa.simulator.mutants;
+
+import static dev.balsa.simulator.mutants.Mutant.usual;
+
+import java.util.List;
+
+/** Mistakes with full disks. */
+final class MutantsOfSpace {
+  private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
+  private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
+
+  private MutantsOfSpace() {}
+
+  static final List<Mutant> ALL =
+      List.of(
+          usual(
+              "F1",
+              "entries acknowledged that a full disk refused",
+              NODE + "agents/LogWriter.java",
+              "        stuck = true;",
+              "        settle();"),
+          usual(
+              "F2",
+              "refused writes never tried again",
+              NODE + "agents/LogWriter.java",
+              "boolean again = full && clock.nanos() >= againNanos;",
+              "boolean again = false;"),
+          usual(
+              "F3",
+              "follower counts entries as verified that it had no room for",
+              CORE + "Follower.java",
+              "request.prevLogIndex() + taken);",
+              "request.prevLogIndex() + request.entries().size());"),
+          usual(
+              "F4",
+              "member ends when its disk is full",
+              NODE + "agents/LogWriter.java",
+              "} catch (DiskFullException noRoom) {",
+              "} catch (java.nio.file.NoSuchFileException noRoom) {"));
+}

@@ -1,0 +1,234 @@
+package dev.balsa.testkit.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.Sources;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Plants one bug at a time in the real classes, and expects a test to fail with the right property.
+ * The same tests pass without the bug. See docs/recipes/tests.md.
+ */
+class RecipeMutantsTest {
+  private static final int SEEDS_MAX = 60;
+  private static final String LIBRARY = "library/balsa/src/main/java/dev/balsa/";
+  private static final String HOLDS = LIBRARY + "recipes/holds/";
+
+  /** A search and a replacement in a file, and the test that must fail with these words. */
+  record Bug(String what, String file, String search, String replace, String test, String words) {
+    String source() throws IOException {
+      String source = Files.readString(Sources.root().resolve(file + ".java"));
+      assertThat(source).as(what).containsOnlyOnce(search);
+      return source.replace(search, replace);
+    }
+
+    @Override
+    public String toString() {
+      return what;
+    }
+  }
+
+  private static final List<Bug> BUGS =
+      List.of(
+          new Bug(
+              "time counts from the answer of a renewal",
+              HOLDS + "GrantedLease",
+              "extend(sent);",
+              "extend(Renewal.sentNow(threads, sent.ttlSeconds()));",
+              "HoldSeedsTest.lock",
+              "holders exclude each other"),
+          new Bug(
+              "close compares no revision",
+              HOLDS + "LeasedKey",
+              "List.of(exists())",
+              "List.of()",
+              "QueueTest.aLateCloseLeavesTheNextDeliveryAlone",
+              "the next delivery stays"),
+          new Bug(
+              "a waiter that gives up leaves its key",
+              HOLDS + "WaitQueue",
+              "own.abandon();\n        } else",
+              "return false; } else",
+              "HoldSeedsTest.lock",
+              "every waiter is served"),
+          new Bug(
+              "require asks only isHeld",
+              HOLDS + "LeasedKey",
+              "transaction.require(exists());",
+              "",
+              "HoldSeedsTest.guardedWrites",
+              "no holder writes after the next one"),
+          new Bug(
+              "readers and writers are ordered by key",
+              HOLDS + "WaitQueue",
+              "comparingLong(KeyValue::createRevision)",
+              "comparing(KeyValue::key)",
+              "HoldSeedsTest.readWriteLock",
+              "holders exclude each other"),
+          new Bug(
+              "permits are ordered by key",
+              HOLDS + "WaitQueue",
+              "comparingLong(KeyValue::createRevision)",
+              "comparing(KeyValue::key)",
+              "HoldSeedsTest.semaphore",
+              "holders exclude each other"),
+          new Bug(
+              "onFollower is skipped if the term ends during onLeader",
+              LIBRARY + "member/LeaderCallbacks",
+              "tell(listener.listener, ready);",
+              "tell(listener.listener, ready); announcedTerm = readyTerm;",
+              "HoldSeedsTest.election",
+              "callbacks alternate"),
+          new Bug(
+              "a dead party counts",
+              LIBRARY + "recipes/DistributedBarrier",
+              "!allConfirmed ||",
+              "",
+              "HoldSeedsTest.barrier",
+              "all parties waited at one moment"),
+          new Bug(
+              "a repeated command gets a new number",
+              "engine/node/src/main/java/dev/balsa/node/sessions/SessionWindow",
+              "call.sent(answers);",
+              "if (call.attempts() > 0) { givenUp(call); add(call); } call.sent(answers);",
+              "DataSeedsTest.counterLatchAndIds",
+              "each call counts once"),
+          new Bug(
+              "done does not check the holder",
+              HOLDS + "ReceivedElement",
+              "new TxnRequest(isOwn,",
+              "new TxnRequest(List.of(),",
+              "QueueTest.aLateDoneLeavesTheNextDeliveryAlone",
+              "the next delivery stays"),
+          new Bug(
+              "a transaction's done does not remove the element",
+              HOLDS + "ReceivedElement",
+              "DeleteRangeRequest.of(element.key()),",
+              "",
+              "HoldSeedsTest.deliveries",
+              "each element has its effect once"),
+          new Bug(
+              "take leaves its element",
+              "engine/kv/src/main/java/dev/balsa/kv/Changes",
+              "draft.delete(element);",
+              "if (element.modRevision() % 9 > 0) draft.delete(element);",
+              "DataSeedsTest.takes",
+              "at most once"),
+          new Bug(
+              "absent keys are not compared",
+              LIBRARY + "requests/TransactionRequests",
+              "conditions.add(Compare.absent(read.key()));",
+              "",
+              "DataSeedsTest.transactions",
+              "no two calls have one place"),
+          new Bug(
+              "the leader's clock decides on a time to live",
+              "engine/kv/src/main/java/dev/balsa/kv/duties/Ticks",
+              "new TickRequest(seenMillis, elapsedMillis)",
+              "new TickRequest(Math.max(seenMillis, nowNanos / MILLI - elapsedMillis), elapsedMillis)",
+              "DataSeedsTest.timeToLive",
+              "no entry ends early"),
+          new Bug(
+              "the change at the registration is skipped",
+              LIBRARY + "requests/ChangeCursor",
+              "afterRevision + 1",
+              "afterRevision + 2",
+              "DataSeedsTest.listeners",
+              "a listener hears the history"),
+          new Bug(
+              "decoded values are found by key alone",
+              LIBRARY + "requests/DecodedValues",
+              "&& known.revision() == pair.modRevision()",
+              "",
+              "DataSeedsTest.nearCache",
+              "reads show own writes"));
+
+  @TempDir Path classes;
+
+  /** Each bug loads the whole library again, so only a long run tries more than two. */
+  static Stream<Bug> bugs() {
+    String words =
+        System.getProperty(
+            "balsa.mutants", Effort.choose("ordered by key", "ordered by key", "all"));
+    return BUGS.stream().filter(bug -> words.equals("all") || bug.what.contains(words));
+  }
+
+  @Test
+  void everyBugStillApplies() throws IOException {
+    for (Bug bug : BUGS) {
+      bug.source();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("bugs")
+  @FaultsTest
+  void aTestCatchesIt(Bug bug) throws Exception {
+    try (URLClassLoader loader = libraryWith(bug)) {
+      for (long seed = 1; seed <= SEEDS_MAX; seed++) {
+        try {
+          run(loader, bug.test, seed);
+        } catch (InvocationTargetException failed) {
+          if (String.valueOf(failed.getCause().getMessage()).contains(bug.words)) {
+            System.out.printf("%s: seed %d of %s breaks \"%s\"%n", bug, seed, bug.test, bug.words);
+            return;
+          }
+        }
+      }
+    }
+    throw new AssertionError("none of " + SEEDS_MAX + " seeds has caught: " + bug);
+  }
+
+  private URLClassLoader libraryWith(Bug bug) throws IOException {
+    Path source =
+        Files.writeString(classes.resolve(Path.of(bug.file + ".java").getFileName()), bug.source());
+    String classPath = System.getProperty("java.class.path");
+    String[] arguments = {"-proc:none", "-cp", classPath, "-d", "" + classes, "" + source};
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+    List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      urls.add(Path.of(entry).toUri().toURL());
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+  }
+
+  /** Runs a test that takes a seed or a cluster. */
+  private void run(ClassLoader loader, String test, long seed) throws Exception {
+    String[] names = test.split("\\.", 2);
+    Class<?> type = loader.loadClass(getClass().getPackageName() + "." + names[0]);
+    Method method =
+        Stream.of(type.getDeclaredMethods())
+            .filter(each -> each.getName().equals(names[1]))
+            .findAny()
+            .orElseThrow();
+    var constructor = type.getDeclaredConstructor();
+    constructor.setAccessible(true);
+    method.setAccessible(true);
+    Class<?> parameter = method.getParameterTypes()[0];
+    if (parameter == long.class) {
+      method.invoke(constructor.newInstance(), seed);
+    } else {
+      try (var cluster =
+          (AutoCloseable) parameter.getConstructor(int.class, long.class).newInstance(3, seed)) {
+        method.invoke(constructor.newInstance(), cluster);
+      }
+    }
+  }
+}

@@ -1,0 +1,245 @@
+package dev.balsa.testkit.recipes;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.Balsa;
+import dev.balsa.MapChange;
+import dev.balsa.ReplicatedMap;
+import dev.balsa.ReplicatedSet;
+import dev.balsa.Subscription;
+import dev.balsa.recipes.Delivery;
+import dev.balsa.recipes.DistributedBarrier;
+import dev.balsa.recipes.DistributedLatch;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedReadWriteLock;
+import dev.balsa.recipes.DistributedSemaphore;
+import dev.balsa.recipes.Election;
+import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.testkit.BalsaTest;
+import dev.balsa.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The examples of docs/recipes. Each page shows the lines between two comments of this file. */
+@BalsaTest
+class RecipePagesTest {
+  private final List<String> done = new ArrayList<>();
+  private Balsa balsa;
+
+  @BeforeEach
+  void start(TestCluster cluster) {
+    balsa = cluster.member(1);
+  }
+
+  @Test
+  void eachPageShowsItsExample() throws IOException {
+    String source =
+        Files.readString(Path.of("src/test/java/dev/balsa/testkit/recipes/RecipePagesTest.java"));
+    var examples =
+        Pattern.compile("(?ms)^ +// ([\\w-]+\\.md)\n(.*?)^ +// end$")
+            .matcher(source)
+            .results()
+            .toList();
+    assertThat(examples).hasSize(11);
+    for (var example : examples) {
+      assertThat(Path.of("../../docs/recipes", example.group(1)))
+          .content()
+          .contains("```java\n" + example.group(2).indent(-4) + "```");
+    }
+  }
+
+  @Test
+  void theEtcdPortIsOpenedAsInTheSuite() throws IOException {
+    String page = Files.readString(Path.of("../../docs/recipes/etcd-clients.md"));
+    List<String> shown = page.split("```java\n|\n  …", -1)[1].lines().toList();
+    assertThat(
+            Path.of("../../etcd/server/src/test/java/dev/balsa/server/process/LockContender.java"))
+        .content()
+        .contains(shown);
+  }
+
+  @Test
+  void fencing() throws Exception {
+    // README.md
+    try (Hold hold = balsa.lock("report").acquire()) {
+      export(hold.token()); // the receiver must refuse tokens below the greatest that it has seen
+      balsa.transaction(tx -> {
+        tx.require(hold); // the write happens only if the hold exists when it is applied
+        return balsa.counter("reports").in(tx).add(1);
+      });
+    }
+    // end
+    assertThat(balsa.counter("reports").get()).isEqualTo(1);
+  }
+
+  private void export(long token) {
+    done.add("export " + (token > 0));
+  }
+
+  @Test
+  void lock() throws Exception {
+    // lock.md
+    DistributedLock lock = balsa.lock("export");
+    try (Hold hold = lock.tryAcquire(Duration.ofSeconds(5))) {
+      if (hold != null) {
+        hold.onLost(Thread.currentThread()::interrupt);
+        export(hold.token());
+      }
+    }
+
+    lock.lock(); // or as any other java.util.concurrent.locks.Lock
+    try {
+      export(lock.current().token());
+    } finally {
+      lock.unlock();
+    }
+    // end
+    assertThat(done).containsExactly("export true", "export true");
+  }
+
+  private void migrate(long token) {
+    done.add("migrate " + (token > 0));
+  }
+
+  @Test
+  void readWriteLock() throws Exception {
+    // read-write-lock.md
+    DistributedReadWriteLock schema = balsa.readWriteLock("schema");
+    try (Hold shared = schema.readLock().acquire()) {
+      export(shared.token()); // beside other exports
+    }
+    try (Hold alone = schema.writeLock().acquire()) {
+      migrate(alone.token());
+    }
+    // end
+    assertThat(done).containsExactly("export true", "migrate true");
+  }
+
+  @Test
+  void semaphore() throws Exception {
+    // semaphore.md
+    DistributedSemaphore exports = balsa.semaphore("exports", 3);
+    try (Hold permit = exports.acquire(1)) {
+      export(permit.token()); // at most three in the whole cluster
+    }
+    // end
+    assertThat(exports.available()).isEqualTo(3);
+  }
+
+  private void startScheduler(long token) {
+    done.add("start " + (token > 0));
+  }
+
+  private void stopScheduler() {
+    done.add("stop");
+  }
+
+  @Test
+  void election(TestCluster cluster) {
+    // election.md
+    Election election = balsa.election("scheduler");
+    election.onFollower(token -> stopScheduler());
+    election.onLeader(token -> startScheduler(token));
+    // end
+    cluster.advance(ofSeconds(5));
+    election.close();
+    assertThat(done).containsExactly("start true", "stop");
+  }
+
+  @Test
+  void latch(TestCluster cluster) throws Exception {
+    cluster.member(2).latch("parts-loaded", 2).countDown();
+    // latch.md
+    DistributedLatch loaded = balsa.latch("parts-loaded", 2);
+    loaded.countDown(); // each of two programs does this
+    boolean isComplete = loaded.await(Duration.ofMinutes(5));
+    // end
+    assertThat(isComplete).isTrue();
+  }
+
+  @Test
+  void barrier(TestCluster cluster) throws Exception {
+    var other =
+        cluster.member(2).async(() -> cluster.member(2).barrier("step", 2).await(ofMinutes(1)));
+    // barrier.md
+    DistributedBarrier step = balsa.barrier("step", 2);
+    long round = step.await(Duration.ofMinutes(1)); // returns when a second party waits, too
+    // end
+    assertThat(other.join()).isEqualTo(round);
+  }
+
+  @Test
+  void queue() throws Exception {
+    // queue.md
+    ReplicatedQueue<String> orders = balsa.queue("orders", String.class);
+    ReplicatedSet<String> shipped = balsa.set("shipped", String.class);
+    orders.put("4711");
+
+    try (Delivery<String> order = orders.receive(Duration.ofSeconds(30))) {
+      if (order != null) {
+        balsa.transaction(tx -> {
+          tx.done(order); // both happen, or neither
+          return shipped.in(tx).add(order.value());
+        });
+      }
+    }
+    // end
+    assertThat(shipped.all()).containsExactly("4711");
+    assertThat(orders.size()).isZero();
+  }
+
+  @Test
+  void timeToLive(TestCluster cluster) {
+    // time-to-live.md
+    ReplicatedMap<String, String> codes = balsa.map("login-codes", String.class);
+    codes.put("ann", "381 204", Duration.ofSeconds(30));
+    // end
+    cluster.advance(ofSeconds(32));
+    assertThat(codes.get("ann")).isNull();
+  }
+
+  @Test
+  void listeners(TestCluster cluster) {
+    Map<String, Long> index = new HashMap<>();
+    // listeners.md
+    ReplicatedMap<String, Long> prices = balsa.map("prices", Long.class);
+    Subscription subscription =
+        prices.listen(change -> {
+          switch (change) {
+            case MapChange.Put<String, Long> put -> index.put(put.key(), put.value());
+            case MapChange.Remove<String, Long> remove -> index.remove(remove.key());
+            case MapChange.Gap<String, Long> gap -> {
+              index.clear();
+              index.putAll(prices.entries());
+            }
+          }
+        });
+    // end
+    prices.put("tea", 3L);
+    cluster.advance(ofSeconds(1));
+    subscription.close();
+    assertThat(index).containsEntry("tea", 3L);
+  }
+
+  @Test
+  void nearCache() {
+    // near-cache.md
+    var prices = balsa.map("prices", Long.class).near(Duration.ofSeconds(1)); // keep this object
+    prices.put("tea", 3L);
+    Long price = prices.get("tea");
+    // end
+    assertThat(price).isEqualTo(3);
+  }
+}
