@@ -1,7 +1,7 @@
 package dev.balsa.cli.etcd;
 
-import dev.balsa.server.auth.AuthSettings;
-import dev.balsa.server.auth.JsonWebTokens;
+import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.jwt.JsonWebTokens;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package dev.balsa.cli.etcd;
 import dev.balsa.cli.member.MemberRun;
 import dev.balsa.cli.member.Systemd;
 import dev.balsa.node.RemovedException;
-import dev.balsa.server.Version;
+import dev.balsa.server.config.Version;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberProcess;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import dev.balsa.MemberSettings;
 import dev.balsa.core.Configuration;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.server.ServerSettings;
-import dev.balsa.server.ServiceSettings;
-import dev.balsa.server.grpc.GrpcSettings;
-import dev.balsa.server.http.OpenFiles;
-import dev.balsa.server.http.RateLimits;
-import dev.balsa.server.watch.WatchSettings;
+import dev.balsa.server.config.GrpcSettings;
+import dev.balsa.server.config.RateLimits;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.ServiceSettings;
+import dev.balsa.server.config.WatchSettings;
+import dev.balsa.server.limits.OpenFiles;
 import java.time.Duration;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package dev.balsa.cli.member;
 
 import dev.balsa.Member;
-import dev.balsa.server.ServiceSettings;
+import dev.balsa.server.config.ServiceSettings;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

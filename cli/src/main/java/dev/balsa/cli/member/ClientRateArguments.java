@@ -1,7 +1,7 @@
 package dev.balsa.cli.member;
 
 import dev.balsa.lab.SnapshotArguments;
-import dev.balsa.server.http.RateLimits;
+import dev.balsa.server.config.RateLimits;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -6,7 +6,7 @@ import dev.balsa.MemberSettings;
 import dev.balsa.cli.client.TlsArguments;
 import dev.balsa.lab.SnapshotArguments;
 import dev.balsa.net.Security;
-import dev.balsa.server.ServerSettings;
+import dev.balsa.server.config.ServerSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Main;
 import dev.balsa.cli.Run;
 import dev.balsa.node.ScrubLimits;
-import dev.balsa.server.http.RateLimits;
+import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.process.MemberProcess;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;

@@ -2,19 +2,23 @@ package dev.balsa.server;
 
 import dev.balsa.kv.auth.Access;
 import dev.balsa.kv.requests.Caller;
-import dev.balsa.server.gateway.GatewayPaths;
-import dev.balsa.server.gateway.JsonCall;
-import dev.balsa.server.gateway.JsonLimits;
-import dev.balsa.server.http.HttpExchange;
-import dev.balsa.server.http.Reply;
-import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.admin.EventStream;
+import dev.balsa.server.admin.MemberService;
+import dev.balsa.server.admin.StatusService;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.Reply;
+import dev.balsa.server.health.HealthService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
-import dev.balsa.server.services.EventStream;
-import dev.balsa.server.services.HealthService;
-import dev.balsa.server.services.MemberService;
-import dev.balsa.server.services.StatusService;
+import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.rpc.WorkerPool;
+import dev.balsa.server.transport.GatewayPaths;
+import dev.balsa.server.transport.HttpExchange;
+import dev.balsa.server.transport.JsonCall;
+import dev.balsa.server.transport.JsonLimits;
+import dev.balsa.server.transport.Routes;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetSocketAddress;
@@ -29,7 +33,7 @@ import java.util.function.Consumer;
  * Chooses the handler for a path. Every path is behind the {@link CallGate} and names its {@link
  * Guard}.
  */
-public final class Router {
+final class Router implements Routes {
 
   /** The paths that a listener serves. Each value includes those of the values before it. */
   enum Scope {
@@ -175,11 +179,12 @@ public final class Router {
    * examine and repair an overloaded member. Of these, membership changes run one at a time anyway,
    * and the readers of events are limited by number.
    */
+  @Override
   public boolean isLimited(String path) {
     return path.startsWith("/v3") || !pages.containsKey(path);
   }
 
-  /** Has a request answered. */
+  @Override
   public void route(HttpExchange exchange) {
     Page page = pages.get(exchange.asked().path());
     if (page == null) {

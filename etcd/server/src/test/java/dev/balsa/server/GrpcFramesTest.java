@@ -3,7 +3,7 @@ package dev.balsa.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.server.grpc.GrpcSettings;
+import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.testing.SystemTest;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Await;
 import java.time.Duration;
 

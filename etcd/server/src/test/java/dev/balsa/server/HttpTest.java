@@ -8,6 +8,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerCalls;
 import dev.balsa.net.Security;
+import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

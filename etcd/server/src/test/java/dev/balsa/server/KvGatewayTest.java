@@ -7,6 +7,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.testing.SystemTest;
 import java.util.Base64;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;

@@ -11,6 +11,7 @@ import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.testing.Ports;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

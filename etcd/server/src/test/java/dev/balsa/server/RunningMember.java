@@ -2,7 +2,9 @@ package dev.balsa.server;
 
 import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,10 @@ package dev.balsa.server;
 
 import dev.balsa.MemberSettings;
 import dev.balsa.server.client.ClientSettings;
-import dev.balsa.server.grpc.GrpcSettings;
-import dev.balsa.server.watch.WatchSettings;
+import dev.balsa.server.config.GrpcSettings;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.ServiceSettings;
+import dev.balsa.server.config.WatchSettings;
 import dev.balsa.testing.Await;
 
 /** Settings whose timeouts do not expire during a test, unless the test is about them. */

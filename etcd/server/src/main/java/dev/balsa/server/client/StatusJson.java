@@ -10,7 +10,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.server.Version;
+import dev.balsa.server.config.Version;
 import dev.balsa.server.json.JsonValue;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.ConfigurationCodec;
-import dev.balsa.server.ApiError;
+import dev.balsa.server.error.ApiError;
 
 /** The leader's answer to a {@link ClusterChange}. Without an answer the outcome is unknown. */
 sealed interface ChangeOutcome {

@@ -5,7 +5,7 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
-import dev.balsa.server.ApiError;
+import dev.balsa.server.error.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

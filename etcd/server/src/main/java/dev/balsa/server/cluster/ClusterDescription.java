@@ -11,7 +11,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerCalls;
 import dev.balsa.net.Security;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.server.ServedMember;
+import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

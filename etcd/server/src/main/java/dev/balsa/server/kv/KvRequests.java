@@ -11,8 +11,8 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.server.ApiError;
-import dev.balsa.server.ApiException;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
 import dev.balsa.server.rpc.Protos;
 import java.util.List;
 

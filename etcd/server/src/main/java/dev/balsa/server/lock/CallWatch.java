@@ -6,7 +6,7 @@ import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
-import dev.balsa.server.ApiError;
+import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.watch.WatchLoop;

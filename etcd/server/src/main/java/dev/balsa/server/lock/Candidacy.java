@@ -15,7 +15,7 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.server.ApiError;
+import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.watch.WatchService;

@@ -16,13 +16,13 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.server.ApiError;
-import dev.balsa.server.ApiException;
-import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.watch.WatchService;
 import java.util.List;
 

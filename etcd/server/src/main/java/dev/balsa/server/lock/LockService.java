@@ -8,12 +8,12 @@ import dev.balsa.etcd.lock.UnlockResponse;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.responses.DeleteRangeResponse;
-import dev.balsa.server.ApiError;
-import dev.balsa.server.http.WorkerPool;
+import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.watch.WatchService;
 
 /** etcd's v3lock service. Safe for use by many threads. */

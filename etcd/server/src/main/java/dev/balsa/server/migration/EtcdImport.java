@@ -8,7 +8,7 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.backup.DamagedBackupException;
-import dev.balsa.server.bbolt.BboltReader;
+import dev.balsa.server.migration.bbolt.BboltReader;
 import dev.balsa.server.rpc.Protos;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import dev.balsa.kv.Change;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.server.bbolt.Bucket;
+import dev.balsa.server.migration.bbolt.Bucket;
 import dev.balsa.server.rpc.Protos;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import dev.balsa.Cluster;
 import dev.balsa.core.Bytes;
 import dev.balsa.net.Security;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.ServedMember;
-import dev.balsa.server.ServerSettings;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.ServedMember;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutionException;
 

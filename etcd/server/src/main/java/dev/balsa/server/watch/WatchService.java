@@ -2,10 +2,11 @@ package dev.balsa.server.watch;
 
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.kv.watch.WatchLimits;
-import dev.balsa.server.ServedMember;
-import dev.balsa.server.ServerSettings;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.WatchSettings;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;

@@ -17,11 +17,13 @@ import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TrialAuthority;
-import dev.balsa.server.ServedMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.client.ClientTls;
 import dev.balsa.server.client.GatewayClient;
+import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.jwt.JsonWebTokens;
+import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -169,7 +171,11 @@ final class CredentialsTest {
   private JsonWebTokens jwt(String method) throws Exception {
     KeyPairGenerator generator =
         KeyPairGenerator.getInstance(
-            method.startsWith("HS") ? "EC" : new SignMethod(method).keyAlgorithm());
+            switch (method.substring(0, 2)) {
+              case "RS", "PS" -> "RSA";
+              case "Ed" -> "Ed25519";
+              default -> "EC";
+            });
     if (generator.getAlgorithm().equals("EC")) {
       generator.initialize(new ECGenParameterSpec("secp256r1"));
     }

@@ -12,7 +12,7 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.client.GrpcStream;
-import dev.balsa.server.gateway.GatewayPaths;
+import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.server.RunningMember;
-import dev.balsa.server.ServerSettings;
 import dev.balsa.server.TestSettings;
-import dev.balsa.server.auth.AuthSettings;
+import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;

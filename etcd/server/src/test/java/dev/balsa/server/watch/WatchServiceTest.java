@@ -19,6 +19,7 @@ import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.MemberStatus;
+import dev.balsa.server.config.WatchSettings;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,0 +1,281 @@
+package dev.balsa.server.admin;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.FollowerStatus;
+import dev.balsa.core.HardState;
+import dev.balsa.core.RoleName;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.node.NodeStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Why there is no leader, which member holds back commits, why a read waits: in plain words. */
+final class Diagnosis {
+  /** Silence of the others after which a leader reports it. */
+  private static final long SILENT_MILLIS = 1_000;
+
+  /** Time without progress after which a member that lacks committed entries is named. */
+  private static final long STUCK_MILLIS = 5_000;
+
+  private final NodeStatus status;
+  private final Configuration members;
+  private final Collection<PeerConnectionStatus> links;
+  private final List<String> lines = new ArrayList<>();
+
+  private Diagnosis(NodeStatus status, Collection<? extends PeerConnectionStatus> links) {
+    this.status = status;
+    this.members = status.members().configuration();
+    this.links = List.copyOf(links);
+  }
+
+  /** The diagnosis by one member, a sentence or two each. */
+  static List<String> lines(NodeStatus status, Collection<? extends PeerConnectionStatus> links) {
+    Diagnosis diagnosis = new Diagnosis(status, links);
+    diagnosis.all();
+    return diagnosis.lines;
+  }
+
+  private void all() {
+    if (status.phase() != NodeStatus.Phase.RUNNING) {
+      lines.add(
+          switch (status.phase()) {
+            case REMOVED -> "This member was removed from the cluster and has stopped.";
+            case FAILED -> "This member could not go on and has stopped; its log says why.";
+            case STOPPED, RUNNING -> "This member was stopped.";
+          });
+      return;
+    }
+    if (members.isNone() && MemberId.isSuccessor(status.member())) {
+      lines.add(
+          "This member has lost its data directory and rejoins as "
+              + MemberId.text(status.member())
+              + ": it waits for a leader to let it in, which takes a majority of the others.");
+      return;
+    }
+    if (members.isNone() && status.leader() != HardState.NONE) {
+      lines.add(
+          "This member was added: member "
+              + MemberId.text(status.leader())
+              + " leads, and this member is getting the log.");
+      return;
+    }
+    if (members.isNone()) {
+      lines.add(
+          "This member waits to be added: 'balsa member add "
+              + status.member()
+              + " HOST:PORT', asked of the others.");
+      return;
+    }
+    if (status.diskFull()) {
+      lines.add(
+          "The disk is full: it takes no more entries until there is room. Reads go on. Free some"
+              + " space; nothing else is needed.");
+    }
+    if (status.witness()) {
+      lines.add(
+          "This member is a witness: it votes and keeps the log, and has no state to ask for. Ask"
+              + " another one.");
+    }
+    leader();
+    if (status.role() == RoleName.LEADER) {
+      commit();
+    }
+    if (status.appliedIndex() < status.commitIndex()) {
+      lines.add(
+          "The state machine has "
+              + (status.commitIndex() - status.appliedIndex())
+              + " committed entries to catch up with; reads here wait for it.");
+    }
+    change();
+  }
+
+  private void leader() {
+    if (status.role() == RoleName.LEADER) {
+      lines.add("This member is the leader of term " + status.term() + ".");
+    } else if (status.leader() != HardState.NONE) {
+      lines.add(
+          "Member "
+              + MemberId.text(status.leader())
+              + " is the leader of term "
+              + status.term()
+              + "; its last message arrived "
+              + status.lastContactMillis()
+              + " ms ago.");
+    } else {
+      noLeader();
+    }
+  }
+
+  private void noLeader() {
+    // A connection can outlive a partition, so only the negative claim is certain.
+    if (members.isQuorum(this::mayBeReachable)) {
+      lines.add(
+          "There is no leader in term "
+              + status.term()
+              + ". This member has connections to a majority of the voters and is waiting for an"
+              + " election to complete. If this lasts, a voter's disk may be stalled.");
+    } else {
+      lines.add(
+          "There is no leader: this member reaches "
+              + members.electorate().stream().filter(this::mayBeReachable).count()
+              + " of "
+              + members.electorate().size()
+              + " voters, itself included, and a majority is needed.");
+    }
+    for (PeerConnectionStatus link : links) {
+      if (!members.votes(link.member()) || mayBeReachable(link.member())) {
+        continue;
+      }
+      lines.add(
+          isConnected(link.member())
+              ? "Member "
+                  + MemberId.text(link.member())
+                  + " has not responded to vote requests for "
+                  + pendingMillis(link.member())
+                  + " ms: messages are being lost, or it still follows a leader that this member"
+                  + " cannot reach."
+              : unreachable(link));
+    }
+  }
+
+  private boolean mayBeReachable(long member) {
+    return isConnected(member) && pendingMillis(member) <= SILENT_MILLIS;
+  }
+
+  private long pendingMillis(long member) {
+    return status.pendingVotesMillis().getOrDefault(member, 0L);
+  }
+
+  private boolean isConnected(long member) {
+    return member == status.member()
+        || links.stream()
+            .anyMatch(link ->
+                link.member() == member
+                    && link.inbound()
+                    && link.state() == PeerConnectionStatus.State.CONNECTED);
+  }
+
+  private static String unreachable(PeerConnectionStatus link) {
+    String error = link.lastError();
+    return "Member "
+        + MemberId.text(link.member())
+        + " at "
+        + link.address().getHostString()
+        + ":"
+        + link.address().getPort()
+        + " is not connected"
+        + (error == null ? "." : ": " + error + ".");
+  }
+
+  private void commit() {
+    long waiting = status.lastIndex() - status.commitIndex();
+    List<FollowerStatus> voters =
+        status.followers().stream().filter(each -> members.votes(each.member())).toList();
+    List<Long> neverHeard =
+        members.electorate().stream()
+            .filter(id ->
+                id != status.member() && voters.stream().noneMatch(each -> each.member() == id))
+            .toList();
+    if (waiting > 0) {
+      lines.add(
+          "Entries "
+              + (status.commitIndex() + 1)
+              + " to "
+              + status.lastIndex()
+              + " wait until a majority has them on disk. Here they are on disk up to "
+              + status.durableIndex()
+              + "; "
+              + voters.stream().map(Diagnosis::holds).collect(Collectors.joining("; "))
+              + ".");
+    }
+    for (FollowerStatus each : voters) {
+      if (status.heardMillis(each.member()) > SILENT_MILLIS) {
+        lines.add(
+            "Member "
+                + MemberId.text(each.member())
+                + " has not responded for "
+                + status.heardMillis(each.member())
+                + " ms.");
+      }
+      if (each.diskFull()) {
+        lines.add("Member " + MemberId.text(each.member()) + " says that its disk is full.");
+      } else if (each.stuckMillis() > STUCK_MILLIS) {
+        lines.add(
+            "Member "
+                + MemberId.text(each.member())
+                + " answers, but it lacks "
+                + (status.commitIndex() - each.matchIndex())
+                + " committed entries and has stored none for "
+                + each.stuckMillis()
+                + " ms. It may be receiving a snapshot, or its disk may hang; its log says more.");
+      }
+    }
+    if (!neverHeard.isEmpty()) {
+      neverHeard.forEach(
+          id -> lines.add("Member " + MemberId.text(id) + " has not responded in this term."));
+      links.stream()
+          .filter(link -> neverHeard.contains(link.member()) && !isConnected(link.member()))
+          .forEach(link -> lines.add(unreachable(link)));
+    }
+    boolean confirms =
+        members.isQuorum(id ->
+            id == status.member()
+                || voters.stream()
+                    .anyMatch(each ->
+                        each.member() == id && status.heardMillis(each.member()) <= SILENT_MILLIS));
+    if (!confirms) {
+      lines.add("Reads wait: no majority has answered this leader for " + SILENT_MILLIS + " ms.");
+    }
+  }
+
+  private static String holds(FollowerStatus follower) {
+    return "on member " + MemberId.text(follower.member()) + " up to " + follower.matchIndex();
+  }
+
+  private String lacks(long newcomer) {
+    Optional<FollowerStatus> heard =
+        status.followers().stream().filter(each -> each.member() == newcomer).findFirst();
+    if (heard.isEmpty()) {
+      String address = members.address(newcomer);
+      return " has not answered this leader"
+          + (address.isEmpty() ? "." : "; its address is said to be " + address + ".");
+    }
+    long silentMillis = status.heardMillis(newcomer);
+    return " lacks "
+        + Math.max(0, status.commitIndex() - heard.get().matchIndex())
+        + " of "
+        + status.commitIndex()
+        + " committed entries"
+        + (silentMillis > SILENT_MILLIS ? ", and was silent for " + silentMillis + " ms." : ".");
+  }
+
+  private void change() {
+    if (!status.members().isChanging()) {
+      return;
+    }
+    if (members.isStaging()) {
+      List<Long> coming = members.next().stream().filter(id -> !members.votes(id)).toList();
+      lines.add(
+          "A change of the members goes on: "
+              + coming
+              + " must catch up before they vote; others do not wait for them. Without them the"
+              + " change can be taken back with 'balsa member remove'.");
+      if (status.role() == RoleName.LEADER) {
+        coming.forEach(id -> lines.add("Member " + MemberId.text(id) + lacks(id)));
+      }
+    } else if (members.isJoint()) {
+      lines.add(
+          "A change of the members goes on: majorities of "
+              + members.outgoing()
+              + " and of "
+              + members.voters()
+              + " are needed until it is over.");
+    } else {
+      lines.add("A change of the members is not known to be committed yet.");
+    }
+  }
+}

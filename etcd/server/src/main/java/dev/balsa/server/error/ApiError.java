@@ -1,0 +1,168 @@
+package dev.balsa.server.error;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.node.RequestException;
+import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.server.transport.HttpExchange;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Why a request failed, as etcd's gateway says it. Whether it may have happened is not part of it:
+ * the {@link HttpExchange} knows.
+ *
+ * @param code the number gRPC gives this kind of error
+ * @param status the status HTTP has for it
+ * @param message in etcd's words where it has some
+ * @param headers that only this kind of answer has
+ */
+public record ApiError(
+    int code, HttpResponseStatus status, String message, Map<String, String> headers) {
+  public static final String OUTCOME_HEADER = "X-Balsa-Outcome";
+  static final String RETRY_HEADER = "Retry-After";
+
+  public static final int CANCELLED = 1;
+  public static final int UNKNOWN = 2;
+  public static final int INVALID_ARGUMENT = 3;
+  public static final int DEADLINE_EXCEEDED = 4;
+  public static final int NOT_FOUND = 5;
+  public static final int PERMISSION_DENIED = 7;
+  public static final int RESOURCE_EXHAUSTED = 8;
+  public static final int FAILED_PRECONDITION = 9;
+  public static final int OUT_OF_RANGE = 11;
+  public static final int UNIMPLEMENTED = 12;
+  public static final int INTERNAL = 13;
+  public static final int UNAVAILABLE = 14;
+  public static final int DATA_LOSS = 15;
+  public static final int UNAUTHENTICATED = 16;
+
+  public static final ApiError NO_LEADER = of(UNAVAILABLE, "etcdserver: no leader");
+  public static final ApiError STOPPED = of(UNAVAILABLE, "etcdserver: server stopped");
+
+  /** The answer to a write with an unknown outcome. */
+  private static final ApiError UNKNOWN_OUTCOME =
+      of(
+          DEADLINE_EXCEEDED,
+          "etcdserver: request timed out, outcome unknown: it may have been applied");
+
+  /** The meaning of a member's failed future for a client. */
+  public static ApiError of(Throwable failure) {
+    return switch (failure) {
+      case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
+      case ApiException refused -> refused.error();
+      case KvException refused -> of(refused.error());
+      case RequestException.NotDone notDone -> of(notDone);
+      case RequestException.Unknown unknown -> late();
+      case TimeoutException late -> late();
+      default -> of(INTERNAL, "balsa: internal error: " + failure);
+    };
+  }
+
+  private static ApiError of(RequestException.NotDone notDone) {
+    return switch (notDone.reason()) {
+      case NO_LEADER -> NO_LEADER;
+      case LOST -> of(UNAVAILABLE, "etcdserver: leader changed");
+      case OVERLOADED -> busy();
+      case NO_SPACE -> of(RESOURCE_EXHAUSTED, "balsa: " + notDone.getMessage());
+      case TOO_LARGE -> of(KvError.TOO_LARGE);
+      case SESSION_EXPIRED -> of(UNAVAILABLE, "etcdserver: session expired");
+      case NOT_LEADER -> of(UNAVAILABLE, "balsa: " + notDone.getMessage());
+      case REFUSED, OLDER_MEMBER -> of(FAILED_PRECONDITION, "balsa: " + notDone.getMessage());
+      case STOPPED -> STOPPED;
+    };
+  }
+
+  public static ApiError of(int code, String message) {
+    return new ApiError(code, status(code), message, Map.of());
+  }
+
+  /** Too many requests of all clients wait here. */
+  public static ApiError busy() {
+    return of(RESOURCE_EXHAUSTED, "etcdserver: too many requests").retryAfter(1);
+  }
+
+  public static ApiError of(KvError error) {
+    return of(error.code().number(), error.text());
+  }
+
+  /** The same with another status. */
+  public ApiError with(HttpResponseStatus newStatus) {
+    return new ApiError(code, newStatus, message, headers);
+  }
+
+  /** The same with a header more. */
+  public ApiError with(String header, String value) {
+    Map<String, String> more = new HashMap<>(headers);
+    more.put(header, value);
+    return new ApiError(code, status, message, Map.copyOf(more));
+  }
+
+  /** The same with advice when to try again. */
+  public ApiError retryAfter(int seconds) {
+    return with(RETRY_HEADER, Integer.toString(seconds));
+  }
+
+  /** Nothing came in time. */
+  public static ApiError late() {
+    return of(DEADLINE_EXCEEDED, "etcdserver: request timed out");
+  }
+
+  /**
+   * The answer to a request that ended so. A write that may have happened never looks as if it were
+   * refused, and one that was done never looks as if it had failed: clients and proxies repeat
+   * both.
+   */
+  public Reply reply(Outcome outcome) {
+    return switch (outcome) {
+      case NOT_DONE -> reply("not-done");
+      case UNKNOWN -> (code == INTERNAL ? this : UNKNOWN_OUTCOME).reply("unknown");
+      case DONE ->
+          new Reply(
+              HttpResponseStatus.NO_CONTENT,
+              Reply.JSON,
+              Bytes.EMPTY,
+              Map.of(OUTCOME_HEADER, "done"));
+    };
+  }
+
+  /**
+   * The last line of a JSON stream that ends so. Clients of etcd 3.4 read {@code grpc_code} and
+   * {@code http_code}, newer ones {@code code}.
+   */
+  public Bytes streamLine() {
+    String error =
+        new JsonWriter()
+            .number("code", code)
+            .number("grpc_code", code)
+            .number("http_code", status.code())
+            .text("message", message)
+            .end();
+    return Bytes.utf8("{\"error\":" + error + "}\n");
+  }
+
+  private Reply reply(String outcome) {
+    String json =
+        new JsonWriter().text("error", message).text("message", message).number("code", code).end();
+    return Reply.json(status, json).with(with(OUTCOME_HEADER, outcome).headers());
+  }
+
+  private static HttpResponseStatus status(int code) {
+    return switch (code) {
+      case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+      case DEADLINE_EXCEEDED -> HttpResponseStatus.GATEWAY_TIMEOUT;
+      case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+      case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+      case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+      case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+      case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+      case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+      default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+    };
+  }
+}

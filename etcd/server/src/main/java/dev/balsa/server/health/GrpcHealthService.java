@@ -1,0 +1,46 @@
+package dev.balsa.server.health;
+
+import dev.balsa.etcd.health.HealthCheckRequest;
+import dev.balsa.etcd.health.HealthCheckResponse;
+import dev.balsa.etcd.health.HealthCheckResponse.ServingStatus;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Replica;
+
+/**
+ * The health service of gRPC. As etcd, it knows only the service with the empty name: the whole
+ * member.
+ */
+public final class GrpcHealthService {
+  private GrpcHealthService() {}
+
+  public static void addTo(MethodTable methods, Replica replica) {
+    methods.add(
+        "Health/Check",
+        HealthCheckRequest.getDefaultInstance(),
+        (call, request) -> {
+          if (request.getService().isEmpty()) {
+            call.answer(health(request, replica));
+          } else {
+            call.answer(ApiError.of(ApiError.NOT_FOUND, "unknown service"));
+          }
+        });
+    // The only change is the end of the member, and that ends the stream.
+    methods.add(
+        "Health/Watch",
+        HealthCheckRequest.getDefaultInstance(),
+        (call, request) -> call.send(health(request, replica)));
+  }
+
+  private static HealthCheckResponse health(HealthCheckRequest request, Replica replica) {
+    NodeStatus status = replica.status();
+    ServingStatus serving =
+        status.phase() == NodeStatus.Phase.RUNNING && !status.witness()
+            ? ServingStatus.SERVING
+            : ServingStatus.NOT_SERVING;
+    return HealthCheckResponse.newBuilder()
+        .setStatus(request.getService().isEmpty() ? serving : ServingStatus.SERVICE_UNKNOWN)
+        .build();
+  }
+}

@@ -1,0 +1,166 @@
+package dev.balsa.server.health;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.HardState;
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.Reply;
+import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.transport.HttpExchange;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Whether a member lives and whether it can serve, at etcd's paths and in its words. */
+public final class HealthService {
+  private static final String PLAIN = "text/plain; charset=utf-8";
+
+  /** The checks of liveness and readiness. In lower case the names are etcd's, but for the last. */
+  private enum Probe {
+    DATA_CORRUPTION,
+    SERIALIZABLE_READ,
+    LINEARIZABLE_READ,
+    NON_LEARNER,
+    DISK_SPACE;
+
+    String key() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private final ServedMember member;
+  private final int timeoutMillis;
+
+  public HealthService(ServedMember member, ServerSettings settings) {
+    this.member = member;
+    this.timeoutMillis = settings.timeouts().healthTimeoutMillis();
+  }
+
+  /**
+   * The handlers by path. If /livez fails, restart the process; if /readyz fails, send no requests
+   * here.
+   */
+  public Map<String, Consumer<HttpExchange>> pages() {
+    Map<String, Consumer<HttpExchange>> pages = new HashMap<>();
+    pages.put("/health", this::health);
+    Map.of("/livez", List.of(Probe.SERIALIZABLE_READ), "/readyz", List.of(Probe.values()))
+        .forEach((path, probes) -> {
+          pages.put(path, exchange -> report(exchange, probes));
+          probes.forEach(each ->
+              pages.put(path + "/" + each.key(), exchange -> report(exchange, List.of(each))));
+        });
+    return pages;
+  }
+
+  private void health(HttpExchange exchange) {
+    illness(exchange)
+        .thenAcceptAsync(
+            reason ->
+                exchange.answer(
+                    Reply.json(
+                        status(reason.isEmpty()),
+                        new JsonWriter()
+                            .text("health", String.valueOf(reason.isEmpty()))
+                            .text("reason", reason)
+                            .end())),
+            exchange.executor());
+  }
+
+  /** Why the member is not healthy; empty if it is. */
+  private CompletableFuture<String> illness(HttpExchange exchange) {
+    for (Alarm alarm : member.store().view().alarms()) {
+      if (!isExcluded(exchange, alarm.type().name())) {
+        return CompletableFuture.completedFuture("ALARM " + alarm.type());
+      }
+    }
+    if ("true".equals(exchange.asked().query().get("serializable"))) {
+      return failure(Probe.SERIALIZABLE_READ)
+          .thenApply(why -> why.isEmpty() ? why : "RANGE ERROR:" + why);
+    }
+    return member.replica().status().leader() == HardState.NONE
+        ? CompletableFuture.completedFuture("RAFT NO LEADER")
+        : linearizableRead("RANGE ERROR:");
+  }
+
+  private void report(HttpExchange exchange, List<Probe> probes) {
+    Map<Probe, CompletableFuture<String>> failures = new EnumMap<>(Probe.class);
+    probes.stream()
+        .filter(each -> !isExcluded(exchange, each.key()))
+        .forEach(each -> failures.put(each, failure(each)));
+    CompletableFuture.allOf(failures.values().toArray(CompletableFuture<?>[]::new))
+        .thenRunAsync(
+            () -> {
+              boolean isGood = failures.values().stream().allMatch(why -> why.join().isEmpty());
+              StringBuilder text = new StringBuilder();
+              if (!isGood || exchange.asked().query().containsKey("verbose")) {
+                failures.forEach((probe, why) -> text.append(line(probe, why.join())));
+              }
+              exchange.answer(
+                  new Reply(
+                      status(isGood), PLAIN, Bytes.utf8(text + (isGood ? "ok\n" : "")), Map.of()));
+            },
+            exchange.executor());
+  }
+
+  private static String line(Probe probe, String failure) {
+    return failure.isEmpty()
+        ? "[+]" + probe.key() + " ok\n"
+        : "[-]" + probe.key() + " failed: " + failure + "\n";
+  }
+
+  /** Why a check fails; empty if it passes. */
+  private CompletableFuture<String> failure(Probe probe) {
+    NodeStatus status = member.replica().status();
+    return switch (probe) {
+      case DATA_CORRUPTION ->
+          failsIf(
+              member.store().view().alarms().stream()
+                  .anyMatch(each -> each.type() == Alarm.Type.CORRUPT),
+              "alarm activated: CORRUPT");
+      // A view can always be read. Asking the applier would have a member restarted while it loads
+      // a large snapshot.
+      case SERIALIZABLE_READ ->
+          failsIf(status.phase() != NodeStatus.Phase.RUNNING, "this member has stopped");
+      case LINEARIZABLE_READ ->
+          status.witness()
+              ? CompletableFuture.completedFuture("this member is a witness and answers no clients")
+              : linearizableRead("no majority was seen, or this member is behind: ");
+      case NON_LEARNER ->
+          failsIf(
+              status.members().configuration().learners().contains(status.member()),
+              "not supported for learner");
+      case DISK_SPACE -> failsIf(status.diskFull(), "the disk is full");
+    };
+  }
+
+  private static CompletableFuture<String> failsIf(boolean fails, String why) {
+    return CompletableFuture.completedFuture(fails ? why : "");
+  }
+
+  private CompletableFuture<String> linearizableRead(String prefix) {
+    return member
+        .replica()
+        .read(() -> "")
+        .copy()
+        .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> prefix + ApiError.of(failure).message());
+  }
+
+  private static boolean isExcluded(HttpExchange exchange, String name) {
+    return List.of(exchange.asked().query().getOrDefault("exclude", "").split(",", -1))
+        .contains(name);
+  }
+
+  private static HttpResponseStatus status(boolean isGood) {
+    return isGood ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+  }
+}

@@ -1,0 +1,139 @@
+package dev.balsa.server.jwt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.net.tls.KeyFiles;
+import dev.balsa.server.json.JsonException;
+import dev.balsa.server.json.JsonValue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signs and verifies tokens (RFC 7519) with etcd's claims: username, revision and exp. The settings
+ * alone choose algorithm and key; a token cannot. Immutable.
+ */
+public final class JsonWebTokens {
+  /** A verified token: who holds it, and until which second after 1970. */
+  public record Claims(Caller.Signed caller, long expirySeconds) {}
+
+  private final SignMethod method;
+  private final @Nullable Key signingKey;
+  private final Key verifyingKey;
+  private final Duration ttl;
+
+  private JsonWebTokens(
+      SignMethod method, @Nullable Key signingKey, Key verifyingKey, Duration ttl) {
+    this.method = method;
+    this.signingKey = signingKey;
+    this.verifyingKey = verifyingKey;
+    this.ttl = ttl;
+  }
+
+  /**
+   * Reads the keys.
+   *
+   * @param signMethod EdDSA, or HS, RS, PS or ES with 256, 384 or 512
+   * @param privateFile PEM, or for HS the secret itself; null if another party issues the tokens
+   * @param publicFile PEM, a key or a certificate; null for HS
+   * @param ttl how long a new token is valid
+   * @throws IllegalArgumentException if a key is missing, unreadable or does not fit
+   */
+  public static JsonWebTokens read(
+      String signMethod, @Nullable Path privateFile, @Nullable Path publicFile, Duration ttl) {
+    SignMethod method = new SignMethod(signMethod);
+    try {
+      if (method.isSymmetric()) {
+        Path file = required(privateFile, signMethod + " needs priv-key=FILE with the secret");
+        Key secret = new SecretKeySpec(KeyFiles.secret(file), method.keyAlgorithm());
+        return new JsonWebTokens(method, secret, secret, ttl);
+      }
+      Path file =
+          required(
+              publicFile,
+              signMethod + " needs pub-key=FILE; make it with: openssl pkey -in KEY -pubout");
+      PublicKey verifying = KeyFiles.publicKey(file, method.keyAlgorithm());
+      Key signing = privateFile == null ? null : KeyFiles.privateKey(privateFile, verifying);
+      byte[] probe = {1};
+      if (signing != null && !method.verifies(verifying, probe, method.sign(signing, probe))) {
+        throw new IllegalArgumentException(publicFile + " is not the public key of " + privateFile);
+      }
+      return new JsonWebTokens(method, signing, verifying, ttl);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException(
+          "the keys for " + signMethod + " cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  private static Path required(@Nullable Path file, String message) {
+    if (file == null) {
+      throw new IllegalArgumentException(message);
+    }
+    return file;
+  }
+
+  /** A new token, or null if there is no private key. */
+  public @Nullable String sign(Caller.Signed caller, Instant now) {
+    if (signingKey == null) {
+      return null;
+    }
+    String header = new JsonWriter().text("alg", method.name()).text("typ", "JWT").end();
+    String claims =
+        new JsonWriter()
+            .number("exp", now.plus(ttl).getEpochSecond())
+            .number("revision", caller.authRevision())
+            .text("username", caller.user())
+            .end();
+    String content = encode(header.getBytes(UTF_8)) + "." + encode(claims.getBytes(UTF_8));
+    try {
+      return content + "." + encode(method.sign(signingKey, content.getBytes(UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the key could sign when it was read", e);
+    }
+  }
+
+  /** The claims, or null if the token is malformed, forged, expired or not valid yet. */
+  public @Nullable Claims verify(String token, Instant now) {
+    String[] parts = token.split("\\.", 4);
+    try {
+      // Nothing is parsed before the signature has vouched for it.
+      if (parts.length != 3
+          || !method.verifies(
+              verifyingKey,
+              (parts[0] + "." + parts[1]).getBytes(UTF_8),
+              Base64.getUrlDecoder().decode(parts[2]))
+          || !parse(parts[0]).get("alg").text().equals(method.name())) {
+        return null;
+      }
+      JsonValue claims = parse(parts[1]);
+      long expiry =
+          claims.get("exp") instanceof JsonValue.Null ? Long.MAX_VALUE : claims.get("exp").number();
+      boolean inTime =
+          claims.get("nbf").number() <= now.getEpochSecond() && now.getEpochSecond() < expiry;
+      return inTime
+              && claims.get("username") instanceof JsonValue.Text user
+              && claims.get("revision") instanceof JsonValue.Num revision
+          ? new Claims(new Caller.Signed(user.value(), revision.number()), expiry)
+          : null;
+    } catch (GeneralSecurityException | IllegalArgumentException | JsonException malformed) {
+      return null;
+    }
+  }
+
+  private static JsonValue parse(String part) {
+    return JsonValue.parse(new String(Base64.getUrlDecoder().decode(part), UTF_8));
+  }
+
+  private static String encode(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+}

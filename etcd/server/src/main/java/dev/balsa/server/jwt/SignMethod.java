@@ -1,0 +1,82 @@
+package dev.balsa.server.jwt;
+
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import javax.crypto.Mac;
+
+/**
+ * A signature algorithm of RFC 7518 or RFC 8037, carried out by the JDK.
+ *
+ * @param name as in the header of a token, for example RS256
+ */
+record SignMethod(String name) {
+  SignMethod {
+    if (!name.matches("(?:HS|RS|PS|ES)(?:256|384|512)|EdDSA")) {
+      throw new IllegalArgumentException(
+          "sign-method is '"
+              + name
+              + "'; use EdDSA, or HS, RS, PS or ES with 256, 384 or 512, for example RS256");
+    }
+  }
+
+  boolean isSymmetric() {
+    return name.startsWith("HS");
+  }
+
+  /** The JDK's name for the kind of key. */
+  String keyAlgorithm() {
+    return switch (name.substring(0, 2)) {
+      case "HS" -> "HmacSHA" + bits();
+      case "RS", "PS" -> "RSA";
+      case "ES" -> "EC";
+      default -> "EdDSA";
+    };
+  }
+
+  byte[] sign(Key key, byte[] content) throws GeneralSecurityException {
+    if (isSymmetric()) {
+      Mac mac = Mac.getInstance(keyAlgorithm());
+      mac.init(key);
+      return mac.doFinal(content);
+    }
+    Signature signature = signature();
+    signature.initSign((PrivateKey) key);
+    signature.update(content);
+    return signature.sign();
+  }
+
+  boolean verifies(Key key, byte[] content, byte[] claimed) throws GeneralSecurityException {
+    if (isSymmetric()) {
+      return MessageDigest.isEqual(sign(key, content), claimed);
+    }
+    Signature signature = signature();
+    signature.initVerify((PublicKey) key);
+    signature.update(content);
+    return signature.verify(claimed);
+  }
+
+  private Signature signature() throws GeneralSecurityException {
+    return switch (name.substring(0, 2)) {
+      case "RS" -> Signature.getInstance("SHA" + bits() + "withRSA");
+      case "ES" -> Signature.getInstance("SHA" + bits() + "withECDSAinP1363Format");
+      case "PS" -> {
+        String digest = "SHA-" + bits();
+        Signature pss = Signature.getInstance("RSASSA-PSS");
+        pss.setParameter(
+            new PSSParameterSpec(digest, "MGF1", new MGF1ParameterSpec(digest), bits() / 8, 1));
+        yield pss;
+      }
+      default -> Signature.getInstance("EdDSA");
+    };
+  }
+
+  private int bits() {
+    return Integer.parseInt(name.substring(2));
+  }
+}

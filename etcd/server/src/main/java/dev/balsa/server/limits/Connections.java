@@ -1,0 +1,135 @@
+package dev.balsa.server.limits;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the connections of a port, in total and for one address. Above the limit, the connection
+ * that has been idle for the longest time is closed, so that idle connections keep out no client.
+ * Safe for use by many threads.
+ */
+public final class Connections {
+  /** A connection that was let in, as long as it is open. */
+  public static final class Admitted {
+    private final Channel channel;
+    private final InetAddress address;
+    private final LongSupplier nanoClock;
+    private volatile long sinceNanos;
+    private volatile boolean served;
+
+    private Admitted(Channel channel, InetAddress address, LongSupplier nanoClock) {
+      this.channel = channel;
+      this.address = address;
+      this.nanoClock = nanoClock;
+      this.sinceNanos = nanoClock.getAsLong();
+    }
+
+    /** From now on the server waits for the client: for a request, or for the rest of one. */
+    public void waits() {
+      sinceNanos = nanoClock.getAsLong();
+      served = false;
+    }
+
+    /** A request is being answered: this connection makes room for no other. */
+    public void serves() {
+      served = true;
+    }
+  }
+
+  private final int most;
+  private final int mostPerAddress;
+  private final LongSupplier nanoClock;
+  private final Map<InetAddress, Set<Admitted>> byAddress = new HashMap<>();
+  private int count;
+
+  /** For a port without connections. */
+  public Connections(int most, int mostPerAddress, LongSupplier nanoClock) {
+    this.most = most;
+    this.mostPerAddress = mostPerAddress;
+    this.nanoClock = nanoClock;
+  }
+
+  /** Lets a connection in, or answers null if it is one too many and no other can make room. */
+  public @Nullable Admitted admit(Channel channel) {
+    InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    Admitted admitted = new Admitted(channel, address, nanoClock);
+    Admitted former = null;
+    synchronized (this) {
+      Set<Admitted> same = byAddress.getOrDefault(address, Set.of());
+      if (same.size() >= mostPerAddress || count >= most) {
+        former = longestWaiting(same.size() >= mostPerAddress ? same : largest());
+        if (former == null) {
+          return null;
+        }
+        remove(former);
+      }
+      byAddress.computeIfAbsent(address, first -> new HashSet<>()).add(admitted);
+      count++;
+    }
+    if (former != null) {
+      abort(former.channel);
+    }
+    channel.closeFuture().addListener(closed -> remove(admitted));
+    return admitted;
+  }
+
+  /** Those of the address that has the most. */
+  private Set<Admitted> largest() {
+    return byAddress.values().stream().max(Comparator.comparingInt(Set::size)).orElseGet(Set::of);
+  }
+
+  private @Nullable Admitted longestWaiting(Set<Admitted> some) {
+    long now = nanoClock.getAsLong();
+    return some.stream()
+        .filter(each -> !each.served)
+        .max(Comparator.comparingLong(each -> now - each.sinceNanos))
+        .orElse(null);
+  }
+
+  private synchronized void remove(Admitted admitted) {
+    Set<Admitted> same = byAddress.get(admitted.address);
+    if (same != null && same.remove(admitted)) {
+      count--;
+      if (same.isEmpty()) {
+        byAddress.remove(admitted.address);
+      }
+    }
+  }
+
+  public synchronized int count() {
+    return count;
+  }
+
+  /** Closes every connection. */
+  public void closeAll() {
+    List<Admitted> all = new ArrayList<>();
+    synchronized (this) {
+      byAddress.values().forEach(all::addAll);
+    }
+    all.forEach(each -> abort(each.channel));
+  }
+
+  /**
+   * Closes a connection now. The handler of HTTP/2 would wait for the end of all streams, so this
+   * goes past it.
+   */
+  public static void abort(Channel channel) {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    if (first == null) {
+      channel.close();
+    } else {
+      first.close();
+    }
+  }
+}

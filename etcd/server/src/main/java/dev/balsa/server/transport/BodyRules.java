@@ -1,0 +1,32 @@
+package dev.balsa.server.transport;
+
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.server.error.ApiError;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import org.jspecify.annotations.Nullable;
+
+/** Which bodies are refused before they arrive. */
+public final class BodyRules {
+  private BodyRules() {}
+
+  /** The reason to refuse the body that a request announces, or null if there is none. */
+  public static @Nullable ApiError refusal(HttpRequest request, int bytesMax) {
+    if (HttpUtil.getContentLength(request, 0L) > bytesMax) {
+      return tooLarge();
+    }
+    String encoding = request.headers().get(HttpHeaderNames.CONTENT_ENCODING, "identity");
+    return encoding.equalsIgnoreCase("identity")
+        ? null
+        : ApiError.of(
+                ApiError.INVALID_ARGUMENT,
+                "balsa: a body with Content-Encoding " + encoding + " is not accepted")
+            .with(HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE);
+  }
+
+  public static ApiError tooLarge() {
+    return ApiError.of(KvError.TOO_LARGE).with(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+  }
+}

@@ -1,0 +1,41 @@
+package dev.balsa.server.transport;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The paths of etcd's gateway. */
+public final class GatewayPaths {
+  private GatewayPaths() {}
+
+  /** All paths of a method such as {@code KV/Put}; none if it is for gRPC only. */
+  public static List<String> of(String method) {
+    return endings(method).stream()
+        .flatMap(ending -> Stream.of("/v3/" + ending, "/v3beta/" + ending))
+        .toList();
+  }
+
+  private static List<String> endings(String name) {
+    return switch (name) {
+      case "KV/RangeStream", "Health/Check", "Health/Watch" -> List.of();
+      case "KV/Compact" -> List.of("kv/compaction");
+      case "Watch/Watch" -> List.of("watch");
+      case "Lease/LeaseRevoke", "Lease/LeaseTimeToLive", "Lease/LeaseLeases" ->
+          List.of(regular(name), "kv/" + regular(name));
+      case "Maintenance/MoveLeader" -> List.of("maintenance/transfer-leadership");
+      case "Auth/UserChangePassword" -> List.of("auth/user/changepw");
+      case "Auth/UserGrantRole" -> List.of("auth/user/grant");
+      case "Auth/UserRevokeRole" -> List.of("auth/user/revoke");
+      case "Auth/RoleGrantPermission" -> List.of("auth/role/grant");
+      case "Auth/RoleRevokePermission" -> List.of("auth/role/revoke");
+      default -> List.of(regular(name));
+    };
+  }
+
+  /** Lease/LeaseGrant is at lease/grant, Cluster/MemberAdd at cluster/member/add. */
+  private static String regular(String name) {
+    return name.replaceFirst("/(Lease|Auth)(?=[A-Z])", "/")
+        .replaceFirst("/(Member|User|Role)", "/$1/")
+        .toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,337 @@
+package dev.balsa.server.transport;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
+import dev.balsa.core.CoreStatus;
+import dev.balsa.core.HardState;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.limits.AnswerRoom;
+import dev.balsa.server.limits.Connections;
+import dev.balsa.server.limits.Reservation;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.RpcMethod;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A call that came as gRPC. */
+final class GrpcCall extends Call {
+  private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
+  private static final List<String> KEPT_NAMES = List.of("token", "authorization", "hasleader");
+  private static final List<Metadata.Key<String>> KEPT_KEYS =
+      KEPT_NAMES.stream().map(GrpcCall::key).toList();
+  private static final ApiError TIMEOUT =
+      ApiError.of(ApiError.UNAVAILABLE, "etcdserver: request timed out");
+  private static final ApiError LEADER_FAILED =
+      ApiError.of(
+          ApiError.UNAVAILABLE,
+          "etcdserver: request timed out, possibly due to previous leader failure");
+  private static final ApiError ANSWER_LOST =
+      ApiError.of(
+          ApiError.FAILED_PRECONDITION,
+          "balsa: the write was applied, but this member has no room for its answer; do not send it again");
+
+  /** The limit on calls covers answers up to this length, in bytes. */
+  private static final int SHORT_BYTES = 2048;
+
+  /** A client gets a millisecond more than the write timeout for so many bytes of an answer. */
+  private static final int BYTES_PER_MILLI = 256;
+
+  private final GrpcServer server;
+  private final GrpcConnection connection;
+  private final ServerCall<ByteString, ByteString> call;
+
+  /** Only the values that services read: the rest could take more memory than the whole call. */
+  private final List<@Nullable String> metadata = new ArrayList<>(KEPT_KEYS.size());
+
+  private final Reservation place;
+  private final Reservation room;
+  private final long term;
+  private @Nullable ScheduledFuture<?> timeout;
+  private long arrivedBytes;
+  private boolean started;
+  private boolean headersSent;
+  private boolean over;
+  private int code;
+
+  GrpcCall(
+      GrpcServer server,
+      GrpcConnection connection,
+      RpcMethod method,
+      ServerCall<ByteString, ByteString> call,
+      Metadata metadata) {
+    super(method, server.clientLimits.of(connection.clientName), connection.channel.eventLoop());
+    this.server = server;
+    this.connection = connection;
+    this.call = call;
+    KEPT_KEYS.forEach(key -> this.metadata.add(metadata.get(key)));
+    this.place = new Reservation(server.calls, client().calls);
+    this.room = new Reservation(server.bodies, client().bodies);
+    this.term = server.replica.coreStatus().term();
+  }
+
+  private static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  ServerCall.Listener<ByteString> start() {
+    connection.callStarted();
+    ArrivalTracer.CURRENT.get().reportTo(this::arrived);
+    if (method().type() != RpcMethod.Type.UNARY) {
+      call.setOnReadyThreshold(UNSENT_BYTES_MAX);
+    }
+    ApiError refused = server.clientLimits.ask(client());
+    refused =
+        refused == null
+            ? server.clientLimits.refusal(client(), place.resize(places()), "open calls")
+            : refused;
+    if (refused != null) {
+      answer(refused);
+    } else if (method().type() == RpcMethod.Type.BIDI_STREAM) {
+      started = true;
+      server.methods.start(this, method().prototype());
+    } else {
+      setTimeout(server.timeouts.answerTimeoutMillis(), this::expire);
+      call.request(1);
+    }
+    return new Events();
+  }
+
+  /** A call with long headers counts as several. */
+  private int places() {
+    int bytes = Objects.requireNonNullElse(call.getAuthority(), "").length();
+    for (String value : metadata) {
+      bytes += value == null ? 0 : value.length();
+    }
+    return 1 + bytes / SHORT_BYTES;
+  }
+
+  private void arrived(long bytes) {
+    if (bytes > 0) {
+      arrivedBytes += bytes;
+      client().spend(bytes);
+      server.methods.receivedBytes().add(bytes);
+      hold(arrivedBytes);
+    }
+  }
+
+  /** Counts bytes against the quota of bodies, or ends the call. */
+  private void hold(long bytes) {
+    if (bytes > SHORT_BYTES && isOpen()) {
+      ApiError refused =
+          server.clientLimits.refusal(client(), room.resize(bytes), "bytes of requests");
+      if (refused != null) {
+        answer(refused);
+      }
+    }
+  }
+
+  private void take(Message request) {
+    if (started) {
+      arrivedBytes = 0;
+      room.giveBack();
+      received(request);
+    } else {
+      started = true;
+      if (method().type() == RpcMethod.Type.SERVER_STREAM) {
+        clearTimeout();
+      }
+      server.methods.start(this, request);
+    }
+  }
+
+  @Override
+  public @Nullable String metadata(String name) {
+    return metadata.get(KEPT_NAMES.indexOf(name));
+  }
+
+  @Override
+  public @Nullable String commonName() {
+    return connection.commonName;
+  }
+
+  @Override
+  public boolean isJson() {
+    return false;
+  }
+
+  @Override
+  public void answer(Message response) {
+    ByteString encoded = response.toByteString();
+    onLoop(() -> {
+      // Services take room for longer answers from the quota of replies.
+      hold(Math.min(encoded.size(), AnswerRoom.LONG_BYTES));
+      if (lifecycle.answer()) {
+        write(encoded);
+        close(Status.OK, new Metadata());
+        if (encoded.size() > SHORT_BYTES) {
+          // A closed call cannot be cancelled, so the connection has to free the bytes.
+          setTimeout(
+              server.timeouts.writeTimeoutMillis() + encoded.size() / BYTES_PER_MILLI, this::abort);
+        }
+      }
+    });
+  }
+
+  private void setTimeout(int millis, Runnable expired) {
+    clearTimeout();
+    timeout = executor().schedule(expired, millis, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void clearTimeout() {
+    if (timeout != null) {
+      timeout.cancel(false);
+      timeout = null;
+    }
+  }
+
+  /** The transport cancels all calls of a lost connection by itself. */
+  @Override
+  public void endWithConnection() {}
+
+  @Override
+  public void send(Message response) {
+    sendEncoded(response.toByteString());
+  }
+
+  @Override
+  public void sendEncoded(ByteString response) {
+    if (isOpen()) {
+      write(response);
+    }
+  }
+
+  private void write(ByteString response) {
+    if (!headersSent) {
+      headersSent = true;
+      call.sendHeaders(new Metadata());
+    }
+    client().spend(response.size());
+    server.methods.sentBytes().add(response.size());
+    call.sendMessage(response);
+  }
+
+  @Override
+  public void finish() {
+    if (lifecycle.answer()) {
+      onLoop(() -> close(Status.OK, new Metadata()));
+    }
+  }
+
+  @Override
+  public void abort() {
+    Connections.abort(connection.channel);
+  }
+
+  @Override
+  public boolean isReady() {
+    return isOpen() && call.isReady();
+  }
+
+  @Override
+  protected void requestNext() {
+    call.request(1);
+  }
+
+  /** The node says "no leader" after it has waited for one, which etcd calls a timeout. */
+  @Override
+  protected ApiError errorOf(Throwable failure) {
+    ApiError error = ApiError.of(failure);
+    return error.equals(ApiError.NO_LEADER) ? TIMEOUT : error;
+  }
+
+  @Override
+  protected void sendError(ApiError error, Outcome outcome) {
+    ApiError told =
+        switch (outcome) {
+          case NOT_DONE -> error.code() == ApiError.DEADLINE_EXCEEDED ? TIMEOUT : error;
+          case UNKNOWN -> error.code() == ApiError.INTERNAL ? error : unknownOutcome();
+          case DONE -> ANSWER_LOST;
+        };
+    Metadata trailers = new Metadata();
+    trailers.put(OUTCOME, outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    onLoop(
+        () -> close(Status.fromCodeValue(told.code()).withDescription(told.message()), trailers));
+  }
+
+  private ApiError unknownOutcome() {
+    CoreStatus now = server.replica.coreStatus();
+    return now.term() == term && now.leader() != HardState.NONE ? TIMEOUT : LEADER_FAILED;
+  }
+
+  private void close(Status status, Metadata trailers) {
+    if (!over) {
+      code = status.getCode().value();
+      if (method().type() == RpcMethod.Type.SERVER_STREAM) {
+        // The end waits behind the unread messages, and the call holds its quotas until it leaves.
+        setTimeout(server.timeouts.idleTimeoutMillis(), this::abort);
+      }
+      call.close(status, trailers);
+    }
+  }
+
+  private void release(int lastCode) {
+    over = true;
+    clearTimeout();
+    room.giveBack();
+    place.giveBack();
+    connection.callEnded();
+    ended(lastCode);
+  }
+
+  private final class Events extends ServerCall.Listener<ByteString> {
+    @Override
+    public void onMessage(ByteString bytes) {
+      Message prototype = method().prototype();
+      try {
+        hold(bytes.size() + server.fields.overheadBytes(bytes, prototype.getDescriptorForType()));
+        if (isOpen()) {
+          take(DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes));
+        }
+      } catch (KvException tooLarge) {
+        fail(tooLarge);
+      } catch (IOException e) {
+        answer(
+            ApiError.of(
+                ApiError.INVALID_ARGUMENT,
+                "balsa: the request is not protobuf: " + e.getMessage()));
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      if (started) {
+        halfClosed();
+      } else {
+        answer(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: the call has no request"));
+      }
+    }
+
+    @Override
+    public void onReady() {
+      becameReady();
+    }
+
+    @Override
+    public void onComplete() {
+      release(code);
+    }
+
+    @Override
+    public void onCancel() {
+      release(ApiError.CANCELLED);
+    }
+  }
+}

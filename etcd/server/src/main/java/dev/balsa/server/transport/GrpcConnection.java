@@ -1,0 +1,34 @@
+package dev.balsa.server.transport;
+
+import dev.balsa.server.limits.ClientName;
+import dev.balsa.server.limits.Connections;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
+
+/** What the calls of one connection share. It belongs to the event loop of the connection. */
+final class GrpcConnection {
+  final Channel channel;
+  final String clientName;
+  final @Nullable String commonName;
+  private final Connections.Admitted admitted;
+  private int calls;
+
+  GrpcConnection(Channel channel, Connections.Admitted admitted) {
+    this.channel = channel;
+    this.admitted = admitted;
+    this.clientName = ClientName.of(channel);
+    this.commonName = ClientName.commonName(channel);
+  }
+
+  void callStarted() {
+    if (calls++ == 0) {
+      admitted.serves();
+    }
+  }
+
+  void callEnded() {
+    if (--calls == 0) {
+      admitted.waits();
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package dev.balsa.server.transport;
+
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.server.config.GrpcSettings;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.Connections;
+import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Replica;
+import dev.balsa.server.rpc.RequestFields;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.rpc.ServedMember;
+import io.grpc.Attributes;
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
+import io.grpc.Grpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalServerChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.net.SocketAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives grpc-java the connections of the client port that speak HTTP/2 (decision 0029). Safe for
+ * use by many threads.
+ *
+ * <p>grpc-java listens on a channel inside this process. A connection is passed to that channel as
+ * if it had been accepted there, and stays on its event loop, behind its TLS.
+ */
+public final class GrpcServer implements AutoCloseable {
+  private static final System.Logger LOG = AsyncLogger.of(GrpcServer.class);
+
+  private static final Attributes.Key<GrpcConnection> CONNECTION =
+      Attributes.Key.create("connection");
+
+  /**
+   * A message may be so much longer than a command, as in etcd, so that a request that is a little
+   * too long gets etcd's error.
+   */
+  private static final int OVERHEAD_BYTES = 512 << 10;
+
+  /** The bytes that a connection may send ahead. */
+  private static final int WINDOW_BYTES = 1 << 20;
+
+  private static final int DRAIN_MILLIS = 2000;
+
+  final MethodTable methods;
+  final Replica replica;
+  final ClientLimits clientLimits;
+  final FairQuota bodies;
+  final FairQuota calls;
+  final RequestFields fields;
+  final ServerSettings.Timeouts timeouts;
+  private final ServerSettings settings;
+  private final int messageBytesMax;
+  private final Map<List<SocketAddress>, GrpcConnection> connections = new ConcurrentHashMap<>();
+  private final LocalServerChannel listener = new LocalServerChannel();
+  private final HandOverLoop handOver = new HandOverLoop();
+  private @Nullable CompletableFuture<Server> server;
+
+  /** Loads grpc-java only with the first connection: many members never get one. */
+  public GrpcServer(
+      ServedMember member,
+      ServerSettings settings,
+      MethodTable methods,
+      ClientLimits clientLimits,
+      FairQuota bodies) {
+    this.methods = methods;
+    this.replica = member.replica();
+    this.clientLimits = clientLimits;
+    this.bodies = bodies;
+    this.fields = RequestFields.within(settings.requests().bodiesBytesMax());
+    this.calls = new FairQuota(settings.grpc().callsMax(), 1);
+    this.timeouts = settings.timeouts();
+    this.settings = settings;
+    this.messageBytesMax = member.limits().commandBytesMax() + OVERHEAD_BYTES;
+  }
+
+  /**
+   * Takes a connection over; on its event loop.
+   *
+   * @param installed runs on the event loop when the handlers of gRPC are at the end of the
+   *     pipeline
+   */
+  public void serve(Channel channel, Connections.Admitted admitted, Runnable installed) {
+    List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
+    GrpcConnection connection = new GrpcConnection(channel, admitted);
+    connections.put(ends, connection);
+    channel.closeFuture().addListener(closed -> connections.remove(ends, connection));
+    started()
+        .whenCompleteAsync(
+            (running, failure) -> {
+              if (failure != null) {
+                LOG.log(Level.ERROR, "gRPC cannot be served", failure);
+                channel.close();
+              } else if (listener.isOpen() && channel.isActive()) {
+                listener.pipeline().fireChannelRead(channel);
+                channel.eventLoop().execute(installed);
+              }
+            },
+            handOver);
+  }
+
+  private synchronized CompletableFuture<Server> started() {
+    if (server == null) {
+      server =
+          CompletableFuture.supplyAsync(
+              this::start, Thread.ofPlatform().daemon().name("balsa-grpc-start")::start);
+    }
+    return server;
+  }
+
+  private Server start() {
+
+    GrpcSettings grpc = settings.grpc();
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(LocalAddress.ANY)
+            .channelFactory(() -> listener)
+            .bossEventLoopGroup(handOver)
+            .workerEventLoopGroup(handOver)
+            .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
+            .directExecutor()
+            // As in etcd. With gzip a stranger's kilobyte would cost the event loop a megabyte.
+            .decompressorRegistry(
+                DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
+            .flowControlWindow(WINDOW_BYTES)
+            .handshakeTimeout(timeouts.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
+            .maxInboundMessageSize(messageBytesMax)
+            .maxInboundMetadataSize(settings.requests().headerBytesMax())
+            .maxConcurrentCallsPerConnection(grpc.concurrentStreamsMax())
+            .permitKeepAliveTime(grpc.keepAliveMinMillis(), TimeUnit.MILLISECONDS)
+            .permitKeepAliveWithoutCalls(true)
+            .addStreamTracerFactory(ArrivalTracer.FACTORY)
+            .addTransportFilter(new ConnectionFilter());
+    if (grpc.keepAliveIntervalMillis() > 0 && grpc.keepAliveTimeoutMillis() > 0) {
+      builder
+          .keepAliveTime(grpc.keepAliveIntervalMillis(), TimeUnit.MILLISECONDS)
+          .keepAliveTimeout(grpc.keepAliveTimeoutMillis(), TimeUnit.MILLISECONDS);
+    } else {
+      builder.keepAliveTime(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    }
+    methods.methods().stream()
+        .collect(Collectors.groupingBy(method -> method.descriptor().getService().getFullName()))
+        .forEach((name, ofService) -> builder.addService(service(name, ofService)));
+    try {
+      return builder.build().start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private ServerServiceDefinition service(String name, List<RpcMethod> ofService) {
+    ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(name);
+    BytesMarshaller bytes = new BytesMarshaller();
+    for (RpcMethod method : ofService) {
+      MethodDescriptor.MethodType type =
+          switch (method.type()) {
+            case UNARY -> MethodDescriptor.MethodType.UNARY;
+            case SERVER_STREAM -> MethodDescriptor.MethodType.SERVER_STREAMING;
+            case BIDI_STREAM -> MethodDescriptor.MethodType.BIDI_STREAMING;
+          };
+      service.addMethod(
+          MethodDescriptor.newBuilder(bytes, bytes)
+              .setType(type)
+              .setFullMethodName(name + "/" + method.descriptor().getName())
+              .build(),
+          (call, metadata) ->
+              new GrpcCall(
+                      this,
+                      Objects.requireNonNull(call.getAttributes().get(CONNECTION)),
+                      method,
+                      call,
+                      metadata)
+                  .start());
+    }
+    return service.build();
+  }
+
+  /** Tells clients to go elsewhere, and gives open calls two seconds to end. */
+  @Override
+  public void close() {
+    CompletableFuture<Server> starting;
+    synchronized (this) {
+      starting = server;
+    }
+    try {
+      if (starting != null && !starting.isCompletedExceptionally()) {
+        Server running = starting.join().shutdown();
+        if (!running.awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS)) {
+          running.shutdownNow();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      handOver.shutdownGracefully(0, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private final class ConnectionFilter extends ServerTransportFilter {
+    @Override
+    public Attributes transportReady(Attributes transport) {
+      GrpcConnection connection =
+          connections.get(
+              Arrays.asList(
+                  transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                  transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+      return transport.toBuilder().set(CONNECTION, connection).build();
+    }
+  }
+
+  /** Runs the listener, and leaves connections on the event loops that they have. */
+  private static final class HandOverLoop extends DefaultEventLoop {
+    HandOverLoop() {
+      super(new DefaultThreadFactory("balsa-grpc-accept", true));
+    }
+
+    @Override
+    public ChannelFuture register(Channel channel) {
+      return channel.isRegistered() || !channel.isOpen()
+          ? channel.newSucceededFuture()
+          : super.register(channel);
+    }
+  }
+}

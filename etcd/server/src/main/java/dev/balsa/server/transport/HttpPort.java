@@ -1,0 +1,118 @@
+package dev.balsa.server.transport;
+
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.net.link.AcceptErrors;
+import dev.balsa.net.link.EventLoops;
+import dev.balsa.server.limits.Connections;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** Addresses that are listened on, with the threads and the connections that they share. */
+public final class HttpPort implements AutoCloseable {
+  private static final System.Logger LOG = AsyncLogger.of(HttpPort.class);
+  private static final int CLOSE_TIMEOUT_MILLIS = 2000;
+  private static final int BACKLOG = 1024;
+
+  private final String name;
+  private final EventLoopGroup acceptors;
+  private final EventLoopGroup loops;
+  private final Connections connections;
+  private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+
+  /** A port with so many event loops, whose names begin with {@code name}. */
+  public HttpPort(int threads, String name, Connections connections) {
+    this.name = name;
+    this.acceptors = group(1, name + "-accept");
+    this.loops = group(threads, name);
+    this.connections = connections;
+  }
+
+  /**
+   * Listens on one more address, and returns it with its port.
+   *
+   * @param pipeline sets up each connection
+   * @throws UncheckedIOException if the address cannot be listened on
+   */
+  public InetSocketAddress listen(InetSocketAddress address, ChannelHandler pipeline) {
+    try {
+      Channel listening =
+          new ServerBootstrap()
+              .group(acceptors, loops)
+              .channel(
+                  EventLoops.canUseEpoll()
+                      ? EpollServerSocketChannel.class
+                      : NioServerSocketChannel.class)
+              .option(ChannelOption.SO_REUSEADDR, true)
+              .option(ChannelOption.SO_BACKLOG, BACKLOG)
+              .childOption(ChannelOption.TCP_NODELAY, true)
+              .childOption(ChannelOption.SO_KEEPALIVE, true)
+              .childOption(ChannelOption.AUTO_READ, false)
+              .childHandler(pipeline)
+              .bind(address)
+              .syncUninterruptibly()
+              .channel();
+      listening
+          .pipeline()
+          .addLast(
+              new AcceptErrors(cause ->
+                  LOG.log(Level.WARNING, name + ": no connection can be accepted now: " + cause)));
+      listeners.add(listening);
+      return (InetSocketAddress) listening.localAddress();
+    } catch (Exception e) {
+      throw new UncheckedIOException(
+          new IOException("cannot listen for clients on " + address + ": " + e.getMessage(), e));
+    }
+  }
+
+  private static EventLoopGroup group(int threads, String name) {
+    return new MultiThreadIoEventLoopGroup(
+        threads,
+        new DefaultThreadFactory(name, true),
+        EventLoops.canUseEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+  }
+
+  public InetSocketAddress firstAddress() {
+    return (InetSocketAddress) listeners.getFirst().localAddress();
+  }
+
+  public Connections connections() {
+    return connections;
+  }
+
+  public void stopListening() {
+    listeners.stream()
+        .filter(Channel::isOpen)
+        .forEach(each -> each.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS));
+  }
+
+  /** Stops listening and closes every connection; waits for that, a few seconds at most. */
+  @Override
+  public void close() {
+    stopListening();
+    connections.closeAll();
+    stop(acceptors);
+    stop(loops);
+  }
+
+  private static void stop(EventLoopGroup group) {
+    group
+        .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+  }
+}

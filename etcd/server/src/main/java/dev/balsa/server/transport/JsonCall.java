@@ -1,0 +1,188 @@
+package dev.balsa.server.transport;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
+import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
+import dev.balsa.server.error.Reply;
+import dev.balsa.server.json.JsonException;
+import dev.balsa.server.limits.Reservation;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.rpc.WorkerPool;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call through the JSON gateway. The body holds all its requests; a stream is answered in lines
+ * of {@code {"result":…}}.
+ */
+public final class JsonCall extends Call {
+  /** More than this, in bytes, is parsed by the workers. */
+  private static final int INLINE_BYTES_MAX = 64 << 10;
+
+  private final HttpExchange exchange;
+  private final WorkerPool workers;
+  private final JsonLimits limits;
+  private final Reservation room;
+  private volatile Map<String, String> headers = Map.of();
+  private int bodyOffset;
+  private long unsentBytes;
+
+  public JsonCall(RpcMethod method, HttpExchange exchange, WorkerPool workers, JsonLimits limits) {
+    super(method, exchange);
+    this.exchange = exchange;
+    this.workers = workers;
+    this.limits = limits;
+    this.room = new Reservation(limits.bodies(), client().bodies);
+  }
+
+  /** Reads the request and gives it to its service; a faulty body is refused. */
+  public void start(MethodTable methods) {
+    exchange.onEnd(this::ended);
+    onEnd(room::giveBack);
+    if (method().type() != RpcMethod.Type.UNARY) {
+      clearTimeout();
+    }
+    if (method().type() == RpcMethod.Type.BIDI_STREAM) {
+      methods.start(this, method().prototype());
+    } else {
+      run(() -> parse(exchange.asked().body(), request -> methods.start(this, request)));
+    }
+  }
+
+  private void parse(Bytes json, Consumer<Message> then) {
+    long overheadBytes = limits.fields().overheadBytes(json);
+    ApiError refused =
+        limits.clients().refusal(client(), room.resize(overheadBytes), "bytes of requests");
+    if (refused != null) {
+      throw new ApiException(refused);
+    }
+    Runnable work =
+        () -> {
+          try {
+            Message.Builder request = method().prototype().newBuilderForType();
+            ProtoJson.read(json, limits.depthMax(), request);
+            onLoop(() -> then.accept(request.build()));
+          } catch (JsonException e) {
+            answer(ApiError.of(ApiError.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
+          }
+        };
+    if (json.length() > INLINE_BYTES_MAX) {
+      workers.run(this, work);
+    } else {
+      work.run();
+    }
+  }
+
+  @Override
+  protected void requestNext() {
+    executor().execute(() -> run(this::readNext));
+  }
+
+  private void readNext() {
+    Bytes body = exchange.asked().body();
+    int end = ProtoJson.objectEnd(body, bodyOffset);
+    Bytes next = Bytes.wrap(body.sharedArray(), body.sharedOffset() + bodyOffset, end - bodyOffset);
+    bodyOffset = end;
+    if (next.utf8().isBlank()) {
+      halfClosed();
+    } else {
+      parse(next, this::received);
+    }
+  }
+
+  @Override
+  public @Nullable String metadata(String name) {
+    String value = exchange.header("grpc-metadata-" + name);
+    return value == null && name.equals("authorization") ? exchange.header(name) : value;
+  }
+
+  @Override
+  public @Nullable String commonName() {
+    return null;
+  }
+
+  @Override
+  public boolean isJson() {
+    return true;
+  }
+
+  @Override
+  public void httpHeaders(Supplier<Map<String, String>> more) {
+    headers = more.get();
+  }
+
+  @Override
+  public void answer(Message response) {
+    exchange.answer(
+        new Reply(HttpResponseStatus.OK, Reply.JSON, ProtoJson.write(response), headers));
+  }
+
+  @Override
+  public void clearTimeout() {
+    exchange.clearTimeout();
+  }
+
+  @Override
+  public void endWithConnection() {
+    exchange.endWithConnection();
+  }
+
+  @Override
+  public void send(Message response) {
+    if (!isOpen()) {
+      return;
+    }
+    Bytes line = Bytes.utf8("{\"result\":" + ProtoJson.write(response).utf8() + "}\n");
+    int length = line.length();
+    unsentBytes += length;
+    // The write may end at once, and the service must not be called back within its own send.
+    exchange.sendChunk(line).addListener(done -> executor().execute(() -> sent(length)));
+  }
+
+  private void sent(int bytes) {
+    boolean wasReady = isReady();
+    unsentBytes -= bytes;
+    if (!wasReady && isReady()) {
+      becameReady();
+    }
+  }
+
+  @Override
+  public void sendEncoded(ByteString response) {
+    try {
+      send(DynamicMessage.parseFrom(method().descriptor().getOutputType(), response));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("the bytes are no answer of " + method().name(), e);
+    }
+  }
+
+  @Override
+  public void finish() {
+    onLoop(exchange::finishChunks);
+  }
+
+  @Override
+  public void abort() {
+    exchange.closeConnection();
+  }
+
+  @Override
+  public boolean isReady() {
+    return isOpen() && unsentBytes < UNSENT_BYTES_MAX;
+  }
+
+  @Override
+  protected void sendError(ApiError error, Outcome outcome) {
+    onLoop(() -> exchange.sendError(error, outcome));
+  }
+}

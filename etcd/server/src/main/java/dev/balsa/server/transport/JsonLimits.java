@@ -1,0 +1,14 @@
+package dev.balsa.server.transport;
+
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.rpc.RequestFields;
+
+/**
+ * The limits that all calls of the gateway share.
+ *
+ * @param depthMax the deepest nesting of JSON
+ * @param bodies the quota against which parsed requests count
+ */
+public record JsonLimits(
+    int depthMax, RequestFields fields, FairQuota bodies, ClientLimits clients) {}

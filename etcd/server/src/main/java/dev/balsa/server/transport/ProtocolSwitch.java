@@ -1,0 +1,108 @@
+package dev.balsa.server.transport;
+
+import dev.balsa.server.limits.Connections;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the first bytes of a connection, has the handlers for gRPC or for HTTP/1.1 installed, and
+ * passes the bytes on to them.
+ */
+public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
+  /**
+   * The preface of HTTP/2 begins with this method, which HTTP/1.1 reserves for it (RFC 9113, 3.4).
+   */
+  private static final String PREFACE = "PRI * ";
+
+  private final GrpcServer grpc;
+  private final Connections.Admitted admitted;
+  private final int idleTimeoutMillis;
+  private final Runnable installHttp;
+  private final ByteArrayOutputStream first = new ByteArrayOutputStream();
+  private @Nullable ScheduledFuture<?> timeout;
+  private boolean chosen;
+
+  /** For a connection whose auto-read is off. */
+  public ProtocolSwitch(
+      GrpcServer grpc, Connections.Admitted admitted, int idleTimeoutMillis, Runnable installHttp) {
+    this.grpc = grpc;
+    this.admitted = admitted;
+    this.idleTimeoutMillis = idleTimeoutMillis;
+    this.installHttp = installHttp;
+  }
+
+  /**
+   * The choice for ALPN. Clients of gRPC offer only h2; browsers and curl offer both, and need
+   * HTTP/1.1.
+   */
+  public static String applicationProtocol(List<String> offered) {
+    return Stream.of("http/1.1", "h2").filter(offered::contains).findFirst().orElse("");
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    Runnable close = ctx::close;
+    timeout = ctx.executor().schedule(close, idleTimeoutMillis, TimeUnit.MILLISECONDS);
+    ctx.read();
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+    first.writeBytes(ByteBufUtil.getBytes((ByteBuf) bytes));
+    ReferenceCountUtil.release(bytes);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    if (chosen || !ctx.channel().isActive()) {
+      return;
+    }
+    String text = first.toString(StandardCharsets.ISO_8859_1);
+    chosen = !PREFACE.startsWith(text);
+    if (!chosen) {
+      ctx.read();
+    } else if (text.startsWith(PREFACE)) {
+      grpc.serve(
+          ctx.channel(),
+          admitted,
+          () -> {
+            leave(ctx);
+            ctx.channel().config().setAutoRead(true);
+          });
+    } else {
+      installHttp.run();
+      ctx.fireChannelActive();
+      leave(ctx);
+    }
+  }
+
+  private void leave(ChannelHandlerContext ctx) {
+    if (ctx.channel().isActive()) {
+      ctx.pipeline().remove(this);
+      ctx.fireChannelRead(Unpooled.wrappedBuffer(first.toByteArray())).fireChannelReadComplete();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    ctx.close();
+  }
+}

@@ -1,0 +1,402 @@
+package dev.balsa.server.transport;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.ClientName;
+import dev.balsa.server.limits.Connections;
+import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.transport.HttpExchange.Asked;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Reads whole requests from a connection, one at a time. */
+public final class RequestReader extends ChannelInboundHandlerAdapter {
+  /*
+   * Nothing is read from the connection unless asked for: its auto-read is off. The data of one
+   * read waits in a queue until its turn comes, and only when that is empty the next read is asked
+   * for; the next request's turn comes when the answer to the last one has left. So requests that
+   * a client sends ahead wait in its own socket buffer, answers keep the order of requests, and
+   * one connection never holds more than one body.
+   *
+   * A body that is refused while it arrives is answered at once and then read to its end and
+   * thrown away, so that the client sees the answer instead of a reset connection, and can go on.
+   * After a request that came too soon nothing is read for a while: a client that heeds the answer
+   * waits longer than that, and one that does not cannot keep this thread busy with refusals.
+   */
+
+  private enum State {
+    /** The head of a request may come. */
+    IDLE,
+    /** Its body is coming. */
+    BODY,
+    /** Its body is coming and not wanted. */
+    DRAIN,
+    /** It is being answered. */
+    ANSWER,
+    /** It came too soon, and the next one has to wait. */
+    PAUSE,
+    /** The connection belongs to a stream, or is being closed. */
+    GONE
+  }
+
+  private final ServerSettings settings;
+  private final FairQuota bodies;
+  private final Routes routes;
+  private final ClientLimits clientLimits;
+  private final AllowedHosts hosts;
+  private final Connections.Admitted connection;
+
+  private final Queue<Object> waiting = new ArrayDeque<>();
+  private boolean taking;
+  private State state = State.IDLE;
+  private @Nullable String name;
+  private ClientAccount client;
+  private boolean tooSoon;
+  private @Nullable HttpRequest head;
+  private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+  private long bodyTaken;
+  private @Nullable ScheduledFuture<?> deadline;
+
+  public RequestReader(
+      ServerSettings settings,
+      FairQuota bodies,
+      Routes routes,
+      ClientLimits clientLimits,
+      AllowedHosts hosts,
+      Connections.Admitted connection) {
+    this.settings = settings;
+    this.bodies = bodies;
+    this.routes = routes;
+    this.clientLimits = clientLimits;
+    this.client = clientLimits.exempt();
+    this.hosts = hosts;
+    this.connection = connection;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    idle(ctx);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    disarm();
+    giveBack();
+    dropWaiting();
+    state = State.GONE;
+    ctx.fireChannelInactive();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object object) {
+    if (state == State.GONE) {
+      // A client that reads a stream sends no further requests.
+      ReferenceCountUtil.release(object);
+      ctx.close();
+      return;
+    }
+    waiting.add(object);
+    takeWaiting(ctx);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    if (wantsMore() && waiting.isEmpty()) {
+      ctx.read();
+    }
+  }
+
+  private boolean wantsMore() {
+    return state == State.IDLE || state == State.BODY || state == State.DRAIN;
+  }
+
+  /** An answer that leaves at once comes back here; the loop below it goes on then. */
+  private void takeWaiting(ChannelHandlerContext ctx) {
+    if (taking) {
+      return;
+    }
+    taking = true;
+    while (wantsMore() && !waiting.isEmpty()) {
+      Object object = waiting.remove();
+      try {
+        if (object instanceof HttpRequest request) {
+          begin(ctx, request);
+        }
+        if (object instanceof HttpContent content && state != State.GONE) {
+          more(ctx, content);
+        }
+      } finally {
+        ReferenceCountUtil.release(object);
+      }
+    }
+    taking = false;
+  }
+
+  private void dropWaiting() {
+    waiting.forEach(ReferenceCountUtil::release);
+    waiting.clear();
+  }
+
+  private void begin(ChannelHandlerContext ctx, HttpRequest request) {
+    if (!request.decoderResult().isSuccess()) {
+      malformed(ctx, request.decoderResult());
+      return;
+    }
+    HttpVersion version = request.protocolVersion();
+    if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
+      last(
+          ctx,
+          ApiError.of(ApiError.UNIMPLEMENTED, "balsa: " + version + " is not spoken here")
+              .with(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED));
+      return;
+    }
+    head = request;
+    state = State.BODY;
+    connection.waits();
+    arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> tooSlow(ctx));
+    client = client(ctx, request);
+    ApiError refused = clientLimits.ask(client);
+    tooSoon = refused != null;
+    refused = refused == null ? hosts.refusal(request) : refused;
+    refused =
+        refused == null ? BodyRules.refusal(request, settings.requests().bodyBytesMax()) : refused;
+    boolean waits = HttpUtil.is100ContinueExpected(request);
+    if (refused != null && waits) {
+      // The client decides whether the body still comes, so the next bytes could be anything.
+      last(ctx, refused);
+    } else if (refused != null) {
+      refuse(ctx, refused);
+    } else if (waits) {
+      ctx.writeAndFlush(
+          new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+  }
+
+  private ClientAccount client(ChannelHandlerContext ctx, HttpRequest request) {
+    if (!routes.isLimited(new QueryStringDecoder(request.uri()).rawPath())) {
+      return clientLimits.exempt();
+    }
+    String known = name;
+    if (known == null) {
+      known = ClientName.of(ctx.channel());
+      name = known;
+    }
+    return clientLimits.of(known);
+  }
+
+  private void more(ChannelHandlerContext ctx, HttpContent content) {
+    if (!content.decoderResult().isSuccess()) {
+      malformed(ctx, content.decoderResult());
+      return;
+    }
+    boolean last = content instanceof LastHttpContent;
+    if (state == State.DRAIN) {
+      if (last) {
+        next(ctx, HttpUtil.isKeepAlive(head()));
+      }
+      return;
+    }
+    int length = content.content().readableBytes();
+    ApiError refused =
+        body.size() + length > settings.requests().bodyBytesMax()
+            ? BodyRules.tooLarge()
+            : clientLimits.refusal(client, bodies.take(client.bodies, length), "bytes of requests");
+    if (refused != null) {
+      refuse(ctx, refused);
+    } else {
+      bodyTaken += length;
+      client.spend(length);
+      byte[] bytes = new byte[length];
+      content.content().readBytes(bytes);
+      body.writeBytes(bytes);
+    }
+    if (last) {
+      if (state == State.DRAIN) {
+        next(ctx, HttpUtil.isKeepAlive(head()));
+      } else {
+        dispatch(ctx);
+      }
+    }
+  }
+
+  private void dispatch(ChannelHandlerContext ctx) {
+    boolean keepAlive = HttpUtil.isKeepAlive(head());
+    HttpExchange exchange;
+    try {
+      exchange = exchange(ctx, keepAlive, () -> next(ctx, keepAlive));
+    } catch (IllegalArgumentException e) {
+      last(ctx, ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: " + e.getMessage()));
+      return;
+    }
+    body = new ByteArrayOutputStream(0);
+    state = State.ANSWER;
+    connection.serves();
+    arm(ctx, settings.timeouts().answerTimeoutMillis(), exchange::expire);
+    HttpHeaders headers = head().headers();
+    exchange.dispatched(headers, deadline);
+    String origin = headers.get(HttpHeaderNames.ORIGIN);
+    if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
+      exchange.answer(
+          ApiError.of(
+              ApiError.PERMISSION_DENIED, "balsa: pages of " + origin + " may not ask here"));
+    } else {
+      routes.route(exchange);
+      if (exchange.isTakenOver()) {
+        disarm();
+        state = State.GONE;
+      }
+    }
+  }
+
+  /** Answers now, and discards the rest of the request. */
+  private void refuse(ChannelHandlerContext ctx, ApiError error) {
+    state = State.DRAIN;
+    giveBack();
+    body = new ByteArrayOutputStream(0);
+    blank(ctx, HttpUtil.isKeepAlive(head()), () -> {}).answer(error);
+  }
+
+  private void malformed(ChannelHandlerContext ctx, DecoderResult result) {
+    Throwable cause = result.cause();
+    ApiError error =
+        ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: not HTTP: " + cause.getMessage());
+    if (cause instanceof TooLongHttpLineException) {
+      error = error.with(HttpResponseStatus.REQUEST_URI_TOO_LONG);
+    } else if (cause instanceof TooLongHttpHeaderException) {
+      error = error.with(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE);
+    }
+    last(ctx, error);
+  }
+
+  private void tooSlow(ChannelHandlerContext ctx) {
+    last(
+        ctx,
+        ApiError.of(ApiError.DEADLINE_EXCEEDED, "balsa: the request took too long to arrive")
+            .with(HttpResponseStatus.REQUEST_TIMEOUT));
+  }
+
+  /** Answers and closes the connection, because the meaning of its next bytes is unknown. */
+  private void last(ChannelHandlerContext ctx, ApiError error) {
+    boolean answered = state == State.DRAIN;
+    state = State.GONE;
+    disarm();
+    giveBack();
+    if (answered) {
+      ctx.close();
+    } else {
+      blank(ctx, false, ctx::close).answer(error);
+    }
+  }
+
+  /** For an answer that does not depend on the request. */
+  private HttpExchange blank(ChannelHandlerContext ctx, boolean keepAlive, Runnable afterwards) {
+    Asked nothing = new Asked("", "", Map.of(), Bytes.EMPTY);
+    return new HttpExchange(ctx, nothing, client, HttpVersion.HTTP_1_1, keepAlive, afterwards);
+  }
+
+  private HttpExchange exchange(ChannelHandlerContext ctx, boolean keepAlive, Runnable afterwards) {
+    HttpRequest request = head();
+    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+    Map<String, String> query = new LinkedHashMap<>();
+    uri.parameters().forEach((name, values) -> query.put(name, String.join(",", values)));
+    Asked asked =
+        new Asked(request.method().name(), uri.rawPath(), query, Bytes.wrap(body.toByteArray()));
+    return new HttpExchange(ctx, asked, client, request.protocolVersion(), keepAlive, afterwards);
+  }
+
+  private HttpRequest head() {
+    HttpRequest request = head;
+    if (request == null) {
+      throw new IllegalStateException("a body without a head");
+    }
+    return request;
+  }
+
+  private void next(ChannelHandlerContext ctx, boolean keepAlive) {
+    if (!keepAlive) {
+      state = State.GONE;
+      ctx.close();
+    } else if (tooSoon && settings.rates().refusedPauseMillis() > 0) {
+      state = State.PAUSE;
+      arm(ctx, settings.rates().refusedPauseMillis(), () -> idle(ctx));
+    } else {
+      idle(ctx);
+    }
+  }
+
+  private void idle(ChannelHandlerContext ctx) {
+    if (state == State.GONE) {
+      return;
+    }
+    state = State.IDLE;
+    connection.waits();
+    head = null;
+    body = new ByteArrayOutputStream(0);
+    giveBack();
+    arm(ctx, settings.timeouts().idleTimeoutMillis(), ctx::close);
+    takeWaiting(ctx);
+    if (wantsMore() && waiting.isEmpty()) {
+      ctx.read();
+    }
+  }
+
+  private void giveBack() {
+    bodies.giveBack(client.bodies, bodyTaken);
+    bodyTaken = 0;
+  }
+
+  private void arm(ChannelHandlerContext ctx, int millis, Runnable expired) {
+    disarm();
+    deadline = ctx.executor().schedule(expired, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void disarm() {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+    deadline = null;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    // The idle handler speaks when nothing has been taken from the send buffer for a while.
+    ChannelOutboundBuffer waiting = ctx.channel().unsafe().outboundBuffer();
+    if (event instanceof IdleStateEvent
+        && waiting != null
+        && waiting.totalPendingWriteBytes() > 0) {
+      ctx.close();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    ctx.close();
+  }
+}

@@ -1,0 +1,196 @@
+package dev.balsa.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.ConfigurationAt;
+import dev.balsa.core.CoreStatus;
+import dev.balsa.core.FollowerStatus;
+import dev.balsa.core.RoleName;
+import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.node.MembershipView;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.NodeStatus.Phase;
+import dev.balsa.node.timing.DurationHistogram;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DiagnosisTest {
+  private static final MembershipView THREE =
+      new MembershipView(new Configuration(List.of(1L, 2L, 3L)), 0, true);
+
+  private static NodeStatus status(
+      RoleName role, long leader, MembershipView members, boolean diskFull) {
+    return status(role, leader, members, diskFull, Map.of(), List.of());
+  }
+
+  /** A leader that has heard one follower. */
+  private static NodeStatus leader(FollowerStatus follower, long heardMillis) {
+    Map<Long, Long> heard = Map.of(follower.member(), heardMillis);
+    return status(RoleName.LEADER, 1, THREE, false, heard, List.of(follower));
+  }
+
+  private static NodeStatus status(
+      RoleName role,
+      long leader,
+      MembershipView members,
+      boolean diskFull,
+      Map<Long, Long> heard,
+      List<FollowerStatus> followers) {
+    CoreStatus core =
+        new CoreStatus(
+            role,
+            7,
+            leader,
+            leader,
+            120,
+            110,
+            100,
+            0,
+            new ConfigurationAt(members.index(), members.configuration()),
+            members.isCommitted(),
+            diskFull,
+            followers);
+    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false);
+  }
+
+  private static PeerConnectionStatus link(long member, boolean up) {
+    return new PeerConnectionStatus(
+        member,
+        InetSocketAddress.createUnresolved("host" + member, 8000),
+        up ? PeerConnectionStatus.State.CONNECTED : PeerConnectionStatus.State.WAITING,
+        null,
+        up,
+        up ? null : "connection refused",
+        null,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        new DurationHistogram());
+  }
+
+  @Test
+  void withoutAMajorityItNamesWhoCannotBeReachedAndWhy() {
+    assertThat(
+            Diagnosis.lines(
+                status(RoleName.PRE_CANDIDATE, 0, THREE, false),
+                List.of(link(2, false), link(3, false))))
+        .containsExactly(
+            "There is no leader: this member reaches 1 of 3 voters, itself included, and a majority"
+                + " is needed.",
+            "Member 2 at host2:8000 is not connected: connection refused.",
+            "Member 3 at host3:8000 is not connected: connection refused.");
+  }
+
+  @Test
+  void withAMajorityAnElectionIsGoingOn() {
+    assertThat(
+            Diagnosis.lines(
+                status(RoleName.CANDIDATE, 0, THREE, false),
+                List.of(link(2, true), link(3, false))))
+        .first()
+        .asString()
+        .contains("no leader in term 7", "waiting for an election");
+  }
+
+  @Test
+  void aConnectedVoterThatDoesNotRespondIsNotReachable() {
+    CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
+    Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
+    NodeStatus partitioned =
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false);
+
+    List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
+
+    assertThat(lines).hasSize(3);
+    assertThat(lines.get(0)).contains("reaches 1 of 3 voters");
+    assertThat(lines.get(1)).startsWith("Member 2 has not responded to vote requests for 4000 ms");
+  }
+
+  @Test
+  void aLeaderNamesWhoHoldsCommitsAndReadsBack() {
+    assertThat(
+            Diagnosis.lines(
+                leader(new FollowerStatus(2, 90, true, 0), 5_000),
+                List.of(link(2, true), link(3, false))))
+        .containsExactly(
+            "This member is the leader of term 7.",
+            "Entries 101 to 120 wait until a majority has them on disk. Here they are on disk up to"
+                + " 110; on member 2 up to 90.",
+            "Member 2 has not responded for 5000 ms.",
+            "Member 2 says that its disk is full.",
+            "Member 3 has not responded in this term.",
+            "Member 3 at host3:8000 is not connected: connection refused.",
+            "Reads wait: no majority has answered this leader for 1000 ms.");
+  }
+
+  @Test
+  void aLeaderNamesAMemberThatGetsNoFurther() {
+    assertThat(
+            Diagnosis.lines(
+                leader(new FollowerStatus(2, 60, false, 9_000), 10),
+                List.of(link(2, true), link(3, true))))
+        .contains(
+            "Member 2 answers, but it lacks 40 committed entries and has stored none for 9000 ms."
+                + " It may be receiving a snapshot, or its disk may hang; its log says more.");
+  }
+
+  @Test
+  void aFollowerNamesItsLeader() {
+    assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 2, THREE, true), List.of()))
+        .hasSize(2)
+        .last()
+        .isEqualTo("Member 2 is the leader of term 7; its last message arrived 40 ms ago.");
+  }
+
+  @Test
+  void aLeaderSaysWhatNewMembersLack() {
+    Configuration staging =
+        new Configuration(
+            List.of(1L, 2L, 3L),
+            List.of(),
+            List.of(),
+            List.of(1L, 2L, 3L, 4L, 5L),
+            List.of(new Configuration.Address(4, "host4:8000")));
+    assertThat(
+            Diagnosis.lines(
+                status(
+                    RoleName.LEADER,
+                    1,
+                    new MembershipView(staging, 9, true),
+                    false,
+                    Map.of(5L, 3_000L),
+                    List.of(new FollowerStatus(5, 30, false, 0))),
+                List.of()))
+        .contains(
+            "Member 4 has not answered this leader; its address is said to be host4:8000.",
+            "Member 5 lacks 70 of 100 committed entries, and was silent for 3000 ms.");
+  }
+
+  @Test
+  void aChangeThatWaitsIsTold() {
+    Configuration staging =
+        new Configuration(
+            List.of(1L, 2L, 3L), List.of(), List.of(), List.of(1L, 2L, 4L), List.of());
+    assertThat(
+            Diagnosis.lines(
+                status(RoleName.FOLLOWER, 2, new MembershipView(staging, 9, true), false),
+                List.of()))
+        .last()
+        .asString()
+        .contains("[4] must catch up before they vote");
+    MembershipView none = new MembershipView(Configuration.NONE, 0, true);
+    assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 2, none, false), List.of()))
+        .containsExactly(
+            "This member was added: member 2 leads, and this member is getting the log.");
+    assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 0, none, false), List.of()))
+        .containsExactly(
+            "This member waits to be added: 'balsa member add 1 HOST:PORT', asked of the others.");
+  }
+}

@@ -1,0 +1,165 @@
+package dev.balsa.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.server.RawHttp;
+import dev.balsa.server.Served;
+import dev.balsa.server.TestSettings;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.events.EventHub;
+import dev.balsa.server.json.JsonValue;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class EventStreamTest {
+  @Test
+  void whatHappensArrivesAsLinesWhileItHappens() {
+    try (Served served = new Served();
+        Lines lines = new Lines(served, "/events")) {
+      Served.lead(served.events, 1);
+      assertThat(lines.next().get("kind").text()).isEqualTo("role");
+      JsonValue state = lines.next();
+      assertThat(state.get("kind").text()).isEqualTo("state");
+      long before = state.get("seq").number() - 1;
+      for (int term = 2; term <= 100; term++) {
+        Served.lead(served.events, term);
+        JsonValue line = lines.next();
+        assertThat(line.get("seq").number()).isEqualTo(before + term);
+        assertThat(line.get("node").number()).isEqualTo(1);
+        assertThat(line.get("nanos").number()).isPositive();
+        assertThat(line.get("kind").text()).isEqualTo("role");
+        assertThat(line.get("text").text()).isEqualTo("role leader term=" + term);
+        assertThat(line.get("role").text()).isEqualTo("leader");
+        assertThat(line.get("term").number()).isEqualTo(term);
+      }
+    }
+  }
+
+  @Test
+  void whoComesLaterSeesTheLastElection() {
+    try (Served served = new Served()) {
+      Served.lead(served.events, 4);
+      Served.lead(served.events, 5);
+      try (Lines lines = new Lines(served, "/events")) {
+        assertThat(lines.next().get("term").number()).isEqualTo(4);
+        assertThat(lines.next().get("term").number()).isEqualTo(5);
+      }
+      try (Lines lines = new Lines(served, "/events?after=1")) {
+        assertThat(lines.next().get("term").number()).isEqualTo(5);
+      }
+    }
+  }
+
+  @Test
+  void aReaderThatIsSlowLosesLinesAndIsToldHowMany() {
+    EventHub hub = new EventHub(1, Bytes::utf8, 100);
+    try (Served served = new Served(TestSettings.SERVER, StoreLimits.STANDARD, hub);
+        Lines lines = new Lines(served, "/events")) {
+      Served.lead(hub, 1);
+      assertThat(lines.next().get("term").number()).isEqualTo(1);
+      for (int term = 2; term <= 200_000; term++) {
+        Served.lead(hub, term);
+      }
+      long seen = 1;
+      long dropped = 0;
+      while (seen + dropped < 200_000) {
+        JsonValue line = lines.next();
+        if (line.get("kind").text().equals("dropped")) {
+          dropped += line.get("count").number();
+          assertThat(line.get("total").number()).isEqualTo(dropped);
+        } else if (line.get("seq").number() > seen + dropped) {
+          seen++;
+          assertThat(line.get("seq").number()).isEqualTo(seen + dropped);
+        } else {
+          assertThat(line.get("kind").text()).as("what is now").isEqualTo("state");
+        }
+      }
+      assertThat(dropped).isPositive();
+    }
+  }
+
+  @Test
+  @SystemTest
+  void aReaderThatTakesNothingIsCutOff() {
+    EventHub hub = new EventHub(1, Bytes::utf8, 8192);
+    ServerSettings impatient = Served.writeTimeout(200);
+    try (Served served = new Served(impatient, StoreLimits.STANDARD, hub);
+        Lines lines = new Lines(served, "/events")) {
+      assertThat(lines).isNotNull();
+      AtomicLong term = new AtomicLong();
+      Await.until(
+          "the reader is disconnected",
+          () -> {
+            for (int i = 0; i < 1000; i++) {
+              Served.lead(hub, term.incrementAndGet());
+            }
+            return served.connectionCount() == 0;
+          });
+    }
+  }
+
+  @Test
+  void readersAreLimitedAndAPlaceIsFreeAgainWhenOneGoes() {
+    ServerSettings one = Served.connections(100, 100, 1);
+    try (Served served = new Served(one)) {
+      try (Lines lines = new Lines(served, "/events")) {
+        assertThat(lines).isNotNull();
+        RawHttp.Reply refused = served.get("/events");
+        assertThat(refused.status()).isEqualTo(429);
+        assertThat(refused.body()).contains("1 readers of /events are here already");
+      }
+      served.awaitConnections(0);
+      try (Lines lines = new Lines(served, "/events")) {
+        Served.lead(served.events, 1);
+        assertThat(lines.next().get("term").number()).isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void aWrongStartIsAClearAnswer() {
+    try (Served served = new Served()) {
+      assertThat(served.get("/events?after=x").body()).contains("after must be a number, not x");
+      assertThat(served.get("/events?after=-1").status()).isEqualTo(400);
+    }
+  }
+
+  /** The lines of a chunked answer. */
+  private static final class Lines implements AutoCloseable {
+    private final RawHttp http;
+    private String rest = "";
+
+    Lines(Served served, String path) {
+      http = served.connect();
+      http.send("GET " + path + " HTTP/1.1\r\nHost: h\r\n\r\n");
+      RawHttp.Reply head = http.receive();
+      assertThat(head.status()).isEqualTo(200);
+      assertThat(head.headers()).containsEntry("content-type", "application/x-ndjson");
+    }
+
+    JsonValue next() {
+      while (rest.isEmpty()) {
+        int length = Integer.parseInt(http.line(), 16);
+        StringBuilder chunk = new StringBuilder();
+        while (chunk.length() < length) {
+          chunk.append(http.line()).append('\n');
+        }
+        assertThat(http.line()).isEmpty();
+        rest = chunk.toString();
+      }
+      int end = rest.indexOf('\n');
+      String line = rest.substring(0, end);
+      rest = rest.substring(end + 1);
+      return JsonValue.parse(line);
+    }
+
+    @Override
+    public void close() {
+      http.close();
+    }
+  }
+}

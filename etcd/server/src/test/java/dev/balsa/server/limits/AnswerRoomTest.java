@@ -1,0 +1,50 @@
+package dev.balsa.server.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.server.FakeReplica;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AnswerRoomTest {
+  private static final long MOST = 64 << 20;
+  private static final RangeRequest WAITERS = RangeRequest.prefix(Bytes.utf8("lock/"));
+
+  /** Each waiter of etcd's lock sends this transaction. */
+  @Test
+  void theFirstOfManyShortKeysNeedsNoRoom() {
+    RangeRequest holder =
+        WAITERS.sorted(RangeRequest.SortTarget.CREATE, RangeRequest.SortOrder.ASCEND).withLimit(1);
+    assertThat(needed(holder, 0)).isZero();
+  }
+
+  @Test
+  void aLimitedRangeNeedsRoomForItsPairsOnly() {
+    assertThat(needed(WAITERS.withLimit(10), 10_000)).isBetween(200_000L, 210_000L);
+  }
+
+  @Test
+  void manyKeysNeedRoomForTheLongestAnswer() {
+    assertThat(needed(WAITERS, 0)).isEqualTo(MOST);
+    assertThat(needed(WAITERS.withLimit(100), 0)).isEqualTo(MOST);
+  }
+
+  private static long needed(RangeRequest range, int valueBytes) {
+    FakeReplica replica = new FakeReplica();
+    for (int i = 0; i < 200; i++) {
+      replica.propose(Commands.encode(put(i, valueBytes), StoreLimits.STANDARD)).join();
+    }
+    TxnRequest txn = new TxnRequest(List.of(), List.of(put(200, 0), range), List.of());
+    return AnswerRoom.needed(txn, replica.store.view(), MOST);
+  }
+
+  private static PutRequest put(int number, int valueBytes) {
+    return PutRequest.of(Bytes.utf8("lock/" + number), Bytes.wrap(new byte[valueBytes]));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.balsa.server.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.net.NetLimits;
+import org.junit.jupiter.api.Test;
+
+class OpenFilesTest {
+  @Test
+  void connectionsTakeNoMoreThanTheirPartOfTheFreeFiles() {
+    assertThat(OpenFiles.atMost(4096, 1_000_000, 2)).isEqualTo(4096);
+    assertThat(OpenFiles.atMost(4096, Long.MAX_VALUE, 2)).isEqualTo(4096);
+    assertThat(OpenFiles.atMost(4096, 1000, 2)).isEqualTo(500);
+    assertThat(OpenFiles.atMost(4096, 0, 2)).isEqualTo(1);
+    assertThat(OpenFiles.atMost(4096, -5, 2)).isEqualTo(1);
+  }
+
+  @Test
+  void strangersAtThePeerPortLeaveRoomForTheLog() {
+    NetLimits standard = NetLimits.STANDARD;
+    assertThat(OpenFiles.fit(standard, 1_000)).isEqualTo(standard);
+    NetLimits few = OpenFiles.fit(standard, 40);
+    assertThat(few.handshakes().handshakesMax()).isEqualTo(5);
+    assertThat(few.handshakes().handshakesPerAddressMax()).isEqualTo(5);
+    assertThat(OpenFiles.fit(standard, 160).handshakes().handshakesPerAddressMax()).isEqualTo(16);
+  }
+
+  @Test
+  void theLimitOfThisProcessIsKnown() {
+    assertThat(OpenFiles.free()).isPositive();
+  }
+}

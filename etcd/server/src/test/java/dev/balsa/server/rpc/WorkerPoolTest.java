@@ -1,0 +1,121 @@
+package dev.balsa.server.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.server.Served;
+import dev.balsa.server.TestSettings;
+import dev.balsa.server.config.RateLimits;
+import dev.balsa.server.kv.KvService;
+import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.transport.HttpExchange;
+import dev.balsa.server.transport.JsonCall;
+import dev.balsa.server.transport.JsonLimits;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpVersion;
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class WorkerPoolTest {
+  private final ClientLimits clientLimits =
+      new ClientLimits(RateLimits.STANDARD, () -> 0, line -> {});
+  private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+
+  private HttpExchange exchange(ClientAccount client, String body) {
+    ChannelHandlerContext context = channel.pipeline().firstContext();
+    HttpExchange.Asked asked = new HttpExchange.Asked("POST", "/", Map.of(), Bytes.utf8(body));
+    return new HttpExchange(context, asked, client, HttpVersion.HTTP_1_1, true, () -> {});
+  }
+
+  private int answeredStatus() {
+    channel.runPendingTasks();
+    FullHttpResponse response = channel.readOutbound();
+    try {
+      return response.status().code();
+    } finally {
+      response.release();
+    }
+  }
+
+  @Test
+  void oneClientsWorkLeavesPlacesAndAThreadForOthers() throws InterruptedException {
+    ClientAccount greedy = clientLimits.of("greedy");
+    ClientAccount other = clientLimits.of("other");
+    CountDownLatch go = new CountDownLatch(1);
+    CountDownLatch done = new CountDownLatch(1);
+    try (WorkerPool workers = new WorkerPool(1, clientLimits)) {
+      int taken = -1;
+      AtomicBoolean refused = new AtomicBoolean();
+      while (!refused.get()) {
+        workers.run(exchange(greedy, ""), () -> await(go), () -> refused.set(true));
+        taken++;
+      }
+      assertThat(answeredStatus()).isEqualTo(429);
+      // Half of the places, and what the threads have begun meanwhile.
+      assertThat(taken).isBetween(512, 514);
+      assertThat(clientLimits.overShare()).isEqualTo(1);
+      workers.run(exchange(other, ""), done::countDown);
+      done.await();
+      go.countDown();
+    }
+  }
+
+  @Test
+  void workThatFailsIsAnsweredAndGivesBackWhatItHad() throws InterruptedException {
+    CountDownLatch dropped = new CountDownLatch(1);
+    Runnable broken =
+        () -> {
+          throw new IllegalStateException("broken");
+        };
+    try (WorkerPool workers = new WorkerPool(1, clientLimits)) {
+      workers.run(exchange(clientLimits.of("any"), ""), broken, dropped::countDown);
+      dropped.await();
+      assertThat(answeredStatus()).isEqualTo(500);
+    }
+  }
+
+  @Test
+  void aLongAnswerThatNobodyCanWriteGivesBackItsRoom() {
+    WorkerPool workers = new WorkerPool(1, clientLimits);
+    workers.close();
+    try (Served served = new Served()) {
+      String value = Base64.getEncoder().encodeToString(new byte[100_000]);
+      served.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
+      MethodTable methods = new MethodTable();
+      new KvService(
+              served.member(),
+              new StoreAccess(served.member()),
+              TestSettings.SERVER,
+              workers,
+              new ReplyBudget(TestSettings.SERVER.replies(), clientLimits))
+          .addTo(methods);
+      ClientAccount client = clientLimits.of("reader");
+      RpcMethod range = methods.methods().getFirst();
+      new JsonCall(
+              range,
+              exchange(client, "{\"key\":\"YQ==\"}"),
+              workers,
+              new JsonLimits(10, new RequestFields(10), new FairQuota(1, 1), clientLimits))
+          .start(methods);
+      assertThat(answeredStatus()).isEqualTo(429);
+      assertThat(client.replies.held()).isZero();
+      assertThat(client.work.held()).isZero();
+    }
+  }
+
+  private static void await(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
