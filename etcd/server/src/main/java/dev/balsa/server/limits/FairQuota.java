@@ -28,7 +28,7 @@ public final class FairQuota {
   static final class Share {
     private final AtomicLong held = new AtomicLong();
 
-    long held() {
+    public long held() {
       return held.get();
     }
   }
