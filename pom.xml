@@ -149,11 +149,6 @@
       </dependency>
       <dependency>
         <groupId>dev.balsa</groupId>
-        <artifactId>balsa-bench</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.balsa</groupId>
         <artifactId>balsa-lab</artifactId>
         <version>${project.version}</version>
       </dependency>

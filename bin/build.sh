@@ -3,6 +3,7 @@
 #
 #   bin/build.sh program          balsa.jar and its AOT cache
 #   bin/build.sh page             page/index.html, page/challenges.jar
+#   bin/build.sh bench            bench/bench.jar, for bin/bench
 #   bin/build.sh etcd COLLECTOR   etcd/balsa.aot, the server's AOT cache; a cache is valid for only one garbage collector
 #
 # Progress goes to standard error. Exit codes: 1 the build failed, 2 no JDK was found.
@@ -13,8 +14,9 @@ output=$root/target/launcher
 case ${1:-} in
   program) name=Balsa directory=$output ;;
   page) name='the page' directory=$output/page ;;
+  bench) name='the benchmarks' directory=$output/bench ;;
   etcd) name="the server's cache" directory=$output/etcd ;;
-  *) echo 'Usage: bin/build.sh program | page | etcd COLLECTOR' >&2 && exit 2 ;;
+  *) echo 'Usage: bin/build.sh program | page | bench | etcd COLLECTOR' >&2 && exit 2 ;;
 esac
 log=$directory/build.log
 
@@ -24,7 +26,8 @@ checksum=$(
   if [ "$1" = page ]; then
     set -- pom.xml engine/core teaching/page ! -path '*/target/*' ! -path '*/src/test/*'
   else
-    set -- pom.xml docs/faq.md cli engine etcd library testing teaching/lab
+    if [ "$1" = bench ]; then set -- bench/pom.xml bench/src; else set -- docs/faq.md cli teaching/lab; fi
+    set -- "$@" pom.xml engine etcd library testing
     set -- "$@" \( -name target -o -path '*/src/test' -o -path testing/support \) -prune -o \( -name pom.xml -o -name faq.md -o -path '*/src/main/*' \)
   fi
   find "$@" -type f -exec cksum {} + | LC_ALL=C sort | cksum
@@ -147,6 +150,7 @@ case $1 in
     record_cache -XX:+UseSerialGC -jar "$output/balsa.jar" --help
     ;;
   page) maven teaching/page 'index.html challenges.jar' ;;
+  bench) maven bench bench.jar ;;
   etcd) record_cache "$2" -cp "$output/balsa.jar" dev.balsa.cli.etcd.TrainingRun ;;
 esac
 echo "$checksum" >"$directory/built-from"

@@ -54,10 +54,6 @@
       <artifactId>balsa-simulator</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.balsa</groupId>
-      <artifactId>balsa-bench</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>

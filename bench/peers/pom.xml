@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Other Raft libraries, for bin/bench-peers. The build does not know this folder; this pom knows the build. It has no parent:
+  Other Raft libraries, for bin/bench peers. The build does not know this folder; this pom knows the build. It has no parent:
   each library gets the versions that it names itself, not those of Balsa.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

@@ -12,17 +12,16 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Compares Balsa with other Raft libraries; {@code bin/bench-peers} builds them and starts this.
+ * Compares Balsa with other Raft libraries; {@code bin/bench peers} builds them and starts this.
  */
 @Command(
-    name = "bin/bench-peers",
+    name = "peers",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
@@ -32,7 +31,8 @@ import picocli.CommandLine.Spec;
           + " Nothing else should run on the machine. docs/performance.md says how to read it."
     })
 public final class PeersBench implements Callable<Integer> {
-  private static final Path OUTPUT = Path.of("bench/peers/target");
+  private static final Path CHECKOUT = Path.of(System.getProperty("balsa.checkout", "."));
+  private static final Path OUTPUT = CHECKOUT.resolve("bench/peers/target");
 
   /** The same for all libraries. */
   private static final List<String> JVM =
@@ -94,7 +94,7 @@ public final class PeersBench implements Callable<Integer> {
     /** From the Maven module whose class path it runs on, and its subclass of ClusterBench. */
     Library(String title, String module, String main) {
       this.title = title;
-      this.target = Path.of(module, "target");
+      this.target = CHECKOUT.resolve(module).resolve("target");
       this.main = main;
     }
 
@@ -107,11 +107,6 @@ public final class PeersBench implements Callable<Integer> {
     Path log(int round) {
       return OUTPUT.resolve(name().toLowerCase(Locale.ROOT) + "-" + round + ".log");
     }
-  }
-
-  /** Runs in the root of a checkout. */
-  public static void main(String[] arguments) {
-    System.exit(new CommandLine(new PeersBench()).execute(arguments));
   }
 
   @Override

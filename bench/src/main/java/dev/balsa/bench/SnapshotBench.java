@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
       "Measures the effect of snapshots on writes, and the restart of a member.",
       "First no snapshot is taken, then one follows the other. All members and the writer share"
           + " this machine and this process: with few processors the figures are those of a machine"
-          + " that is busy with all of them at once. ./balsa gives it 6 GB of memory, so that no"
+          + " that is busy with all of them at once. bin/bench gives it 6 GB of memory, so that no"
           + " garbage is collected in the measured time: this is about snapshots.",
       "Ends with 1 if the p99 of writes more than doubles or the restart takes more than 5 s."
     })

@@ -149,7 +149,7 @@ public final class Main implements Runnable {
     commands.put("log", LogCommand::new);
     commands.put("doctor", DoctorCommand::new);
     commands.put("cert", CertCommand::new);
-    commands.put("bench", Later::bench);
+    commands.put("bench", BenchCommand::new);
     commands.put("simulate", Later::simulate);
     commands.put("check-history", Later::checkHistory);
     commands.put("check-faults", Later::checkFaults);
@@ -174,10 +174,6 @@ public final class Main implements Runnable {
 
     static Object page() {
       return new PageCommand();
-    }
-
-    static Object bench() {
-      return new dev.balsa.bench.BenchCommand();
     }
 
     static Object simulate() {
@@ -208,7 +204,7 @@ public final class Main implements Runnable {
       return ExitCode.USAGE.number();
     }
     int code = new CommandLine.RunLast().execute(parsed);
-    if (code != 0) {
+    if (code != 0 && !parsed.originalArgs().getFirst().equals("bench")) {
       // A command of the lab has printed its own message.
       pointTo(spec.commandLine().getErr(), Faq.of(ExitCode.of(code)));
     }

@@ -39,6 +39,13 @@ class MainTest {
   }
 
   @Test
+  void benchPointsToItsOwnProgram() {
+    Run run = Run.of("bench", "library", "--seconds", "1");
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).hasLineCount(1).contains("bin/bench library --seconds 1");
+  }
+
+  @Test
   void helpListsEveryCommand() {
     Run run = Run.of("--help");
     assertThat(run.code()).isZero();
@@ -53,7 +60,6 @@ class MainTest {
             "status",
             "log",
             "doctor",
-            "bench",
             "simulate",
             "check-history",
             "Examples:");
@@ -194,7 +200,6 @@ class MainTest {
             "io.netty.",
             "com.google.",
             "dev.balsa.lab.",
-            "dev.balsa.bench.",
             "dev.balsa.simulator.",
             "tools.jackson.")) {
       assertThat(classes).doesNotContain(" " + packageName);

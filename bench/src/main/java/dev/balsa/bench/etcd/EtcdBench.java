@@ -55,7 +55,7 @@ public final class EtcdBench implements Callable<Integer> {
       names = "--balsa",
       paramLabel = "PROGRAM",
       description = "Balsa's launcher (default: ${DEFAULT-VALUE}).")
-  private String balsa = "./balsa";
+  private String balsa = System.getProperty("balsa.checkout", ".") + "/balsa";
 
   @Option(
       names = "--parts",

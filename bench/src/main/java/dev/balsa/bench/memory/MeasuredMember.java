@@ -1,6 +1,7 @@
 package dev.balsa.bench.memory;
 
 import dev.balsa.bench.LibraryCluster;
+import dev.balsa.bench.PeakMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -16,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A {@code balsa etcd} process, and a client that reads from it ten times a second. */
 final class MeasuredMember implements AutoCloseable {
@@ -46,19 +49,8 @@ final class MeasuredMember implements AutoCloseable {
     long quotaMib = Math.ceilDiv(quotaBytes, 1 << 20);
     heapMib = Math.max(512, Math.min(4 * quotaMib, 2 * quotaMib + 1024));
     log = folder.resolve("member.log");
-    process =
+    ProcessBuilder builder =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseZGC",
-                "-Xmx" + heapMib + "m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:+DisplayVMOutputToStderr",
-                "-Xlog:disable",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=deny",
-                "-cp",
-                System.getProperty("java.class.path"),
-                MeasuredMain.class.getName(),
                 program,
                 "etcd",
                 "--data-dir=" + folder.resolve("data"),
@@ -68,8 +60,12 @@ final class MeasuredMember implements AutoCloseable {
                 "--listen-peer-urls=" + peerUrl,
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster=default=" + peerUrl)
-            .redirectError(log.toFile())
-            .start();
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
+    builder
+        .environment()
+        .merge("BALSA_JAVA_OPTS", "-Xmx" + heapMib + "m", (given, heap) -> given + " " + heap);
+    process = builder.start();
   }
 
   void awaitReady() {
@@ -136,14 +132,23 @@ final class MeasuredMember implements AutoCloseable {
   }
 
   private Memory memory() throws IOException {
-    process.getOutputStream().write('\n');
-    process.getOutputStream().flush();
-    String line = process.inputReader(StandardCharsets.UTF_8).readLine();
-    if (line == null) {
-      throw new IOException("the member has ended");
+    jcmd("GC.run");
+    String heap = jcmd("GC.heap_info");
+    Matcher used = Pattern.compile("ZHeap +used (\\d+)M").matcher(heap);
+    if (!used.find()) {
+      throw new IOException("cannot read the member's heap usage from jcmd's output: " + heap);
     }
-    String[] figures = line.split(" ", 2);
-    return new Memory(Long.parseLong(figures[0]), Long.parseLong(figures[1]));
+    return new Memory(
+        Long.parseLong(used.group(1)), Math.round(PeakMemory.mebibytes(process.pid()).orElse(0)));
+  }
+
+  private String jcmd(String command) throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    Process tool =
+        new ProcessBuilder(jcmd, Long.toString(process.pid()), command)
+            .redirectErrorStream(true)
+            .start();
+    return new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   private void probe(LoadClient client) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code balsa bench memory}. */
+/** The command {@code bin/bench memory}. */
 @Command(
     name = "memory",
     mixinStandardHelpOptions = true,
@@ -95,7 +95,7 @@ public final class MemoryBench implements Callable<Integer> {
 
   private void run(Workload workload, CaseReport report) throws IOException {
     Path data = Files.createTempDirectory(Files.createDirectories(folder), "balsa-bench-");
-    String program = spec.root().userObject().getClass().getName();
+    String program = System.getProperty("balsa.checkout", ".") + "/balsa";
     try (MeasuredMember member = new MeasuredMember(program, data, workload.quotaBytes())) {
       // Ctrl-C must not leave gigabytes behind.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> discard(member, data)));

@@ -43,7 +43,7 @@ final class ArrowTest {
           arrow("etcd-api", ""),
           arrow("server", LIBRARY + " etcd-api"),
           arrow("lab", LIBRARY + " etcd-api server simulator"),
-          arrow("cli", LIBRARY + " etcd-api server simulator lab bench"),
+          arrow("cli", LIBRARY + " etcd-api server simulator lab"),
           arrow("bench", LIBRARY + " etcd-api server simulator"),
           arrow("examples", LIBRARY + " testkit micrometer"),
           arrow("launcher", ""),

@@ -33,6 +33,7 @@ final class Checkout {
       if [ -f before-maven.sh ]; then . ./before-maven.sh; fi
       case $* in
         *'-pl teaching/page'*) products='balsa-page/index.html balsa-page/challenges.jar' ;;
+        *'-pl bench'*) products=balsa-bench/bench.jar ;;
         *) products=balsa-cli/balsa.jar ;;
       esac
       for product in $products; do
@@ -65,6 +66,7 @@ final class Checkout {
     for (String file :
         List.of(
             "balsa",
+            "bin/bench",
             "bin/find-jdk.sh",
             "bin/find-utf8.sh",
             "bin/build.sh",
@@ -75,6 +77,8 @@ final class Checkout {
     for (String file :
         List.of(
             "pom.xml",
+            "bench/pom.xml",
+            "bench/src/main/java/B.java",
             "cli/pom.xml",
             "docs/faq.md",
             "engine/core/pom.xml",

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class LauncherTest {
   private static final String PROGRAM_BUILD = "-B -Dlauncher -pl cli -am package";
+  private static final String BENCH_BUILD = "-B -Dlauncher -pl bench -am package";
   private static final String PAGE_BUILD = "-B -Dlauncher -pl teaching/page -am package";
 
   @TempDir Path folder;
@@ -139,6 +140,20 @@ class LauncherTest {
     Files.writeString(checkout.root.resolve("teaching/page/src/main/page/page.js"), "changed");
     checkout.run(folder, balsa, "page");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD, PAGE_BUILD);
+  }
+
+  @Test
+  void theBenchmarksAreBuiltSeparatelyFromTheProgram() throws Exception {
+    String bench = checkout.root.resolve("bin/bench").toString();
+    Path jar = checkout.root.toRealPath().resolve("target/launcher/bench/bench.jar");
+    assertThat(built(checkout)).isTrue();
+    assertThat(checkout.run(folder, bench, "store")).endsWith("<-jar>", "<" + jar + ">", "<store>");
+    checkout.run(folder, bench, "store");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, BENCH_BUILD);
+    Files.writeString(checkout.root.resolve("bench/src/main/java/B.java"), "changed");
+    assertThat(built(checkout)).isFalse();
+    checkout.run(folder, bench, "store");
+    assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, BENCH_BUILD, BENCH_BUILD);
   }
 
   @Test

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "jgroups",
     mixinStandardHelpOptions = true,
-    description = "Measures JGroups-raft as 'balsa bench library' measures Balsa.")
+    description = "Measures JGroups-raft as 'bin/bench library' measures Balsa.")
 public final class JgroupsBench extends ClusterBench {
   /** Measures in this process. */
   public static void main(String[] arguments) {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "jraft",
     mixinStandardHelpOptions = true,
-    description = "Measures SOFAJRaft as 'balsa bench library' measures Balsa.")
+    description = "Measures SOFAJRaft as 'bin/bench library' measures Balsa.")
 public final class JraftBench extends ClusterBench {
   /** Measures in this process. */
   public static void main(String[] arguments) {
