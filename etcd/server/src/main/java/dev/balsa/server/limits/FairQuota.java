@@ -25,7 +25,7 @@ public final class FairQuota {
   }
 
   /** The part of a quota that one client has. */
-  static final class Share {
+  public static final class Share {
     private final AtomicLong held = new AtomicLong();
 
     public long held() {
