@@ -76,7 +76,7 @@
       <!-- Error messages point to it, so it travels with the program. -->
       <resource>
         <directory>${project.basedir}/../docs</directory>
-        <targetPath>dev/balsa/cli</targetPath>
+        <targetPath>dev/balsa/cli/output</targetPath>
         <includes>
           <include>faq.md</include>
         </includes>

@@ -1,5 +1,7 @@
 package dev.balsa.cli;
 
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.PortOwner;

@@ -1,5 +1,6 @@
 package dev.balsa.cli;
 
+import dev.balsa.cli.output.Faq;
 import dev.balsa.server.process.ExitCode;
 import java.io.PrintWriter;
 import java.util.Map;

@@ -18,6 +18,8 @@ import dev.balsa.cli.files.LogCommand;
 import dev.balsa.cli.files.RecoverCommand;
 import dev.balsa.cli.member.AsyncOutputStream;
 import dev.balsa.cli.member.NodeCommand;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.cli.simulate.CheckHistoryCommand;
 import dev.balsa.cli.simulate.SimulateCommand;
 import dev.balsa.lab.faults.CheckFaultsCommand;

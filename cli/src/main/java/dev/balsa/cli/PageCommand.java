@@ -1,6 +1,8 @@
 package dev.balsa.cli;
 
 import dev.balsa.cli.client.Endpoints;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.BuiltPage;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.cli.member.MemberRun;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.HardState;
 import dev.balsa.node.RaftNode;
 import dev.balsa.server.json.JsonValue;

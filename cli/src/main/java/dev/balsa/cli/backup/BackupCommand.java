@@ -1,7 +1,7 @@
 package dev.balsa.cli.backup;
 
 import dev.balsa.backup.Backups;
-import dev.balsa.cli.Failure;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.backup.LogBackup;

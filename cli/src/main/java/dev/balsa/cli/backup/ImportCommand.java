@@ -1,9 +1,9 @@
 package dev.balsa.cli.backup;
 
 import dev.balsa.backup.NewCluster;
-import dev.balsa.cli.Failure;
 import dev.balsa.cli.client.ClientTlsArguments;
 import dev.balsa.cli.client.Endpoints;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.StoreView;

@@ -1,7 +1,7 @@
 package dev.balsa.cli.client;
 
 import dev.balsa.Member;
-import dev.balsa.cli.Failure;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;

@@ -1,6 +1,6 @@
 package dev.balsa.cli.client;
 
-import dev.balsa.cli.Failure;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.client.Explanation;

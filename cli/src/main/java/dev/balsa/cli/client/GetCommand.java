@@ -1,7 +1,7 @@
 package dev.balsa.cli.client;
 
-import dev.balsa.cli.Failure;
-import dev.balsa.cli.Faq;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.KeyValue;

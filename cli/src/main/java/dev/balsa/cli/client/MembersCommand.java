@@ -1,6 +1,6 @@
 package dev.balsa.cli.client;
 
-import dev.balsa.cli.Table;
+import dev.balsa.cli.output.Table;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.MemberList;

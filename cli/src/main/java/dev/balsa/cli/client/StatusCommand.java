@@ -1,7 +1,7 @@
 package dev.balsa.cli.client;
 
-import dev.balsa.cli.Failure;
-import dev.balsa.cli.Table;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Table;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.client.GatewayClient;

@@ -1,8 +1,8 @@
 package dev.balsa.cli.etcd;
 
-import dev.balsa.cli.Failure;
-import dev.balsa.cli.Faq;
 import dev.balsa.cli.member.MemberRun;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.server.BalsaServer;

@@ -1,7 +1,7 @@
 package dev.balsa.cli.etcd;
 
 import dev.balsa.Member;
-import dev.balsa.cli.Failure;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.Security;

@@ -5,7 +5,7 @@ import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.QuorumRecovery;
 import dev.balsa.backup.NewCluster;
-import dev.balsa.cli.Failure;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectoryLook;
 import dev.balsa.log.directory.MemberId;

@@ -2,7 +2,7 @@ package dev.balsa.cli.files;
 
 import dev.balsa.Cluster;
 import dev.balsa.Member;
-import dev.balsa.cli.Failure;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.TrialAuthority;

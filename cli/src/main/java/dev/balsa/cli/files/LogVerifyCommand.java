@@ -1,6 +1,6 @@
 package dev.balsa.cli.files;
 
-import dev.balsa.cli.Table;
+import dev.balsa.cli.output.Table;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.listing.LogItem;

@@ -4,7 +4,7 @@ import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.QuorumRecovery;
 import dev.balsa.backup.NewCluster;
-import dev.balsa.cli.Failure;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.directory.DirectoryLook;

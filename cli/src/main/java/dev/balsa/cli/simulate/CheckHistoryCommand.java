@@ -1,7 +1,7 @@
 package dev.balsa.cli.simulate;
 
-import dev.balsa.cli.Failure;
-import dev.balsa.cli.Faq;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.simulator.history.Linearizability;

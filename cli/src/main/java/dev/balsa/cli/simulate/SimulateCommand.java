@@ -1,7 +1,7 @@
 package dev.balsa.cli.simulate;
 
-import dev.balsa.cli.Failure;
-import dev.balsa.cli.Faq;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.simulator.FailedSeed;
 import dev.balsa.simulator.Report;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.Balsa;
 import dev.balsa.Cluster;
-import dev.balsa.cli.Failure;
 import dev.balsa.cli.Run;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.ConfigurationCodec;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.MemberSettings;
-import dev.balsa.cli.Failure;
 import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Main;
 import dev.balsa.cli.Run;
+import dev.balsa.cli.output.Failure;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.process.MemberProcess;

@@ -1,4 +1,4 @@
-package dev.balsa.cli;
+package dev.balsa.cli.output;
 
 import dev.balsa.BalsaStartException;
 import dev.balsa.kv.requests.KvError;
@@ -40,7 +40,7 @@ public final class Failure extends RuntimeException {
     return code;
   }
 
-  Faq faq() {
+  public Faq faq() {
     return faq;
   }
 

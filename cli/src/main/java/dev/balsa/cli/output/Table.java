@@ -1,4 +1,4 @@
-package dev.balsa.cli;
+package dev.balsa.cli.output;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;

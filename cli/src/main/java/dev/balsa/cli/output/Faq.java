@@ -1,4 +1,4 @@
-package dev.balsa.cli;
+package dev.balsa.cli.output;
 
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -54,17 +54,17 @@ public enum Faq {
   }
 
   /** The section about an exit code, which has its name. */
-  static Faq of(ExitCode code) {
+  public static Faq of(ExitCode code) {
     return code == ExitCode.DONE ? USAGE : valueOf(code.name());
   }
 
   /** The name of the section, as in a link to it. */
-  String anchor() {
+  public String anchor() {
     return anchor;
   }
 
   /** All sections by their anchors, in the order of the file; each begins with its heading. */
-  static Map<String, String> sections() {
+  public static Map<String, String> sections() {
     Map<String, String> sections = new LinkedHashMap<>();
     StringBuilder section = new StringBuilder();
     String anchor = null;

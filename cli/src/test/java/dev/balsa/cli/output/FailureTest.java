@@ -1,4 +1,4 @@
-package dev.balsa.cli;
+package dev.balsa.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
