@@ -1,0 +1,174 @@
+package dev.balsa.server;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.RpcMethod;
+import io.netty.util.concurrent.EventExecutor;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** A call without a transport. Its requests and responses are in protobuf's text format. */
+final class DirectCall extends Call {
+  private final @Nullable String token;
+  private final Queue<Message> unread = new ArrayDeque<>();
+  private final List<String> responses = new CopyOnWriteArrayList<>();
+  private boolean readsRequest;
+  private volatile @Nullable Outcome failure;
+  private volatile boolean closed;
+
+  DirectCall(RpcMethod method, @Nullable String token, ClientAccount client, EventExecutor loop) {
+    super(method, client, loop);
+    this.token = token;
+  }
+
+  /** Starts the call with its only request or, for a bidirectional stream, its first requests. */
+  void start(MethodTable methods, List<String> requests) {
+    if (method().type() == RpcMethod.Type.BIDI_STREAM) {
+      onLoop(() -> methods.start(this, method().prototype()));
+      requests.forEach(this::write);
+    } else {
+      Message request = parse(requests.getFirst());
+      onLoop(() -> methods.start(this, request));
+    }
+  }
+
+  /** Sends a request on a bidirectional stream. */
+  void write(String text) {
+    Message request = parse(text);
+    onLoop(() -> {
+      unread.add(request);
+      deliver();
+    });
+  }
+
+  private Message parse(String text) {
+    Message.Builder request = method().prototype().newBuilderForType();
+    try {
+      TextFormat.merge(text, request);
+    } catch (TextFormat.ParseException e) {
+      throw new IllegalArgumentException(text, e);
+    }
+    return request.build();
+  }
+
+  private void deliver() {
+    if (readsRequest && !unread.isEmpty()) {
+      readsRequest = false;
+      received(unread.remove());
+    }
+  }
+
+  /** Returns the responses so far, and then the error message if the call has failed. */
+  List<String> responses() {
+    return responses;
+  }
+
+  /** Returns the outcome that the client was given with an error, or null without an error. */
+  @Nullable Outcome failure() {
+    return failure;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  protected void requestNext() {
+    executor()
+        .execute(() -> {
+          readsRequest = true;
+          deliver();
+        });
+  }
+
+  @Override
+  public void answer(Message response) {
+    if (lifecycle.answer()) {
+      record(response);
+      close();
+    }
+  }
+
+  @Override
+  public void send(Message response) {
+    if (isOpen()) {
+      record(response);
+    }
+  }
+
+  @Override
+  public void sendEncoded(ByteString response) {
+    try {
+      send(DynamicMessage.parseFrom(method().descriptor().getOutputType(), response));
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void record(Message response) {
+    responses.add(
+        TextFormat.printer().emittingSingleLine(true).printToString(response).replace('"', '\''));
+  }
+
+  @Override
+  protected void sendError(ApiError error, Outcome outcome) {
+    failure = outcome;
+    responses.add("error: " + error.message());
+    close();
+  }
+
+  @Override
+  public void finish() {
+    if (lifecycle.answer()) {
+      close();
+    }
+  }
+
+  private void close() {
+    closed = true;
+    abort();
+  }
+
+  @Override
+  public void abort() {
+    executor().execute(() -> ended(0));
+  }
+
+  @Override
+  public boolean isReady() {
+    return isOpen();
+  }
+
+  @Override
+  public @Nullable String metadata(String name) {
+    return name.equals("token") ? token : null;
+  }
+
+  @Override
+  public @Nullable String commonName() {
+    return null;
+  }
+
+  @Override
+  public boolean isJson() {
+    return false;
+  }
+
+  @Override
+  public void clearTimeout() {}
+
+  @Override
+  public void endWithConnection() {}
+}

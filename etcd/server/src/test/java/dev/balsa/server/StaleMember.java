@@ -1,0 +1,256 @@
+package dev.balsa.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.RoleName;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.net.PeerCalls;
+import dev.balsa.net.Security;
+import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.events.EventHub;
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.rpc.Replica;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.rpc.WorkerPool;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.SteppedMember;
+import dev.balsa.server.stepped.SteppedMember.Fault;
+import dev.balsa.testing.Await;
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The real services on member 1 of three. The member has applied {@link #oldHistory} but not {@link
+ * #missedHistory}, whose writes member 2 has acknowledged.
+ */
+final class StaleMember implements AutoCloseable {
+  /** The reason why the member is stale. */
+  enum Cause {
+    /** It follows and can reach the leader, but receives no entries. */
+    LAGGING_FOLLOWER,
+    /** It leads and has committed the entries, but has not applied them. */
+    LAGGING_LEADER,
+    /** It is isolated, and does not know yet that the others have elected a new leader. */
+    DEPOSED_LEADER
+  }
+
+  private static final ServerSettings SETTINGS =
+      TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
+  private static final Bytes OLD_PASSWORD = hash("old");
+  private static final Bytes NEW_PASSWORD = hash("new");
+
+  /** Shared, so that late results of a closed member's workers are not rejected. */
+  private static final DefaultEventExecutor LOOP =
+      new DefaultEventExecutor(new DefaultThreadFactory("stale-member", true));
+
+  final SteppedCluster cluster = new SteppedCluster(16 << 10, 1, 2, 3);
+  final SteppedMember member = cluster.start(1, SteppedCluster.Kind.ELECTABLE);
+  final SteppedMember other = cluster.start(2, SteppedCluster.Kind.ELECTABLE);
+  private final ClientLimits limits = new ClientLimits(SETTINGS.rates(), () -> 0, line -> {});
+  private final WorkerPool workers = new WorkerPool(1, limits);
+  private final List<DirectCall> calls = new ArrayList<>();
+  private final EtcdServices services;
+
+  /** Starts a cluster that member 1 leads, and in which only the old history has happened. */
+  StaleMember(boolean authEnabled) {
+    cluster.start(3, SteppedCluster.Kind.NEVER_LEADER);
+    cluster.elect(1);
+    oldHistory(authEnabled);
+    ServedMember served =
+        new ServedMember(
+            () -> new Identity(7, 1, 1, 1),
+            Replica.of(member.node()),
+            member.store(),
+            StoreLimits.STANDARD,
+            List::of,
+            new EventHub(1, Bytes::utf8),
+            handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
+            Optional::empty);
+    served.replica().readLocal(() -> true).join();
+    services = new EtcdServices(served, SETTINGS, workers, limits, List.of());
+  }
+
+  /** Ends at revision 4. Each token is the name of its user. */
+  private void oldHistory(boolean authEnabled) {
+    write(
+        new LeaseGrantRequest(1, 100),
+        put("a", "old", 0),
+        put("election/1", "old", 1),
+        put("lock/1", "", 1),
+        new AuthRequest.RoleAdd("root"),
+        new AuthRequest.RoleAdd("staff"),
+        grant("staff", "a"),
+        new AuthRequest.UserAdd("root", OLD_PASSWORD, false),
+        new AuthRequest.UserGrantRole("root", "root"),
+        new AuthRequest.UserAdd("former", OLD_PASSWORD, false),
+        new AuthRequest.UserGrantRole("former", "root"),
+        new AuthRequest.UserAdd("ann", OLD_PASSWORD, false),
+        new AuthRequest.UserGrantRole("ann", "staff"),
+        new AuthRequest.UserAdd("bob", OLD_PASSWORD, false),
+        new AlarmRequest(AlarmRequest.Action.ACTIVATE, 2, Alarm.Type.NOSPACE));
+    if (authEnabled) {
+      write(new AuthRequest.Enable());
+      write(login("root", "root"), login("former", "former"), login("ann", "ann"));
+    }
+  }
+
+  /** Ends at revision 8, with authentication enabled. */
+  private void missedHistory() {
+    if (!other.store().view().auth().enabled()) {
+      write(new AuthRequest.Enable());
+    }
+    write(
+        new AlarmRequest(AlarmRequest.Action.DEACTIVATE, 2, Alarm.Type.NOSPACE),
+        new LeaseRevokeRequest(1),
+        new LeaseGrantRequest(2, 200),
+        put("a", "new", 0),
+        put("b", "new", 2),
+        put("election/2", "new", 2),
+        new CompactionRequest(3),
+        new AuthRequest.UserDelete("former"),
+        new AuthRequest.UserAdd("carol", OLD_PASSWORD, false),
+        new AuthRequest.UserChangePassword("bob", NEW_PASSWORD),
+        new AuthRequest.RoleAdd("guest"),
+        new AuthRequest.UserGrantRole("bob", "guest"),
+        new AuthRequest.RoleRevokePermission("staff", Bytes.utf8("a"), Bytes.EMPTY),
+        grant("staff", "b"),
+        login("root", "recent"));
+    cluster
+        .member(other.node().coreStatus().leader())
+        .node()
+        .changeMembers(members -> members.withLearner(4, SteppedCluster.address(4)));
+    cluster.advanceUntil(
+        "member 4 is a learner",
+        () ->
+            other.node().status().members().isCommitted()
+                && other.node().status().members().configuration().isMember(4));
+  }
+
+  /** Lets the missed history happen without member 1. */
+  StaleMember fallBehind(Cause cause) {
+    switch (cause) {
+      case LAGGING_FOLLOWER -> {
+        cluster.elect(2);
+        member.inject(Fault.CLOCK_STOPPED, Fault.NO_REPLICATION);
+      }
+      case LAGGING_LEADER -> member.inject(Fault.APPLIER_PAUSED);
+      case DEPOSED_LEADER -> {
+        member.inject(Fault.CLOCK_STOPPED, Fault.ISOLATED);
+        cluster.elect(2);
+      }
+    }
+    missedHistory();
+    assertThat(member.store().revision()).isEqualTo(4);
+    assertThat(other.store().revision()).isEqualTo(8);
+    assertThat(member.node().coreStatus().role())
+        .isEqualTo(cause == Cause.LAGGING_FOLLOWER ? RoleName.FOLLOWER : RoleName.LEADER);
+    return this;
+  }
+
+  /** Writes through member 2, and checks that every request succeeds. */
+  void write(Request... requests) {
+    List<Bytes> commands =
+        Stream.of(requests).map(each -> Commands.encode(each, StoreLimits.STANDARD)).toList();
+    for (var result : other.node().proposeAll(commands)) {
+      assertThat(Commands.decodeResponse(cluster.await(result)))
+          .isNotInstanceOf(ErrorResponse.class);
+    }
+  }
+
+  List<RpcMethod> methods() {
+    return services.methods().methods();
+  }
+
+  /**
+   * Starts a call, and returns when it has a response or waits for the node. The faults are still
+   * in place then.
+   */
+  DirectCall call(String method, @Nullable String token, List<String> requests) {
+    RpcMethod found =
+        methods().stream().filter(each -> each.name().equals(method)).findFirst().orElseThrow();
+    DirectCall call = new DirectCall(found, token, limits.of("test"), LOOP);
+    calls.add(call);
+    int before = member.requests();
+    call.start(services.methods(), requests);
+    Await.until(
+        "the call has a response or waits for the node",
+        () -> !call.responses().isEmpty() || member.requests() > before);
+    awaitIdle();
+    return call;
+  }
+
+  /** Waits until the event loop has no tasks. */
+  void awaitIdle() {
+    Await.until("the event loop is idle", () -> LOOP.submit(LOOP::pendingTasks).get() == 0);
+  }
+
+  /** Removes the faults, and advances time until the member has applied the missed history. */
+  void catchUp() {
+    member.heal();
+    cluster.advanceUntil(
+        "the member has caught up",
+        () -> member.store().appliedIndex() >= other.store().appliedIndex());
+  }
+
+  static PutRequest put(String key, String value, long lease) {
+    return new PutRequest(Bytes.utf8(key), Bytes.utf8(value), lease, false, false, false);
+  }
+
+  private static Request grant(String role, String key) {
+    return new AuthRequest.RoleGrantPermission(
+        role, new Permission(Permission.Type.READWRITE, Bytes.utf8(key), Bytes.EMPTY));
+  }
+
+  private Request login(String user, String token) {
+    return new AuthRequest.Authenticate(
+        user,
+        Objects.requireNonNull(other.store().view().auth().user(user)).passwordRevision(),
+        sha256(token),
+        300_000);
+  }
+
+  private static Bytes sha256(String token) {
+    try {
+      return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static Bytes hash(String password) {
+    return Bytes.wrap(BCrypt.withDefaults().hash(4, password.getBytes(UTF_8)));
+  }
+
+  @Override
+  public void close() {
+    calls.forEach(DirectCall::abort);
+    awaitIdle();
+    services.close();
+    workers.close();
+  }
+}

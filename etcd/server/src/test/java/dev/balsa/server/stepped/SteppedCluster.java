@@ -1,0 +1,149 @@
+package dev.balsa.server.stepped;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Settings;
+import dev.balsa.log.LogSettings;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.PeerMessage;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A cluster of real nodes without threads. A thread that submits a request runs all members until
+ * they are idle, so a healthy cluster completes the request before the call returns. Time passes
+ * only when a test advances it. Thread-safe: the members run under this object's monitor.
+ */
+public final class SteppedCluster {
+  /** The simulated time after which a node fails a request. */
+  public static final int REQUEST_TIMEOUT_MILLIS = 1_000;
+
+  private static final int TICK_MILLIS = 10;
+  private static final int TICKS_MAX = 6_000;
+  private static final Settings CONSENSUS = Settings.STANDARD.withTimes(100, 20);
+  private static final NodeLimits LIMITS =
+      NodeLimits.STANDARD.withTimeouts(REQUEST_TIMEOUT_MILLIS, REQUEST_TIMEOUT_MILLIS);
+
+  /** What a member may become. */
+  public enum Kind {
+    ELECTABLE,
+    NEVER_LEADER,
+    WITNESS
+  }
+
+  private final Map<Long, SteppedMember> members = new TreeMap<>();
+  private final Configuration initial;
+  private final LogSettings log;
+  private boolean stepping;
+
+  /**
+   * Creates a cluster in which no member runs yet.
+   *
+   * @param segmentBytes the size of log segments; a command may have up to half of it
+   * @param voters the initial voters; any other member waits until it is added
+   */
+  public SteppedCluster(int segmentBytes, long... voters) {
+    List<Long> ids = Arrays.stream(voters).boxed().toList();
+    List<Configuration.Address> addresses =
+        ids.stream().map(id -> new Configuration.Address(id, address(id))).toList();
+    initial = new Configuration(ids, List.of(), List.of(), List.of(), addresses);
+    log = LogSettings.STANDARD.withSizes(segmentBytes, segmentBytes / 4 * 3);
+  }
+
+  /** Returns the peer address of a member. Nothing listens there. */
+  public static String address(long id) {
+    return "member" + id + ".invalid:2380";
+  }
+
+  public synchronized SteppedMember start(long id, Kind kind) {
+    NodeSettings settings =
+        NodeSettings.of(id, initial.isMember(id) ? initial : Configuration.NONE, id)
+            .withConsensus(kind == Kind.ELECTABLE ? CONSENSUS : CONSENSUS.withPriority(0))
+            .withLimits(LIMITS);
+    members.put(id, new SteppedMember(this, settings, log, kind == Kind.WITNESS));
+    runUntilIdle();
+    return member(id);
+  }
+
+  public synchronized SteppedMember member(long id) {
+    return Objects.requireNonNull(members.get(id));
+  }
+
+  /** Advances time until the member leads, transferring the leadership to it if necessary. */
+  public synchronized void elect(long id) {
+    SteppedMember member = member(id);
+    advanceUntil(
+        "member " + id + " has a leader",
+        () ->
+            members.containsKey(member.node().status().leader())
+                && leaderOf(member).isReachableLeader());
+    if (!member.isReachableLeader()) {
+      await(leaderOf(member).node().transferLeadership(id));
+    }
+    await(member.node().read(() -> true));
+  }
+
+  private SteppedMember leaderOf(SteppedMember member) {
+    return member(member.node().coreStatus().leader());
+  }
+
+  /** Advances time until the future is complete, and returns its result. */
+  public <T> T await(CompletableFuture<T> future) {
+    advanceUntil("the request completes", future::isDone);
+    return future.join();
+  }
+
+  /** Advances time until the condition holds, or fails after a simulated minute. */
+  public synchronized void advanceUntil(String description, BooleanSupplier condition) {
+    for (int tick = 0; !condition.getAsBoolean(); tick++) {
+      if (tick == TICKS_MAX) {
+        throw new AssertionError("a simulated minute passed before " + description);
+      }
+      advance(TICK_MILLIS);
+    }
+  }
+
+  public synchronized void advance(int millis) {
+    for (int passed = 0; passed < millis; passed += TICK_MILLIS) {
+      members.values().forEach(member -> member.advanceClock(TICK_MILLIS));
+      runUntilIdle();
+    }
+  }
+
+  /** Advances time until every pending request has completed or timed out. */
+  public void expireRequests() {
+    // Nodes look for expired requests at intervals.
+    advance(REQUEST_TIMEOUT_MILLIS + REQUEST_TIMEOUT_MILLIS / 10);
+  }
+
+  synchronized boolean isStepping() {
+    return stepping;
+  }
+
+  synchronized void runUntilIdle() {
+    stepping = true;
+    try {
+      boolean worked = true;
+      while (worked) {
+        worked = false;
+        for (SteppedMember member : members.values()) {
+          worked |= member.step();
+        }
+      }
+    } finally {
+      stepping = false;
+    }
+  }
+
+  synchronized void deliver(long from, long to, PeerMessage message) {
+    SteppedMember receiver = members.get(to);
+    if (receiver != null && !member(from).isIsolated() && receiver.accepts(message)) {
+      receiver.node().received(from, message);
+    }
+  }
+}
