@@ -1,6 +1,6 @@
 package dev.balsa.lab.check;
 
-import dev.balsa.lab.mirror.PythonJson;
+import dev.balsa.server.text.PythonJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.balsa.lab.check;
 
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.mirror.PythonJson;
+import dev.balsa.server.text.PythonJson;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package dev.balsa.lab.evidence;
 
 import static dev.balsa.lab.evidence.Markup.text;
 
-import dev.balsa.lab.mirror.CommandText;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.replay.Moment;
 import dev.balsa.lab.replay.Moment.Committed;
@@ -10,6 +9,7 @@ import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Quiz;
 import dev.balsa.lab.submission.Scenes;
 import dev.balsa.lab.submission.Step;
+import dev.balsa.server.text.CommandText;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

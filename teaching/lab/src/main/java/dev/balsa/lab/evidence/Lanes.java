@@ -3,7 +3,6 @@ package dev.balsa.lab.evidence;
 import static dev.balsa.lab.evidence.Markup.length;
 import static dev.balsa.lab.evidence.Markup.text;
 
-import dev.balsa.lab.mirror.CommandText;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.replay.Moment;
 import dev.balsa.lab.replay.Moment.Committed;
@@ -11,6 +10,7 @@ import dev.balsa.lab.replay.Moment.Ended;
 import dev.balsa.lab.replay.Moment.Leads;
 import dev.balsa.lab.replay.Moment.Names;
 import dev.balsa.lab.replay.Moment.Started;
+import dev.balsa.server.text.CommandText;
 import java.util.List;
 
 /**

@@ -5,6 +5,8 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.server.text.CommandText;
+import dev.balsa.server.text.PythonJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -60,7 +62,7 @@ final class MirrorState {
         if (entry.index() > appliedIndex) {
           appliedIndex = entry.index();
           if (entry.kind() == EntryKind.COMMAND) {
-            CommandText.apply(entry.payload(), result, state);
+            StateChanges.apply(entry.payload(), result, state);
             state.commandEnds();
           }
           stateChanged = true;

@@ -7,6 +7,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
+import dev.balsa.server.text.PythonJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

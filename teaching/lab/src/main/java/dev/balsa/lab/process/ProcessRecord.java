@@ -1,6 +1,6 @@
 package dev.balsa.lab.process;
 
-import dev.balsa.lab.mirror.PythonJson;
+import dev.balsa.server.text.PythonJson;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Optional;

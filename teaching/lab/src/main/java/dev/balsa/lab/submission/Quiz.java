@@ -1,6 +1,6 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.lab.mirror.PythonJson;
+import dev.balsa.server.text.PythonJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -6,7 +6,9 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
+import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
@@ -53,7 +55,8 @@ final class Lab implements AutoCloseable {
   }
 
   static Entry command(long index, long term, Request request) {
-    return new Entry(index, term, EntryKind.COMMAND, CommandTextTest.command(request));
+    return new Entry(
+        index, term, EntryKind.COMMAND, Commands.encode(request, StoreLimits.STANDARD));
   }
 
   static Entry noOp(long index, long term) {

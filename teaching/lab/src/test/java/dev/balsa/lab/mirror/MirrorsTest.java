@@ -9,6 +9,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.server.text.PythonJson;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;

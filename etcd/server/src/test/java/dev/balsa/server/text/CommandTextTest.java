@@ -1,4 +1,4 @@
-package dev.balsa.lab.mirror;
+package dev.balsa.server.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class CommandTextTest {
   private static final Bytes KEY = Bytes.utf8("VARIABLE");
 
-  static Bytes command(Request request) {
+  private static Bytes command(Request request) {
     return Commands.encode(request, StoreLimits.STANDARD);
   }
 

@@ -1,4 +1,4 @@
-package dev.balsa.lab.mirror;
+package dev.balsa.server.text;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
@@ -8,7 +8,6 @@ import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
@@ -20,15 +19,7 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.responses.AddResponse;
-import dev.balsa.kv.responses.ErrorResponse;
-import dev.balsa.kv.responses.PutSequentialResponse;
-import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.responses.Response;
-import dev.balsa.kv.responses.TickResponse;
-import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.machine.MachineCommand;
-import dev.balsa.node.sessions.SessionAnswer;
 import dev.balsa.node.sessions.SessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,7 +30,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a command of the key-value store in the readable files. Stateless.
+ * Renders a command of the key-value store as one line of JSON. Stateless.
  *
  * <p>A write is {@code {"key": value}}, a deletion {@code {"key": null}}, of a range {@code
  * {"[from, to)": null}}, a write behind a prefix {@code {"prefix+": value}}. A transaction shows
@@ -116,30 +107,6 @@ public final class CommandText {
     };
   }
 
-  /** Applies a command to the fields, with the result that it had in the store. */
-  static void apply(Bytes command, Bytes result, StateFields fields) {
-    try {
-      switch (SessionCommand.decode(command)) {
-        case SessionCommand.Plain plain ->
-            apply(
-                Commands.decode(plain.command()).request(),
-                Commands.decodeResponse(result),
-                fields);
-        case SessionCommand.Numbered numbered -> applyOnce(numbered.command(), result, fields);
-        case SessionCommand.Open _, SessionCommand.Close _, SessionCommand.KeepAlive _ -> {}
-      }
-    } catch (IllegalArgumentException foreign) {
-      // Not a command of the key-value store, so it changed nothing that the file shows.
-      return;
-    }
-  }
-
-  private static void applyOnce(Bytes command, Bytes result, StateFields fields) {
-    if (SessionAnswer.decode(result) instanceof SessionAnswer.Done done && !done.repeated()) {
-      apply(Commands.decode(command).request(), Commands.decodeResponse(done.result()), fields);
-    }
-  }
-
   /** A key as text. */
   public static String key(Bytes key) {
     String text = key.utf8();
@@ -195,55 +162,6 @@ public final class CommandText {
     }
     String end = delete.rangeEnd().equals(KeyRange.NO_END) ? "…" : key(delete.rangeEnd());
     return "[" + key(delete.key()) + ", " + end + ")";
-  }
-
-  private static void apply(Request request, Response response, StateFields fields) {
-    if (response instanceof ErrorResponse) {
-      return;
-    }
-    switch (request) {
-      case LeaseRevokeRequest revoke -> fields.leasesEnded(List.of(revoke.id()));
-      case TickRequest tick -> fields.leasesEnded(response.as(TickResponse.class).expired());
-      case ControlRequest control -> {}
-      case PutRequest put -> {
-        if (!put.ignoreValue()) {
-          fields.put(put.key(), value(put.value()));
-        }
-        if (!put.ignoreLease()) {
-          fields.attach(put.key(), put.lease());
-        }
-      }
-      case PutSequentialRequest put ->
-          fields.put(response.as(PutSequentialResponse.class).key(), value(put.value()));
-      case TakeRequest take -> {
-        for (KeyValue element : response.as(RangeResponse.class).kvs()) {
-          if (take.lease() == 0) {
-            fields.remove(element.key());
-          } else {
-            fields.put(take.marker(element.key()), value(take.holder()));
-            fields.attach(take.marker(element.key()), take.lease());
-          }
-        }
-      }
-      case AddRequest add ->
-          fields.put(add.key(), Long.toString(response.as(AddResponse.class).sum()));
-      case DeleteRangeRequest delete -> {
-        if (delete.rangeEnd().isEmpty()) {
-          fields.remove(delete.key());
-        } else {
-          KeyRange range = KeyRange.of(delete.key(), delete.rangeEnd());
-          fields.removeIf(range::contains);
-        }
-      }
-      case TxnRequest txn -> {
-        TxnResponse done = response.as(TxnResponse.class);
-        List<RequestOp> operations = done.succeeded() ? txn.success() : txn.failure();
-        for (int i = 0; i < operations.size(); i++) {
-          apply(operations.get(i), done.responses().get(i), fields);
-        }
-      }
-      case RangeRequest read -> {}
-    }
   }
 
   private static boolean isText(Bytes bytes, String text) {

@@ -1,4 +1,4 @@
-package dev.balsa.lab.mirror;
+package dev.balsa.server.text;
 
 import java.io.StringWriter;
 import java.util.ArrayList;

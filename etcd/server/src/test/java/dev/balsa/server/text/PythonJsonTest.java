@@ -1,4 +1,4 @@
-package dev.balsa.lab.mirror;
+package dev.balsa.server.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
