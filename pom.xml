@@ -41,6 +41,7 @@
     <module>library/shedlock</module>
     <module>library/spring-integration</module>
     <module>etcd/api</module>
+    <module>etcd/client</module>
     <module>etcd/server</module>
     <module>testing/support</module>
     <module>testing/simulator</module>
@@ -135,6 +136,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-etcd-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-etcd-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

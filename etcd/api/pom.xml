@@ -13,10 +13,6 @@
   <name>Balsa etcd API</name>
   <description>Message classes generated from the etcd API's protobuf files, and nothing else.</description>
 
-  <properties>
-    <maven.compiler.release>25</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-etcd-api</artifactId>
+      <artifactId>balsa-etcd-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -41,10 +41,11 @@ final class ArrowTest {
           arrow("playground", "core"),
           arrow("page", "core playground server lab"),
           arrow("etcd-api", ""),
-          arrow("server", LIBRARY + " etcd-api"),
-          arrow("lab", LIBRARY + " etcd-api server simulator"),
-          arrow("cli", LIBRARY + " etcd-api server simulator lab"),
-          arrow("bench", LIBRARY + " etcd-api server simulator"),
+          arrow("etcd-client", "etcd-api"),
+          arrow("server", LIBRARY + " etcd-api etcd-client"),
+          arrow("lab", LIBRARY + " etcd-api etcd-client server simulator"),
+          arrow("cli", LIBRARY + " etcd-api etcd-client server simulator lab"),
+          arrow("bench", LIBRARY + " etcd-api etcd-client server simulator"),
           arrow("examples", LIBRARY + " testkit micrometer"),
           arrow("launcher", ""),
           arrow("tidy", ""));
@@ -76,9 +77,9 @@ final class ArrowTest {
   /** The foreign packages that only some modules may know. */
   private static final Map<String, Set<String>> FOREIGN =
       Map.of(
-          "io.netty", Set.of("net", "server", "examples"),
-          "com.google.protobuf", Set.of("server", "etcd-api"),
-          "io.grpc", Set.of("server"),
+          "io.netty", Set.of("net", "server", "etcd-client", "examples"),
+          "com.google.protobuf", Set.of("server", "etcd-api", "etcd-client", "lab", "cli", "bench"),
+          "io.grpc", Set.of("server", "etcd-client"),
           "org.teavm", Set.of("playground", "page"),
           "tools.jackson", Set.of("structures", "lab"),
           "picocli", Set.of("cli", "lab", "bench"),

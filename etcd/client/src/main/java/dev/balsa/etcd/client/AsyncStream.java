@@ -1,0 +1,81 @@
+package dev.balsa.etcd.client;
+
+import com.google.protobuf.Message;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A streaming call that passes responses to a callback, but only as many as were {@linkplain
+ * #request requested}. It stays with one endpoint. Thread-safe.
+ *
+ * @param <Q> the request type
+ */
+public final class AsyncStream<Q extends Message> implements AutoCloseable {
+  private final ClientCall<Q, ?> call;
+  private final CompletableFuture<Void> completion = new CompletableFuture<>();
+  private volatile boolean closed;
+
+  <R extends Message> AsyncStream(EtcdClient client, Rpc<Q, R> rpc, Consumer<R> receiver) {
+    Endpoint endpoint = client.endpoints.inOrder().getFirst();
+    Attempt attempt = new Attempt(endpoint, false);
+    ClientCall<Q, R> started = endpoint.newCall(rpc.descriptor(), attempt.options());
+    call = started;
+    started.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(R response) {
+            receiver.accept(response);
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            if (status.isOk()) {
+              completion.complete(null);
+              return;
+            }
+            ClientException failure = attempt.failure(status, trailers);
+            if (failure instanceof ClientException.NotDone && !closed) {
+              client.endpoints.avoid(endpoint);
+            }
+            completion.completeExceptionally(failure);
+          }
+        },
+        client.headers(rpc));
+  }
+
+  /** Allows this many more responses to reach the callback. */
+  public void request(int responses) {
+    call.request(responses);
+  }
+
+  /** Sends a request without waiting, unless the stream is closed. */
+  public synchronized void send(Q request) {
+    if (!closed) {
+      call.sendMessage(request);
+    }
+  }
+
+  /** Notifies the server that no more requests follow. */
+  public synchronized void halfClose() {
+    if (!closed) {
+      call.halfClose();
+    }
+  }
+
+  /** Returns a future that completes with the stream, or fails with a {@link ClientException}. */
+  public CompletableFuture<Void> completion() {
+    return completion;
+  }
+
+  /** Cancels the call unless it has completed. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (!completion.isDone()) {
+      call.cancel("the client closed the stream", null);
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package dev.balsa.etcd.client;
+
+import com.google.protobuf.Message;
+import dev.balsa.etcd.rpc.AuthenticateRequest;
+import dev.balsa.etcd.rpc.AuthenticateResponse;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RangeResponse;
+import io.grpc.Metadata;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC client for a Balsa or etcd cluster. Thread-safe.
+ *
+ * {@snippet :
+ * try (var client = new EtcdClient(endpoints, ClientSettings.DEFAULT)) {
+ *   client.call(Rpc.PUT, PutRequest.newBuilder().setKey(key).setValue(value).build());
+ * }
+ * }
+ *
+ * <p>A unary call starts with the endpoint that responded last and fails over to the others. A read
+ * fails over after any transient error. A write fails over only if it was never sent or the member
+ * reports that it was not done, so one call applies a write at most once. A client with a single
+ * endpoint and {@link ClientSettings#withoutRetryAfter} sends each request exactly as often as it
+ * is called, unless its token has expired.
+ *
+ * <p>Streams do not fail over, but the next stream after a failure uses the next endpoint. Futures
+ * complete and callbacks run on a network thread, which they must not block.
+ */
+public final class EtcdClient implements AutoCloseable {
+  private static final Metadata.Key<String> TOKEN = Headers.key("token");
+  private static final String AUTH_NOT_ENABLED = "etcdserver: authentication is not enabled";
+
+  /**
+   * The result of {@link #serializableRange}.
+   *
+   * @param response the keys
+   * @param staleness null unless the member is Balsa's and {@link ClientSettings#extensions} is set
+   */
+  public record SerializableRead(RangeResponse response, @Nullable Staleness staleness) {}
+
+  final Endpoints endpoints;
+  final ClientSettings settings;
+  final Function<Duration, Executor> delay;
+  private final Map<Metadata.Key<String>, String> metadata = new ConcurrentHashMap<>();
+  private volatile @Nullable AuthenticateRequest credentials;
+
+  /** Creates a client for one member, with the default settings. */
+  public EtcdClient(InetSocketAddress endpoint) {
+    this(endpoint, ClientSettings.DEFAULT);
+  }
+
+  /** Creates a client for one member. */
+  public EtcdClient(InetSocketAddress endpoint, ClientSettings settings) {
+    this(List.of(endpoint), settings);
+  }
+
+  /**
+   * Creates a client. It connects to an endpoint when a call needs it, and again after a failure.
+   *
+   * @throws IllegalArgumentException if the list is empty
+   */
+  public EtcdClient(List<InetSocketAddress> endpoints, ClientSettings settings) {
+    this(
+        endpoints,
+        settings,
+        time -> CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  EtcdClient(
+      List<InetSocketAddress> addresses,
+      ClientSettings settings,
+      Function<Duration, Executor> delay) {
+    this.endpoints =
+        new Endpoints(addresses.stream().map(each -> new Endpoint(each, settings)).toList());
+    this.settings = settings;
+    this.delay = delay;
+    if (settings.extensions()) {
+      setMetadata(Headers.EXTENSIONS, "true");
+    }
+  }
+
+  /**
+   * Logs in and sends the token with all later calls. When a member rejects the token, a unary call
+   * logs in again and is resent once. Succeeds without a token if authentication is disabled.
+   *
+   * @throws ClientException if the password is wrong or no member responds
+   */
+  public void login(String user, String password) {
+    credentials = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    try {
+      setToken(authenticate(settings.requestTimeout()).execute());
+    } catch (ClientException.Rejected rejected) {
+      if (!rejected.reason().equals(AUTH_NOT_ENABLED)) {
+        throw rejected;
+      }
+    }
+  }
+
+  /**
+   * Sets a header for all later calls, such as {@code token} or {@code hasleader}.
+   *
+   * @param value null removes the header
+   */
+  public void setMetadata(String name, @Nullable String value) {
+    metadata.compute(Headers.key(name), (key, old) -> value);
+  }
+
+  /**
+   * Makes a unary call with the default timeout, and waits for its response.
+   *
+   * @throws ClientException if the call fails or this thread is interrupted
+   */
+  public <Q extends Message, R extends Message> R call(Rpc<Q, R> rpc, Q request) {
+    return call(rpc, request, settings.requestTimeout());
+  }
+
+  /**
+   * Makes a unary call and waits for its response.
+   *
+   * @param timeout for all attempts together, or null for none
+   * @throws ClientException if the call fails or this thread is interrupted
+   */
+  public <Q extends Message, R extends Message> R call(
+      Rpc<Q, R> rpc, Q request, @Nullable Duration timeout) {
+    return new UnaryCall<>(this, rpc, request, timeout).execute();
+  }
+
+  /** Starts a unary call with the default timeout. It may fail with a {@link ClientException}. */
+  public <Q extends Message, R extends Message> CompletableFuture<R> callAsync(
+      Rpc<Q, R> rpc, Q request) {
+    return callAsync(rpc, request, settings.requestTimeout());
+  }
+
+  /**
+   * Starts a unary call. It may fail with a {@link ClientException}. Canceling the future prevents
+   * further attempts, but does not withdraw a request that was sent.
+   *
+   * @param timeout for all attempts together, or null for none
+   */
+  public <Q extends Message, R extends Message> CompletableFuture<R> callAsync(
+      Rpc<Q, R> rpc, Q request, @Nullable Duration timeout) {
+    return new UnaryCall<>(this, rpc, request, timeout).start();
+  }
+
+  /**
+   * Reads keys from the local state of one member, which may be stale.
+   *
+   * @param timeout for all attempts together, or null for none
+   * @throws ClientException if the call fails or this thread is interrupted
+   */
+  public SerializableRead serializableRange(RangeRequest request, @Nullable Duration timeout) {
+    var call =
+        new UnaryCall<>(
+            this, Rpc.RANGE, request.toBuilder().setSerializable(true).build(), timeout);
+    return new SerializableRead(call.execute(), call.staleness());
+  }
+
+  /** Opens a stream without a deadline. */
+  public <Q extends Message, R extends Message> BlockingStream<Q, R> stream(Rpc<Q, R> rpc) {
+    return new BlockingStream<>(this, rpc);
+  }
+
+  /** Opens a stream without a deadline, and sends its only request. */
+  public <Q extends Message, R extends Message> BlockingStream<Q, R> stream(
+      Rpc<Q, R> rpc, Q request) {
+    BlockingStream<Q, R> stream = stream(rpc);
+    stream.send(request);
+    stream.halfClose();
+    return stream;
+  }
+
+  /** Opens a stream without a deadline. Call {@link AsyncStream#request} to receive responses. */
+  public <Q extends Message, R extends Message> AsyncStream<Q> streamAsync(
+      Rpc<Q, R> rpc, Consumer<R> receiver) {
+    return new AsyncStream<>(this, rpc, receiver);
+  }
+
+  /** Cancels all calls and closes the connections. */
+  @Override
+  public void close() {
+    endpoints.close();
+  }
+
+  Metadata headers(Rpc<?, ?> rpc) {
+    Metadata headers = new Metadata();
+    metadata.forEach(headers::put);
+    if (rpc.equals(Rpc.AUTHENTICATE)) {
+      // etcd rejects a login that carries an expired token.
+      headers.discardAll(TOKEN);
+    }
+    return headers;
+  }
+
+  boolean canLogInFor(Rpc<?, ?> rpc) {
+    return credentials != null && !rpc.equals(Rpc.AUTHENTICATE);
+  }
+
+  UnaryCall<AuthenticateRequest, AuthenticateResponse> authenticate(@Nullable Duration timeout) {
+    return new UnaryCall<>(this, Rpc.AUTHENTICATE, Objects.requireNonNull(credentials), timeout);
+  }
+
+  void setToken(AuthenticateResponse response) {
+    metadata.put(TOKEN, response.getToken());
+  }
+}
