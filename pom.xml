@@ -46,6 +46,7 @@
     <module>testing/support</module>
     <module>testing/simulator</module>
     <module>testing/testkit</module>
+    <module>testing/faults</module>
     <module>testing/launcher</module>
     <module>testing/architecture</module>
     <module>teaching/lab</module>
@@ -146,6 +147,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-faults</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,134 @@
+package dev.balsa.faults;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The part of a command line that precedes the subcommand.
+ *
+ * @param prefix the program and its options
+ */
+public record Launch(List<String> prefix) {
+  /** Options of the {@code java} command that take the next word as their value. */
+  private static final Set<String> WITH_VALUE =
+      Set.of(
+          "-cp",
+          "-classpath",
+          "--class-path",
+          "-p",
+          "--module-path",
+          "--add-modules",
+          "--add-opens",
+          "--add-exports",
+          "--add-reads");
+
+  /** The heap of one member; up to nine of them share a machine. */
+  private static final String HEAP = "-Xmx256m";
+
+  private static final long SIGINT_BIT = 1L << 1;
+
+  public Launch {
+    prefix = List.copyOf(prefix);
+  }
+
+  /**
+   * Returns the JVM, options and jar or class path of the current process, with a heap of 256 MiB.
+   *
+   * @throws IllegalStateException if the operating system does not report the command line
+   */
+  public static Launch current() {
+    ProcessHandle.Info info = ProcessHandle.current().info();
+    String java =
+        info.command().orElse(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    List<String> words =
+        List.of(
+            info.arguments()
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        "cannot determine the command line of this process, which is needed to "
+                            + "start nodes; "
+                            + "start them manually: balsa node --node 1")));
+    return of(java, words, interruptIgnored());
+  }
+
+  /** Returns a launch of the given command that does not ignore SIGINT. */
+  public static Launch of(List<String> command) {
+    List<String> prefix = new ArrayList<>(restoreInterrupt(interruptIgnored()));
+    prefix.addAll(command);
+    return new Launch(prefix);
+  }
+
+  /**
+   * Returns a launch of a class on the current class path, in a small JVM that starts quickly.
+   *
+   * @param options additional JVM options; if they select a garbage collector, it replaces Serial
+   */
+  public static Launch java(Class<?> main, String... options) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    if (Stream.of(options).noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
+      command.add("-XX:+UseSerialGC");
+    }
+    command.addAll(List.of(HEAP, "-XX:TieredStopAtLevel=1", "-XX:ActiveProcessorCount=2"));
+    command.addAll(
+        List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=deny"));
+    command.addAll(List.of(options));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    return of(command);
+  }
+
+  static Launch of(String java, List<String> words, boolean interruptIgnored) {
+    List<String> prefix = new ArrayList<>(restoreInterrupt(interruptIgnored));
+    prefix.add(java);
+    for (int i = 0; i < words.size(); i++) {
+      String word = words.get(i);
+      if (word.equals("-jar") && i + 1 < words.size()) {
+        prefix.addAll(List.of(HEAP, word, words.get(i + 1)));
+        return new Launch(prefix);
+      }
+      if (WITH_VALUE.contains(word) && i + 1 < words.size()) {
+        prefix.addAll(List.of(word, words.get(++i)));
+      } else if (word.startsWith("-")) {
+        prefix.add(word);
+      } else {
+        prefix.addAll(List.of(HEAP, word));
+        return new Launch(prefix);
+      }
+    }
+    throw new IllegalStateException("no main class among the options of this program: " + words);
+  }
+
+  private static List<String> restoreInterrupt(boolean interruptIgnored) {
+    return interruptIgnored ? List.of("env", "--default-signal=INT") : List.of();
+  }
+
+  /** Returns the prefix followed by the arguments. */
+  public List<String> with(String... arguments) {
+    List<String> all = new ArrayList<>(prefix);
+    all.addAll(List.of(arguments));
+    return all;
+  }
+
+  /**
+   * Returns whether this process ignores SIGINT, as background jobs of a shell do. Children inherit
+   * that, and a JVM cannot undo it.
+   */
+  private static boolean interruptIgnored() {
+    try {
+      for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
+        if (line.startsWith("SigIgn:")) {
+          String mask = line.substring("SigIgn:".length()).strip();
+          return (Long.parseUnsignedLong(mask, 16) & SIGINT_BIT) != 0;
+        }
+      }
+      return false;
+    } catch (IOException | NumberFormatException notLinux) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.balsa.faults;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+
+/**
+ * The loopback ports and the files of one member of a {@link LocalCluster}.
+ *
+ * @param id the member's number, starting at 1
+ * @param peerPort the port on which it listens for other members
+ * @param advertisedPort the port that other members dial: that of a proxy, or {@code peerPort}
+ * @param clientPort the port on which it listens for clients
+ * @param dataDirectory its data directory
+ * @param output the file to which its standard output is appended
+ * @param errors the file to which its standard error is appended; may equal {@code output}
+ */
+public record LocalMember(
+    long id,
+    int peerPort,
+    int advertisedPort,
+    int clientPort,
+    Path dataDirectory,
+    Path output,
+    Path errors) {
+  static final String HOST = "127.0.0.1";
+
+  /** Returns the address on which the member listens for clients. */
+  public InetSocketAddress clientAddress() {
+    return new InetSocketAddress(InetAddress.ofLiteral(HOST), clientPort);
+  }
+
+  /** Returns the client address as {@code host:port}. */
+  public String endpoint() {
+    return HOST + ":" + clientPort;
+  }
+
+  /** Returns the address that other members dial, as {@code host:port}. */
+  public String advertisedAddress() {
+    return HOST + ":" + advertisedPort;
+  }
+
+  /** Returns a copy that other members dial at the given port. */
+  public LocalMember withAdvertisedPort(int port) {
+    return new LocalMember(id, peerPort, port, clientPort, dataDirectory, output, errors);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.balsa.faults;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+
+/**
+ * Reserves loopback ports that stay available while their member is down. Not thread-safe.
+ *
+ * <p>The ports are below the ephemeral range, so no outgoing connection takes them. Listening on a
+ * block's first port claims the block against other clusters and against the tests' {@code Ports}.
+ */
+final class PortBlock implements AutoCloseable {
+  private static final int FIRST_BLOCK = 12_000;
+  private static final int FIRST_EPHEMERAL = 32_768;
+  private static final int SIZE = 100;
+
+  private final ServerSocket claim;
+  private int last;
+
+  private PortBlock(ServerSocket claim) {
+    this.claim = claim;
+    this.last = claim.getLocalPort();
+  }
+
+  static PortBlock claim() throws IOException {
+    for (int first = FIRST_BLOCK; first + SIZE <= FIRST_EPHEMERAL; first += SIZE) {
+      try {
+        return new PortBlock(listen(first));
+      } catch (BindException claimed) {
+        continue;
+      }
+    }
+    throw new IOException("no unused block of ports below " + FIRST_EPHEMERAL);
+  }
+
+  /** Returns the block's next unused port. */
+  int next() throws IOException {
+    while (++last < claim.getLocalPort() + SIZE) {
+      try (ServerSocket probe = listen(last)) {
+        return probe.getLocalPort();
+      } catch (BindException inUse) {
+        continue;
+      }
+    }
+    throw new IOException("too few unused ports from " + claim.getLocalPort() + " to " + last);
+  }
+
+  static ServerSocket listen(int port) throws IOException {
+    return new ServerSocket(port, 0, InetAddress.ofLiteral(LocalMember.HOST));
+  }
+
+  @Override
+  public void close() throws IOException {
+    claim.close();
+  }
+}
