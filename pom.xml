@@ -49,6 +49,7 @@
     <module>testing/faults</module>
     <module>testing/launcher</module>
     <module>testing/architecture</module>
+    <module>testing/style</module>
     <module>teaching/lab</module>
     <module>teaching/page</module>
     <module>cli</module>
@@ -77,8 +78,10 @@
     <!-- Set by JaCoCo in the coverage profile. -->
     <coverage.agent />
 
+    <version.archunit>1.5.1</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.bcrypt>0.10.2</version.bcrypt>
+    <version.checkstyle>14.5.0</version.checkstyle>
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.83.1</version.grpc>

@@ -39,16 +39,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads whole requests from a connection, one at a time. */
 public final class RequestReader extends ChannelInboundHandlerAdapter {
   /*
-   * Nothing is read from the connection unless asked for: its auto-read is off. The data of one
-   * read waits in a queue until its turn comes, and only when that is empty the next read is asked
-   * for; the next request's turn comes when the answer to the last one has left. So requests that
-   * a client sends ahead wait in its own socket buffer, answers keep the order of requests, and
-   * one connection never holds more than one body.
+   * Auto-read is off, and the next request is read only after the last response was sent. So
+   * pipelined requests wait in the client's socket buffer, responses keep their order, and a
+   * connection holds at most one body.
    *
-   * A body that is refused while it arrives is answered at once and then read to its end and
-   * thrown away, so that the client sees the answer instead of a reset connection, and can go on.
-   * After a request that came too soon nothing is read for a while: a client that heeds the answer
-   * waits longer than that, and one that does not cannot keep this thread busy with refusals.
+   * A body that is rejected while it arrives is drained after the response, so that the client sees
+   * the response instead of a reset. Reading pauses after a rate-limited request, so that a client
+   * that ignores the response cannot keep this thread busy.
    */
 
   private enum State {

@@ -1,4 +1,4 @@
-package dev.balsa.tidy;
+package dev.balsa.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;

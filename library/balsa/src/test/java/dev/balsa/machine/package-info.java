@@ -1,4 +1,0 @@
-@NullMarked
-package dev.balsa.machine;
-
-import org.jspecify.annotations.NullMarked;

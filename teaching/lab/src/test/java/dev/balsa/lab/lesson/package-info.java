@@ -1,4 +1,0 @@
-@NullMarked
-package dev.balsa.lab.lesson;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,92 @@
+package dev.balsa.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.testing.Sources;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks that the links and test names in the documentation are valid. */
+final class DocTest {
+  private static final Path ROOT = Sources.root();
+  private static final Pattern RELATIVE_LINK =
+      Pattern.compile("\\]\\((?![a-z][a-z0-9+.-]*:)([^()\\s#]+)[^()\\n]*\\)");
+  private static final Pattern CODE = Pattern.compile("(?ms)^\\s*```.*?^\\s*```\\s*?$|`[^`\\n]+`");
+  private static final Pattern TEST = Pattern.compile("`(?:\\w+ )?([A-Z]\\w*Test)\\b");
+
+  @Test
+  void relativeLinksResolve() throws IOException {
+    for (Path page : pages()) {
+      assertThat(brokenLinks(page, Files.readString(page))).as("links in %s", page).isEmpty();
+    }
+  }
+
+  @Test
+  void onlyBrokenRelativeLinksAreReported() {
+    String text =
+        """
+        [a](../README.md#top) ![b](no/c.svg "title") [c](https://example.org) [d](#here) `m[i](j)`
+        ```
+        x[i](nowhere)
+        ```
+        """;
+    assertThat(brokenLinks(ROOT.resolve("docs/a.md"), text)).containsExactly("no/c.svg");
+  }
+
+  @Test
+  void namedTestsExist() throws IOException {
+    List<String> directories = new ArrayList<>(Modules.ALL);
+    directories.replaceAll(module -> module + "/src");
+    directories.add("examples");
+    Set<String> tests =
+        files(directories, ".java").stream()
+            .map(file -> file.getFileName().toString().replace(".java", ""))
+            .collect(Collectors.toSet());
+    for (Path page : pages()) {
+      if (!page.endsWith("features.md")) { // names the tests of other libraries
+        assertThat(TEST.matcher(Files.readString(page)).results().map(name -> name.group(1)))
+            .filteredOn(name -> !tests.contains(name))
+            .as("unknown tests in %s", page)
+            .isEmpty();
+      }
+    }
+  }
+
+  private static List<String> brokenLinks(Path page, String text) {
+    return RELATIVE_LINK
+        .matcher(CODE.matcher(text).replaceAll(""))
+        .results()
+        .map(link -> link.group(1))
+        .filter(link -> !Files.exists(page.resolveSibling(link)))
+        .toList();
+  }
+
+  /** Returns the pages. Users leave lab reports in the root, so its pages are listed by name. */
+  private static List<Path> pages() throws IOException {
+    List<Path> pages = files(List.of("docs", "examples", "packaging"), ".md");
+    assertThat(pages).hasSizeGreaterThan(20);
+    Stream.of("README", "ARCHITECTURE", "CHANGELOG", "CONTRIBUTING", "SECURITY")
+        .forEach(name -> pages.add(ROOT.resolve(name + ".md")));
+    return pages;
+  }
+
+  private static List<Path> files(List<String> directories, String suffix) throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (String directory : directories) {
+      if (Files.isDirectory(ROOT.resolve(directory))) {
+        try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
+          files.filter(file -> file.toString().endsWith(suffix)).forEach(found::add);
+        }
+      }
+    }
+    return found;
+  }
+}

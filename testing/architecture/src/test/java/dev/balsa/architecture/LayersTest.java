@@ -1,0 +1,69 @@
+package dev.balsa.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static dev.balsa.architecture.Modules.MAIN;
+import static dev.balsa.architecture.Modules.in;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The dependencies between directories, modules and packages, as ARCHITECTURE.md shows them. */
+final class LayersTest {
+  private static final List<String> LAYERS =
+      List.of("engine", "library", "etcd", "testing", "teaching", "cli", "bench");
+
+  @Test
+  void everyModuleIsInALayer() {
+    assertThat(Modules.ALL).allMatch(module -> LAYERS.contains(module.replaceFirst("/.*", "")));
+  }
+
+  @Test
+  void aLayerUsesOnlyTheLayersBeforeIt() {
+    for (int i = 0; i + 1 < LAYERS.size(); i++) {
+      String[] later = LAYERS.subList(i + 1, LAYERS.size()).toArray(String[]::new);
+      noClasses().that(in(LAYERS.get(i))).should().dependOnClassesThat(in(later)).check(MAIN);
+    }
+  }
+
+  @Test
+  void packagesHaveNoCycles() {
+    slices().matching("dev.balsa.(server**)").should().beFreeOfCycles().check(MAIN);
+  }
+
+  @Test
+  void whatTheSimulatorRunsUsesOnlyTheJdk() {
+    classes()
+        .that(in("engine/core", "engine/log", "engine/node", "engine/kv", "testing/simulator"))
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage("java..", "jdk..", "dev.balsa..", "org.jspecify.."))
+        .check(MAIN);
+  }
+
+  @Test
+  void nettyStaysInTheTransports() {
+    noClasses()
+        .that(in("library", "testing", "teaching", "cli"))
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("io.netty.."))
+        .check(MAIN);
+  }
+
+  /** The BOM has no parent to inherit a version from. */
+  @Test
+  void theBomHasTheVersionOfTheBuild() {
+    assertThat(version("library/bom/pom.xml")).isEqualTo(version("pom.xml"));
+  }
+
+  private static String version(String pom) {
+    return Modules.read(pom)
+        .lines()
+        .filter(line -> line.startsWith("  <version>"))
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,50 @@
+<?xml version="1.0"?>
+<!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
+<!-- The rules of docs/style.md that need the source text. The lint tier runs them. -->
+<module name="Checker">
+  <module name="LineLength">
+    <property name="fileExtensions" value="java" />
+    <property name="max" value="120" />
+  </module>
+
+  <!-- A file may have 600 lines if its class comment explains why it is one idea. -->
+  <module name="FileLength">
+    <property name="id" value="unexplained-length" />
+    <property name="fileExtensions" value="java" />
+    <property name="max" value="400" />
+  </module>
+  <module name="SuppressWithNearbyTextFilter">
+    <property name="nearbyTextPattern" value="^ \* (&lt;p&gt;)?One idea: " />
+    <property name="idPattern" value="unexplained-length" />
+    <property name="lineRange" value="-600" />
+  </module>
+  <module name="FileLength">
+    <property name="fileExtensions" value="java" />
+    <property name="max" value="600" />
+  </module>
+
+  <module name="RegexpSingleline">
+    <property name="format" value="\b(T[O]DO|F[I]XME|X[X]X)\b" />
+    <property name="message" value="Finish the work, or file an issue." />
+  </module>
+  <module name="RegexpSingleline">
+    <property name="format" value="(?&lt;![\w.$$}/-])/(work|root|home/\w+)(?![\w-])" />
+    <property name="message" value="This path exists on only one machine." />
+  </module>
+
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="portable" />
+    <property name="files" value="^(?!.*src.main.java.dev.balsa.(core|playground).)" />
+  </module>
+  <module name="TreeWalker">
+    <module name="MethodLength">
+      <property name="max" value="70" />
+    </module>
+    <module name="MissingJavadocPackage" />
+    <!-- In a browser there are no threads, and TeaVM throws other exceptions and prints other floating-point text. -->
+    <module name="IllegalToken">
+      <property name="id" value="portable" />
+      <property name="tokens" value="LITERAL_CATCH, LITERAL_SYNCHRONIZED, LITERAL_VOLATILE, LITERAL_DOUBLE, LITERAL_FLOAT, NUM_DOUBLE, NUM_FLOAT" />
+    </module>
+  </module>
+</module>
