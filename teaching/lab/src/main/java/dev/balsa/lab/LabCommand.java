@@ -6,7 +6,8 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.BuiltPage;
 import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
+import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.screen.Terminal;
 import dev.balsa.lab.screen.Watch;
@@ -90,7 +91,7 @@ public final class LabCommand implements Callable<Integer> {
   /** A command that may find its folder or its ports busy. */
   private interface Act {
     boolean run(RunPlan plan, Report report)
-        throws IOException, InterruptedException, ProcessCluster.BusyException;
+        throws IOException, InterruptedException, BusyException;
   }
 
   @Override
@@ -130,7 +131,7 @@ public final class LabCommand implements Callable<Integer> {
   }
 
   private boolean show(RunPlan plan, Report report)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     byte[] built = BuiltPage.read(ProcessBuilder.Redirect.INHERIT);
     FolderSettings settings = options.settings(null);
     Layout layout = plan.layout("", settings.size());
@@ -313,9 +314,9 @@ public final class LabCommand implements Callable<Integer> {
             ? System.out
             : new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     try {
-      ProcessCluster.checkFree(plan.layout("", size));
+      LabNodes.checkFree(plan.layout("", size));
       return reported(plan, out, act);
-    } catch (ProcessCluster.BusyException busy) {
+    } catch (BusyException busy) {
       System.err.println(busy.getMessage());
       return busy.portBusy() ? ExitCode.ADDRESS_BUSY.number() : ExitCode.SECOND_COPY.number();
     } catch (IOException | UncheckedIOException failed) {
@@ -328,7 +329,7 @@ public final class LabCommand implements Callable<Integer> {
   }
 
   private static int reported(RunPlan plan, PrintStream out, Act act)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     Path folder = plan.folder().toAbsolutePath().normalize();
     try (Report report = new Report(out, folder.resolve(TRANSCRIPT))) {
       report.say("Balsa lab in " + folder);

@@ -1,11 +1,12 @@
 package dev.balsa.lab;
 
+import dev.balsa.faults.Launch;
 import dev.balsa.lab.mirror.ConsoleLog;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.Recording;
-import dev.balsa.lab.process.Launch;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
+import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.screen.Terminal;
 import dev.balsa.lab.script.MachineFacts;
@@ -66,10 +67,10 @@ final class TmuxCommand implements Callable<Integer> {
     FolderSettings settings = options.settings(size);
     Layout layout = settings.layout(options.chosenFolder());
     try {
-      ProcessCluster.checkFree(layout);
+      LabNodes.checkFree(layout);
       settings.write(layout.folder());
       return open(layout);
-    } catch (ProcessCluster.BusyException busy) {
+    } catch (BusyException busy) {
       System.err.println(busy.getMessage());
       return busy.portBusy() ? ExitCode.ADDRESS_BUSY.number() : ExitCode.SECOND_COPY.number();
     } catch (IOException failed) {
@@ -166,7 +167,7 @@ final class TmuxCommand implements Callable<Integer> {
 
   /** Panes show a short command instead of how a JVM is started. */
   private void writeStartScript(Layout layout) throws IOException {
-    List<String> words = new ArrayList<>(Launch.current().with(List.of("node", "--dir", ".")));
+    List<String> words = new ArrayList<>(Launch.current().with("node", "--dir", "."));
     if (options.pauseSeconds != null) {
       words.addAll(List.of("--pause", options.pauseSeconds.toString()));
     }

@@ -2,13 +2,14 @@ package dev.balsa.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.Launch;
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.load.Reply;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.Launch;
-import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
@@ -21,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,18 +33,6 @@ class LabNodeTest {
   private static final Set<Integer> SPARE_BLOCKS = new HashSet<>();
 
   @TempDir private Path folder;
-
-  static Launch launch() {
-    return Launch.of(
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "-cp",
-            System.getProperty("java.class.path"),
-            NodeMain.class.getName()));
-  }
 
   private Layout layout() {
     return freeLayout(folder, 1);
@@ -72,8 +60,9 @@ class LabNodeTest {
     Layout layout = layout();
     List<String> options =
         List.of("--pause", "0", "--variable", "V", "--first", "a", "--second", "b");
-    try (ProcessCluster cluster = ProcessCluster.prepare(layout, launch(), options)) {
-      NodeProcess node = cluster.start(1);
+    try (LocalCluster cluster =
+        new LabNodes(layout, Launch.java(NodeMain.class), options).cluster()) {
+      ChildProcess node = cluster.start(1);
       Await.until(
           "the first value",
           () -> NodeFiles.read(layout, 1).stateFields().equals(Map.of("V", "a")));
@@ -93,13 +82,13 @@ class LabNodeTest {
               "Done writing V",
               "Check the .log and .state_machine files!");
 
-      NodeProcess copy = cluster.spawn(1, List.of());
-      assertThat(copy.exitCode(TIMEOUT_MILLIS)).isEqualTo(ExitCode.SECOND_COPY.number());
+      ChildProcess copy = cluster.spawn(cluster.member(1), cluster.members());
+      assertThat(copy.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.SECOND_COPY.number());
       assertThat(printed(layout, "err")).contains("runs already (pid " + node.pid() + ")");
 
       node.kill();
-      node.exitCode(TIMEOUT_MILLIS);
-      NodeProcess again = cluster.start(1);
+      node.awaitExit(TIMEOUT_MILLIS);
+      ChildProcess again = cluster.start(1);
       Await.until(
           "the second value",
           () -> NodeFiles.read(layout, 1).stateFields().equals(Map.of("V", "b")));
@@ -107,8 +96,8 @@ class LabNodeTest {
         Reply reply = client.range("V", TIMEOUT_MILLIS);
         assertThat(((Reply.Done) reply).value()).isEqualTo("b");
       }
-      again.ctrlC();
-      assertThat(again.exitCode(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
+      again.interrupt();
+      assertThat(again.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
       assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 stops.");
       assertThat(printed(layout, "err")).doesNotContain("\tat ", "INFO");
       assertThat(new ProcessRegistry(folder).alive()).isEmpty();
@@ -119,32 +108,13 @@ class LabNodeTest {
   @SystemTest
   void s11_aNodeEndsWhenWhoeverStartedItIsGone() throws Exception {
     Layout layout = layout();
-    Files.createDirectories(layout.hidden("."));
-    Process process =
-        new ProcessBuilder(
-                launch()
-                    .with(
-                        List.of(
-                            "node",
-                            "--node",
-                            "1",
-                            "--size",
-                            "1",
-                            "--base-port",
-                            Integer.toString(layout.basePort()),
-                            "--dir",
-                            folder.toString(),
-                            "--supervised")))
-            .redirectErrorStream(true)
-            .redirectOutput(layout.hidden("node1.out").toFile())
-            .start();
-    try {
+    try (LocalCluster cluster =
+        new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster()) {
+      ChildProcess node = cluster.start(1);
       Await.until("the start", () -> printed(layout, "out").contains("runs at"));
-      process.getOutputStream().close();
-      assertThat(process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
-      assertThat(process.exitValue()).isZero();
-    } finally {
-      process.destroyForcibly();
+      node.process().getOutputStream().close();
+
+      assertThat(node.awaitExit(TIMEOUT_MILLIS)).isZero();
     }
   }
 

@@ -2,13 +2,15 @@ package dev.balsa.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.faults.Launch;
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.LabNodes;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.net.URI;
@@ -55,10 +57,10 @@ class LabPageTest {
   void buttonsReachTheNodesAndTheRecordingTellsWhatBecameOfThem() throws Exception {
     Layout layout = LabNodeTest.freeLayout(folder, 2);
     Path recording = folder.resolve(Recording.FILE);
-    try (ProcessCluster cluster =
-            ProcessCluster.prepare(layout, LabNodeTest.launch(), List.of("--no-demo"));
+    try (LocalCluster cluster =
+            new LabNodes(layout, Launch.java(NodeMain.class), List.of("--no-demo")).cluster();
         NodeClient first = new NodeClient(1, layout.client(1), Await.TIMEOUT.toMillis());
-        Observation seen = Observation.ofChildren(cluster, "V");
+        Observation seen = Observation.ofChildren(layout, cluster, "V");
         PageServer server =
             new PageServer(
                 new byte[0],

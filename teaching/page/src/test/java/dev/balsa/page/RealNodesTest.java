@@ -2,6 +2,8 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.faults.Launch;
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.LabNode;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.Layout;
@@ -10,8 +12,7 @@ import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
-import dev.balsa.lab.process.Launch;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.LabNodes;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
@@ -101,18 +102,6 @@ final class RealNodesTest {
     }
   }
 
-  private static Launch launch() {
-    return Launch.of(
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "-cp",
-            System.getProperty("java.class.path"),
-            NodeMain.class.getName()));
-  }
-
   private static PageServer serve(PageServer.Source source) throws IOException {
     return new PageServer(
         Files.readAllBytes(Path.of(URI.create(FinishedPage.address()))), 0, source);
@@ -121,8 +110,9 @@ final class RealNodesTest {
   /** The guided lab and {@code lab --page} both start and observe their nodes in this way. */
   @Test
   void withTheButtonsOfThePage() throws Exception {
-    try (ProcessCluster cluster = ProcessCluster.prepare(layout, launch(), List.of());
-        Observation observation = Observation.ofChildren(cluster, "VARIABLE");
+    try (LocalCluster cluster =
+            new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster();
+        Observation observation = Observation.ofChildren(layout, cluster, "VARIABLE");
         PageServer server =
             serve(
                 new PageServer.Source.Live(
@@ -174,17 +164,18 @@ final class RealNodesTest {
   }
 
   private void startByHand(long node) throws IOException {
-    List<String> arguments =
-        List.of(
-            "--node",
-            "" + node,
-            "--base-port",
-            "" + layout.basePort(),
-            "--dir",
-            "" + layout.folder());
+    List<String> command =
+        Launch.java(NodeMain.class)
+            .with(
+                "--node",
+                "" + node,
+                "--base-port",
+                "" + layout.basePort(),
+                "--dir",
+                "" + layout.folder());
     startedByHand.put(
         node,
-        new ProcessBuilder(launch().with(arguments))
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(layout.folder().resolve("output" + node).toFile())
             .start());

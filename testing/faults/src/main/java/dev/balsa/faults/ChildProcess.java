@@ -1,6 +1,7 @@
 package dev.balsa.faults;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /** A child process that can be killed, interrupted and paused. Thread-safe. */
@@ -34,6 +35,12 @@ public final class ChildProcess {
   /** Returns whether the process is alive and paused. */
   public boolean isPaused() {
     return paused && isAlive();
+  }
+
+  /** Writes a line to the standard input of the process. */
+  public void writeLine(String line) throws IOException {
+    process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+    process.getOutputStream().flush();
   }
 
   /** Sends SIGINT, as Ctrl-C does. */

@@ -9,10 +9,8 @@ import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +38,9 @@ public final class LocalCluster implements AutoCloseable {
   /** Only a broken cluster reaches this timeout, even on an overloaded machine. */
   public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  private static final int MAX_SIZE = 9;
+  /** The maximum number of members. */
+  public static final int MAX_SIZE = 9;
+
   private static final ClientSettings CLIENT_SETTINGS =
       ClientSettings.DEFAULT
           .withoutRetryAfter()
@@ -49,7 +49,6 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(3);
-  private static final int LOG_LINES_SHOWN = 10;
 
   private final List<LocalMember> members;
   private final MemberCommand command;
@@ -113,14 +112,7 @@ public final class LocalCluster implements AutoCloseable {
     }
     Files.createDirectories(directory);
     PortBlock ports = PortBlock.claim();
-    List<LocalMember> members = new ArrayList<>();
-    for (long id = 1; id <= size; id++) {
-      int peer = ports.next();
-      int advertised = proxied ? ports.next() : peer;
-      Path data = directory.resolve("m" + id);
-      Path log = directory.resolve("m" + id + ".log");
-      members.add(new LocalMember(id, peer, advertised, ports.next(), data, log, log));
-    }
+    List<LocalMember> members = ports.assign(size, directory, proxied);
     LocalCluster cluster = new LocalCluster(members, command, ports);
     if (proxied) {
       for (LocalMember member : members) {
@@ -268,9 +260,7 @@ public final class LocalCluster implements AutoCloseable {
     ChildProcess process = process(id);
     if (command.isSupervised()) {
       String list = others.stream().map(String::valueOf).collect(Collectors.joining(","));
-      OutputStream input = process.process().getOutputStream();
-      input.write(("cut " + list + "\n").getBytes(StandardCharsets.US_ASCII));
-      input.flush();
+      process.writeLine("cut " + list);
     } else if (proxies.isEmpty()) {
       throw new IllegalStateException("partitions require a cluster that has proxies");
     }
@@ -370,21 +360,9 @@ public final class LocalCluster implements AutoCloseable {
       ChildProcess process = processes.get(id);
       if (process != null && !process.isAlive()) {
         throw new IOException(
-            "member " + id + " exited with code " + process.exitCode() + logTail(id));
+            "member " + id + " exited with code " + process.exitCode() + member(id).logTail());
       }
     }
-  }
-
-  /** Returns the path and the last lines of a member's log, as the end of an error message. */
-  public String logTail(long id) throws IOException {
-    Path log = member(id).errors();
-    if (!Files.exists(log)) {
-      return "";
-    }
-    List<String> lines =
-        new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
-    List<String> tail = lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size());
-    return "; " + log + " ends with:\n" + String.join("\n", tail);
   }
 
   private void stopAll() {

@@ -1,8 +1,12 @@
 package dev.balsa.faults;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The loopback ports and the files of one member of a {@link LocalCluster}.
@@ -24,6 +28,7 @@ public record LocalMember(
     Path output,
     Path errors) {
   static final String HOST = "127.0.0.1";
+  private static final int LOG_TAIL_LINES = 10;
 
   /** Returns the address on which the member listens for clients. */
   public InetSocketAddress clientAddress() {
@@ -43,5 +48,16 @@ public record LocalMember(
   /** Returns a copy that other members dial at the given port. */
   public LocalMember withAdvertisedPort(int port) {
     return new LocalMember(id, peerPort, port, clientPort, dataDirectory, output, errors);
+  }
+
+  /** Returns the path and the last lines of the member's log, as the end of an error message. */
+  public String logTail() throws IOException {
+    if (!Files.exists(errors)) {
+      return "";
+    }
+    List<String> lines =
+        new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).lines().toList();
+    List<String> tail = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
+    return "; " + errors + " ends with:\n" + String.join("\n", tail);
   }
 }

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Reserves loopback ports that stay available while their member is down. Not thread-safe.
@@ -35,8 +38,20 @@ final class PortBlock implements AutoCloseable {
     throw new IOException("no unused block of ports below " + FIRST_EPHEMERAL);
   }
 
-  /** Returns the block's next unused port. */
-  int next() throws IOException {
+  /** Returns members with ports of this block, and with their files in the given directory. */
+  List<LocalMember> assign(int size, Path directory, boolean proxied) throws IOException {
+    List<LocalMember> members = new ArrayList<>();
+    for (long id = 1; id <= size; id++) {
+      int peer = next();
+      int advertised = proxied ? next() : peer;
+      Path log = directory.resolve("m" + id + ".log");
+      members.add(
+          new LocalMember(id, peer, advertised, next(), directory.resolve("m" + id), log, log));
+    }
+    return members;
+  }
+
+  private int next() throws IOException {
     while (++last < claim.getLocalPort() + SIZE) {
       try (ServerSocket probe = listen(last)) {
         return probe.getLocalPort();

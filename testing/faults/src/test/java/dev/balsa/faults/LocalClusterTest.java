@@ -56,7 +56,8 @@ class LocalClusterTest {
               cluster.start(2, "--extra"),
               cluster.spawn(cluster.member(1), cluster.members()));
       cluster.process(1).pause();
-      Await.until("member 2 prints its flags", () -> cluster.logTail(2).endsWith("--extra"));
+      Await.until(
+          "member 2 prints its flags", () -> cluster.member(2).logTail().endsWith("--extra"));
 
       assertThatThrownBy(() -> cluster.start(2)).hasMessageContaining("already running");
     }

@@ -2,9 +2,9 @@ package dev.balsa.lab.faults;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.faults.FileTrees;
+import dev.balsa.faults.Launch;
 import dev.balsa.lab.faults.Judges.Judgement;
-import dev.balsa.lab.process.FileTrees;
-import dev.balsa.lab.process.Launch;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,7 +84,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     err.println("Seed " + seed + ". Starting three members in " + folder);
     List<String> faults = new ArrayList<>();
     Observations seen;
-    try (EtcdProcesses cluster = new EtcdProcesses(launch.with(List.of("etcd")), folder)) {
+    try (EtcdProcesses cluster = new EtcdProcesses(launch.with("etcd"), folder)) {
       Consumer<String> shown =
           fault -> {
             faults.add(fault);

@@ -2,7 +2,7 @@ package dev.balsa.lab.faults;
 
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
-import dev.balsa.lab.process.NodeProcess;
+import dev.balsa.faults.ChildProcess;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.GrpcClient;
@@ -46,9 +46,9 @@ final class EtcdProcesses implements AutoCloseable {
   private final List<Ports> ports = new ArrayList<>();
   private final List<PeerProxy> proxies = new ArrayList<>();
   private final List<GrpcClient> clients = new ArrayList<>();
-  private final Map<Integer, NodeProcess> running = new ConcurrentHashMap<>();
+  private final Map<Integer, ChildProcess> running = new ConcurrentHashMap<>();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
-  private final Thread killAtExit = new Thread(() -> running.values().forEach(NodeProcess::kill));
+  private final Thread killAtExit = new Thread(() -> running.values().forEach(ChildProcess::kill));
   private int nextPort = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX - 100);
 
   /**
@@ -136,12 +136,12 @@ final class EtcdProcesses implements AutoCloseable {
     requireAlive();
     members.forEach(member -> process(member).kill());
     for (int member : members) {
-      process(member).exitCode(30_000);
+      process(member).awaitExit();
       running.remove(member);
     }
   }
 
-  NodeProcess process(int member) {
+  ChildProcess process(int member) {
     return Objects.requireNonNull(running.get(member));
   }
 
@@ -159,8 +159,13 @@ final class EtcdProcesses implements AutoCloseable {
     for (int member : MEMBERS) {
       if (!running.containsKey(member)) {
         File output = output(member).toFile();
-        running.put(member, NodeProcess.start(member, commandOf(member), output, output));
-      } else if (process(member).paused()) {
+        running.put(
+            member,
+            new ChildProcess(
+                new ProcessBuilder(commandOf(member))
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(output))));
+      } else if (process(member).isPaused()) {
         process(member).resume();
       }
     }
@@ -168,11 +173,12 @@ final class EtcdProcesses implements AutoCloseable {
 
   /** Throws if a member has ended without being killed. */
   void requireAlive() throws IOException {
-    for (NodeProcess each : running.values()) {
-      if (!each.alive()) {
+    for (int member : running.keySet()) {
+      ChildProcess each = process(member);
+      if (!each.isAlive()) {
         throw new IOException(
             "member %s has ended by itself with code %s; see %s"
-                .formatted(each.node(), each.endedWith(), output(each.node())));
+                .formatted(member, each.exitCode(), output(member)));
       }
     }
   }
@@ -203,7 +209,7 @@ final class EtcdProcesses implements AutoCloseable {
   @Override
   public void close() throws IOException {
     clients.forEach(GrpcClient::close);
-    running.values().forEach(process -> process.end(0));
+    running.values().forEach(process -> process.stop(Duration.ZERO));
     Runtime.getRuntime().removeShutdownHook(killAtExit);
     for (PeerProxy proxy : proxies) {
       proxy.close();

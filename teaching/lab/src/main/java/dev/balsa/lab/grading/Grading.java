@@ -1,6 +1,6 @@
 package dev.balsa.lab.grading;
 
-import dev.balsa.lab.process.FileTrees;
+import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Course;

@@ -2,7 +2,7 @@ package dev.balsa.lab.guide;
 
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.screen.Controls;
 import dev.balsa.lab.screen.Pictures;
 import dev.balsa.lab.screen.SixAreas;
@@ -81,8 +81,7 @@ public final class GuidedRun {
    *
    * @return whether every check that was reached was met
    */
-  public static boolean run(RunPlan plan, Report report)
-      throws IOException, ProcessCluster.BusyException {
+  public static boolean run(RunPlan plan, Report report) throws IOException, BusyException {
     Folder.clear(plan.layout("", 3));
     try (LabCluster labCluster = LabCluster.set(plan, plan.layout("", 3), List.of());
         PageOpener page = new PageOpener(labCluster);

@@ -1,9 +1,8 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.load.Reply;
-import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.ProcessCluster;
 import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.util.Map;
@@ -22,7 +21,7 @@ public final class LabActions {
   /** The most actions in one request: all links of the largest lab. */
   private static final int ACTIONS_MAX = 100;
 
-  private final ProcessCluster cluster;
+  private final LocalCluster cluster;
   private final LongFunction<NodeClient> clients;
 
   /**
@@ -30,7 +29,7 @@ public final class LabActions {
    *
    * @param clients gives the client of a node
    */
-  public LabActions(ProcessCluster cluster, LongFunction<NodeClient> clients) {
+  public LabActions(LocalCluster cluster, LongFunction<NodeClient> clients) {
     this.cluster = cluster;
     this.clients = clients;
   }
@@ -53,18 +52,16 @@ public final class LabActions {
 
   private void act(String what, JsonValue action) throws IOException {
     if (what.equals("heal")) {
-      for (long node : cluster.aliveNodes()) {
-        cluster.living(node).cutOff(Set.of());
-      }
+      cluster.healPartitions();
       return;
     }
     long one = node(action.get("one"));
     switch (what) {
       case "start" -> cluster.start(one);
-      case "kill" -> cluster.living(one).kill();
-      case "interrupt" -> cluster.living(one).ctrlC();
-      case "pause" -> cluster.living(one).pause();
-      case "resume" -> cluster.living(one).resume();
+      case "kill" -> cluster.process(one).kill();
+      case "interrupt" -> cluster.process(one).interrupt();
+      case "pause" -> cluster.process(one).pause();
+      case "resume" -> cluster.process(one).resume();
       case "cut" -> link(one, node(action.get("two")), true);
       case "mend" -> link(one, node(action.get("two")), false);
       case "propose" -> write(one, JsonValue.parse(action.get("text").text()));
@@ -74,7 +71,7 @@ public final class LabActions {
 
   private long node(JsonValue number) {
     long node = number.number();
-    if (!cluster.layout().nodes().contains(node)) {
+    if (!cluster.ids().contains(node)) {
       throw new IllegalArgumentException("there is no node " + node);
     }
     return node;
@@ -82,13 +79,12 @@ public final class LabActions {
 
   /** Either end can cut a link, so both must mend it. */
   private void link(long from, long to, boolean isCut) throws IOException {
-    if (!cluster.alive(from)) {
+    if (!cluster.isAlive(from)) {
       return;
     }
-    NodeProcess process = cluster.living(from);
-    Set<Long> others = new TreeSet<>(process.cutOff());
+    Set<Long> others = new TreeSet<>(cluster.partitionedFrom(from));
     if (isCut ? others.add(to) : others.remove(to)) {
-      process.cutOff(others);
+      cluster.partition(from, others);
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.ProcessCluster;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
@@ -28,7 +28,7 @@ public final class Observation implements AutoCloseable {
   private final ClusterEvents events;
   private final ProcessEvents processes;
   private final FileEvents files;
-  private final @Nullable ProcessCluster cluster;
+  private final @Nullable LocalCluster cluster;
   private final @Nullable FileChannel lock;
   private boolean closed;
 
@@ -38,7 +38,7 @@ public final class Observation implements AutoCloseable {
   private Observation(
       Layout layout,
       String variable,
-      @Nullable ProcessCluster cluster,
+      @Nullable LocalCluster cluster,
       @Nullable FileChannel lock,
       int linesKept)
       throws IOException {
@@ -72,8 +72,9 @@ public final class Observation implements AutoCloseable {
    *
    * @param variable the key that the leaders write
    */
-  public static Observation ofChildren(ProcessCluster cluster, String variable) throws IOException {
-    return recording(cluster.layout(), variable, cluster, ClusterEvents.LINES_KEPT);
+  public static Observation ofChildren(Layout layout, LocalCluster cluster, String variable)
+      throws IOException {
+    return recording(layout, variable, cluster, ClusterEvents.LINES_KEPT);
   }
 
   /** Observes nodes that were started by hand, and changes nothing in their directory. */
@@ -87,7 +88,7 @@ public final class Observation implements AutoCloseable {
    * @throws IOException if the thread is interrupted, or the recording cannot be opened
    */
   static Observation recording(
-      Layout layout, String variable, @Nullable ProcessCluster cluster, int linesKept)
+      Layout layout, String variable, @Nullable LocalCluster cluster, int linesKept)
       throws IOException {
     FileChannel lock =
         FileChannel.open(
@@ -133,7 +134,7 @@ public final class Observation implements AutoCloseable {
   private void finishAfterChildren() {
     try {
       for (int waited = 0; waited < STOP_MILLIS_MAX; waited += POLL_MILLIS) {
-        if (cluster == null || cluster.aliveNodes().isEmpty()) {
+        if (cluster == null || cluster.aliveIds().isEmpty()) {
           break;
         }
         Thread.sleep(POLL_MILLIS);

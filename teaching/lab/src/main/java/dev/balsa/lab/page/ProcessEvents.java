@@ -1,8 +1,8 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.ProcessCluster;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import java.io.IOException;
@@ -24,10 +24,10 @@ final class ProcessEvents {
   private record Link(long from, long to) {}
 
   private final Layout layout;
-  private final @Nullable ProcessCluster cluster;
+  private final @Nullable LocalCluster cluster;
   private final ProcessRegistry registry;
   private final ClusterEvents events;
-  private final Map<Long, NodeProcess> children = new HashMap<>();
+  private final Map<Long, ChildProcess> children = new HashMap<>();
   private final Map<Long, ProcessHandle> startedByHand = new HashMap<>();
   private final Set<Long> paused = new HashSet<>();
   private final Set<Link> cut = new HashSet<>();
@@ -38,7 +38,7 @@ final class ProcessEvents {
    *
    * @param cluster the nodes that are children of this process, or null if there are none
    */
-  ProcessEvents(Layout layout, @Nullable ProcessCluster cluster, ClusterEvents events) {
+  ProcessEvents(Layout layout, @Nullable LocalCluster cluster, ClusterEvents events) {
     this.layout = layout;
     this.cluster = cluster;
     this.registry = new ProcessRegistry(layout.folder());
@@ -54,14 +54,18 @@ final class ProcessEvents {
         startedByHand.remove(node);
         reportExit(node);
       }
-      NodeProcess child = children.get(node);
-      if (child != null && !child.alive()) {
+      ChildProcess child = children.get(node);
+      if (child != null && !child.isAlive()) {
         children.remove(node);
         paused.remove(node);
-        events.stopped(node, child.endedWith() == KILLED_EXIT_CODE ? "killed" : "interrupted");
+        events.stopped(node, child.exitCode() == KILLED_EXIT_CODE ? "killed" : "interrupted");
       }
       if (cluster != null) {
-        cluster.process(node).filter(NodeProcess::alive).ifPresent(alive -> poll(alive, links));
+        Set<Long> unreachable = cluster.partitionedFrom(node);
+        cluster
+            .lastProcess(node)
+            .filter(ChildProcess::isAlive)
+            .ifPresent(alive -> poll(node, alive, unreachable, links));
       }
     }
     report("cut", links, cut);
@@ -70,15 +74,14 @@ final class ProcessEvents {
     cut.addAll(links);
   }
 
-  private void poll(NodeProcess process, Set<Link> links) {
-    long node = process.node();
+  private void poll(long node, ChildProcess process, Set<Long> unreachable, Set<Link> links) {
     children.put(node, process);
     startedByHand.remove(node);
-    boolean isPaused = process.paused();
+    boolean isPaused = process.isPaused();
     if (isPaused ? paused.add(node) : paused.remove(node)) {
       events.add(isPaused ? "paused" : "resumed", node, Map.of());
     }
-    for (long other : process.cutOff()) {
+    for (long other : unreachable) {
       links.add(new Link(node, other));
       links.add(new Link(other, node));
     }

@@ -1,5 +1,6 @@
 package dev.balsa.lab.process;
 
+import dev.balsa.faults.Signals;
 import dev.balsa.lab.mirror.Layout;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,6 +1,6 @@
 package dev.balsa.lab.screen;
 
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
 
@@ -56,7 +56,7 @@ public final class Controls {
   }
 
   private void act(char key) throws IOException {
-    ProcessCluster cluster = labCluster.cluster();
+    LocalCluster cluster = labCluster.cluster();
     switch (key) {
       case 'f' -> toggleFiles();
       case 'a' -> {
@@ -68,11 +68,11 @@ public final class Controls {
         said("Started node " + selected + ".");
       }
       case 'c' -> {
-        cluster.living(selected).ctrlC();
+        cluster.process(selected).interrupt();
         said("Stopped node " + selected + " with Ctrl-C; press s to restart it.");
       }
       case 'k' -> {
-        cluster.living(selected).kill();
+        cluster.process(selected).kill();
         said("Killed node " + selected + " with kill -9; press s to restart it.");
       }
       case 'p' -> pause(cluster);
@@ -89,12 +89,12 @@ public final class Controls {
     }
   }
 
-  private void pause(ProcessCluster cluster) throws IOException {
-    if (cluster.living(selected).paused()) {
-      cluster.living(selected).resume();
+  private void pause(LocalCluster cluster) throws IOException {
+    if (cluster.process(selected).isPaused()) {
+      cluster.process(selected).resume();
       said("Node " + selected + " has resumed.");
     } else {
-      cluster.living(selected).pause();
+      cluster.process(selected).pause();
       said("Node " + selected + " is paused (SIGSTOP); press p to resume it.");
     }
   }

@@ -1,9 +1,9 @@
 package dev.balsa.lab.screen;
 
+import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.NodeProcess;
 import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,8 +65,8 @@ public final class Pictures implements AutoCloseable {
   }
 
   private @Nullable NodeView view(long node) {
-    Optional<NodeProcess> process = labCluster.cluster().process(node);
-    if (process.isEmpty() || !process.get().alive() || process.get().paused()) {
+    Optional<ChildProcess> process = labCluster.cluster().lastProcess(node);
+    if (process.isEmpty() || !process.get().isAlive() || process.get().isPaused()) {
       return null;
     }
     try {
@@ -77,15 +77,15 @@ public final class Pictures implements AutoCloseable {
   }
 
   private String life(long node) {
-    Optional<NodeProcess> process = labCluster.cluster().process(node);
+    Optional<ChildProcess> process = labCluster.cluster().lastProcess(node);
     if (process.isEmpty()) {
       return "not started";
     }
-    if (!process.get().alive()) {
-      return "stopped, exit code " + process.get().endedWith();
+    if (!process.get().isAlive()) {
+      return "stopped, exit code " + process.get().exitCode();
     }
     String state =
-        process.get().paused() ? "paused" : isIsolated(node) ? "running, isolated" : "running";
+        process.get().isPaused() ? "paused" : isIsolated(node) ? "running, isolated" : "running";
     return state + ", pid " + process.get().pid();
   }
 
@@ -101,13 +101,13 @@ public final class Pictures implements AutoCloseable {
 
   /** Whether a node is cut off from the others. */
   public boolean isIsolated(long node) {
-    return labCluster.cluster().process(node).stream().anyMatch(each -> !each.cutOff().isEmpty());
+    return !labCluster.cluster().partitionedFrom(node).isEmpty();
   }
 
   /** Cuts a node off, or ends that. */
   public void toggleIsolated(long node) throws IOException {
     if (isIsolated(node)) {
-      labCluster.cluster().living(node).cutOff(Set.of());
+      labCluster.cluster().partition(node, Set.of());
     } else {
       labCluster.cluster().isolate(node);
     }

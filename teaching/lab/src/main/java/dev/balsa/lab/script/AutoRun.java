@@ -3,7 +3,7 @@ package dev.balsa.lab.script;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Student;
@@ -37,9 +37,9 @@ public final class AutoRun {
    * Acts everything.
    *
    * @return whether every check was met
-   * @throws ProcessCluster.BusyException if something stands in the way of starting
+   * @throws BusyException if something stands in the way of starting
    */
-  public boolean run() throws IOException, InterruptedException, ProcessCluster.BusyException {
+  public boolean run() throws IOException, InterruptedException, BusyException {
     if (machine()) {
       byHand();
       killed();
@@ -71,7 +71,7 @@ public final class AutoRun {
     return facts.fault() == null;
   }
 
-  private void byHand() throws IOException, InterruptedException, ProcessCluster.BusyException {
+  private void byHand() throws IOException, InterruptedException, BusyException {
     report.section(
         "Step 2a: leader election and log replication (" + plan.folder() + ")",
         "A candidate needs votes from two of the three nodes. The leader commits an",
@@ -98,7 +98,7 @@ public final class AutoRun {
     transcripts("", true);
   }
 
-  private void killed() throws IOException, InterruptedException, ProcessCluster.BusyException {
+  private void killed() throws IOException, InterruptedException, BusyException {
     report.section(
         "Step 2b with crashes: kill -9 of two leaders in turn (" + plan.folder() + "/kill9)",
         "The cluster survives the first crash. After the second, one node is left,",
@@ -118,7 +118,7 @@ public final class AutoRun {
     transcripts("kill9", false);
   }
 
-  private void stale() throws IOException, InterruptedException, ProcessCluster.BusyException {
+  private void stale() throws IOException, InterruptedException, BusyException {
     report.section(
         "Five nodes: stale values and a network partition (" + plan.folder() + "/five)",
         "A node misses a write and restarts; clients must not read its old value.",

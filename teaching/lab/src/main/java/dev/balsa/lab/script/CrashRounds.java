@@ -3,7 +3,7 @@ package dev.balsa.lab.script;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.Leadership;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
 import java.io.IOException;
 import java.util.List;
 
@@ -23,7 +23,7 @@ public final class CrashRounds {
    * @return whether every check was met
    */
   public static boolean run(RunPlan plan, Report report, int count)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     Folder.clear(plan.layout("", 3));
     try (LabCluster labCluster = LabCluster.set(plan, plan.layout("", 3), List.of())) {
       ThreeNodes three = new ThreeNodes(labCluster, report);

@@ -1,13 +1,14 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.Launch;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.Launch;
-import dev.balsa.lab.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,12 +19,12 @@ import java.util.List;
 final class DisasterRecovery implements AutoCloseable {
   private static final String NEW_CLUSTER = Layout.CLUSTER_NAME + "-recovered";
   private static final long END_MILLIS = 60_000;
-  private static final long POLITE_MILLIS = 3_000;
+  private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(3);
 
   private final LabCluster labCluster;
   private final Launch launch;
   private final long survivor;
-  private final NodeProcess recovered;
+  private final ChildProcess recovered;
 
   /**
    * Kills all nodes and recovers one of them.
@@ -35,11 +36,9 @@ final class DisasterRecovery implements AutoCloseable {
     this.labCluster = labCluster;
     this.launch = Launch.current();
     this.survivor = survivor;
-    for (long node : labCluster.cluster().aliveNodes()) {
-      NodeProcess process = labCluster.cluster().living(node);
-      process.kill();
-      process.exitCode(END_MILLIS);
-    }
+    labCluster
+        .cluster()
+        .kill(labCluster.cluster().aliveIds().stream().mapToLong(id -> id).toArray());
     List<String> member =
         List.of(
             "--id",
@@ -50,8 +49,8 @@ final class DisasterRecovery implements AutoCloseable {
     List<String> recover = new ArrayList<>(List.of("recover"));
     recover.addAll(member);
     recover.addAll(List.of(Layout.CLUSTER_NAME, "--as", NEW_CLUSTER, "--yes"));
-    NodeProcess recovery = run("recover", recover);
-    if (recovery.exitCode(END_MILLIS) != 0) {
+    ChildProcess recovery = run("recover", recover);
+    if (recovery.awaitExit(END_MILLIS) != 0) {
       throw new IOException("node " + survivor + " cannot be recovered: " + printed("recover"));
     }
     List<String> start = new ArrayList<>(List.of("node"));
@@ -85,7 +84,7 @@ final class DisasterRecovery implements AutoCloseable {
             labCluster.layout().nodes().stream()
                 .map(node -> "127.0.0.1:" + labCluster.layout().clientPort(node))
                 .toList());
-    int exitCode = run("status", List.of("status", "--endpoints", endpoints)).exitCode(END_MILLIS);
+    int exitCode = run("status", List.of("status", "--endpoints", endpoints)).awaitExit(END_MILLIS);
     String said = printed("status");
     boolean told = exitCode == 1 && said.contains("different clusters");
     return new Fact(
@@ -97,10 +96,14 @@ final class DisasterRecovery implements AutoCloseable {
             : said);
   }
 
-  private NodeProcess run(String name, List<String> arguments) throws IOException {
+  private ChildProcess run(String name, List<String> arguments) throws IOException {
     Path output = labCluster.layout().hidden(name + ".out");
-    Files.deleteIfExists(output);
-    return NodeProcess.start(survivor, launch.with(arguments), output.toFile(), output.toFile());
+    return labCluster
+        .cluster()
+        .spawn(
+            new ProcessBuilder(launch.with(arguments.toArray(String[]::new)))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile()));
   }
 
   private String printed(String name) throws IOException {
@@ -109,6 +112,6 @@ final class DisasterRecovery implements AutoCloseable {
 
   @Override
   public void close() {
-    recovered.end(POLITE_MILLIS);
+    recovered.stop(SHUTDOWN_GRACE);
   }
 }

@@ -1,9 +1,9 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.load.Reply;
-import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +29,7 @@ public final class Failover {
    * @return whether median and worst are as aimed at
    */
   public static boolean run(RunPlan plan, Report report, int rounds, int size)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     Folder.clear(plan.layout("", size));
     List<Long> times = new ArrayList<>();
     try (LabCluster labCluster =
@@ -87,7 +87,7 @@ public final class Failover {
   private static long kill(LabCluster labCluster, long old, int round)
       throws IOException, InterruptedException {
     List<Long> survivors = labCluster.aliveBut(old);
-    NodeProcess process = labCluster.cluster().living(old);
+    ChildProcess process = labCluster.cluster().process(old);
     long begun = System.nanoTime();
     process.kill();
     Reply reply;
@@ -100,7 +100,7 @@ public final class Failover {
       }
     } while (!reply.done());
     long millis = (System.nanoTime() - begun) / 1_000_000;
-    process.exitCode(EXIT_MILLIS);
+    process.awaitExit(EXIT_MILLIS);
     return millis;
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileShapes;
 import dev.balsa.lab.check.NodeFiles;
@@ -9,7 +10,6 @@ import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.load.NodeClient.LocalValue;
 import dev.balsa.lab.load.Reply;
-import dev.balsa.lab.process.NodeProcess;
 import dev.balsa.server.client.ServerReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +22,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +59,9 @@ final class FiveNodes {
     write(leader.node(), OLD);
     everyStateIs(OLD);
     long away = labCluster.aliveBut(leader.node()).getFirst();
-    NodeProcess process = labCluster.cluster().living(away);
+    ChildProcess process = labCluster.cluster().process(away);
     process.kill();
-    process.exitCode(REQUEST_MILLIS);
+    process.awaitExit(REQUEST_MILLIS);
     write(leader.node(), NEW);
     labCluster.cluster().start(away);
     readAtReturn(away);
@@ -159,8 +158,7 @@ final class FiveNodes {
   }
 
   /** A leader that is cut off with a client waiting. */
-  private record Cut(
-      long node, NodeProcess process, String value, CompletableFuture<Reply> reply, Outcome seen) {}
+  private record Cut(long node, String value, CompletableFuture<Reply> reply, Outcome seen) {}
 
   /**
    * The leader is cut off with a client waiting: the client gets an error, the entry is taken back.
@@ -182,7 +180,7 @@ final class FiveNodes {
             !labCluster.files(old).state().contains(cut.value()),
             "nothing applied",
             "node " + old + " did not apply its entry, and the majority elected node " + leader));
-    cut.process().cutOff(Set.of());
+    labCluster.cluster().healPartitions();
     Reply reply = answer(cut.reply());
     report.check(
         new Fact(
@@ -203,7 +201,7 @@ final class FiveNodes {
       if (cut.seen().passed() || attempt == CUTS_MAX) {
         return cut;
       }
-      cut.process().cutOff(Set.of());
+      labCluster.cluster().healPartitions();
       answer(cut.reply());
       labCluster.awaitLeader();
     }
@@ -211,7 +209,6 @@ final class FiveNodes {
 
   private Cut cutOff(String value) throws IOException, InterruptedException {
     long old = labCluster.leader().node();
-    NodeProcess process = labCluster.cluster().living(old);
     labCluster.cluster().isolate(old);
     CompletableFuture<Reply> waiting =
         CompletableFuture.supplyAsync(
@@ -225,7 +222,7 @@ final class FiveNodes {
                     labCluster.files(old).log().contains(value),
                     "the uncommitted entry in the log of node " + old,
                     "node " + old + " is isolated with one uncommitted entry"));
-    return new Cut(old, process, value, waiting, seen);
+    return new Cut(old, value, waiting, seen);
   }
 
   private Outcome rolledBack(long old, long leader, String value) throws InterruptedException {
@@ -265,10 +262,10 @@ final class FiveNodes {
 
   /** A file is deleted under a live node: the node reports it, and the store is not affected. */
   void deletedMirror() throws IOException, InterruptedException {
-    long node = labCluster.cluster().aliveNodes().getLast();
+    long node = labCluster.cluster().aliveIds().getLast();
     Path file = labCluster.layout().mirrors(node).state();
     Files.delete(file);
-    String pid = Long.toString(labCluster.cluster().living(node).pid());
+    String pid = Long.toString(labCluster.cluster().process(node).pid());
     report.check(
         Requirement.LC_17,
         Poll.until(
@@ -292,13 +289,13 @@ final class FiveNodes {
    */
   void damagedStore() throws IOException, InterruptedException {
     long node = labCluster.aliveBut(labCluster.leader().node()).getFirst();
-    NodeProcess process = labCluster.cluster().living(node);
+    ChildProcess process = labCluster.cluster().process(node);
     process.kill();
-    process.exitCode(REQUEST_MILLIS);
+    process.awaitExit(REQUEST_MILLIS);
     Path segment = segment(labCluster.layout().store(node));
     int printed = labCluster.errors(node).length();
     flip(segment);
-    int code = labCluster.cluster().spawn(node, List.of()).exitCode(LabCluster.PATIENCE_MILLIS);
+    int code = labCluster.spawn(node).awaitExit(LabCluster.PATIENCE_MILLIS);
     String said = labCluster.errors(node).substring(printed).lines().findFirst().orElse("");
     flip(segment);
     report.check(

@@ -1,5 +1,8 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.Launch;
+import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.check.Leadership;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
@@ -10,9 +13,8 @@ import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
-import dev.balsa.lab.process.Launch;
-import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
+import dev.balsa.lab.process.LabNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,16 +37,18 @@ public final class LabCluster implements AutoCloseable {
   private static final long START_MILLIS = 60_000;
 
   private final RunPlan plan;
-  private final ProcessCluster cluster;
+  private final Layout layout;
+  private final LocalCluster cluster;
   private final Map<Long, NodeClient> clients = new TreeMap<>();
   private final Observation observation;
 
-  private LabCluster(RunPlan plan, ProcessCluster cluster, Observation observation) {
+  private LabCluster(RunPlan plan, Layout layout, LocalCluster cluster, Observation observation) {
+    this.layout = layout;
     this.plan = plan;
     this.cluster = cluster;
     this.observation = observation;
-    for (long node : cluster.layout().nodes()) {
-      clients.put(node, new NodeClient(node, cluster.layout().client(node)));
+    for (long node : layout.nodes()) {
+      clients.put(node, new NodeClient(node, layout.client(node)));
     }
   }
 
@@ -52,14 +56,15 @@ public final class LabCluster implements AutoCloseable {
    * Prepares a test cluster without starting its nodes. Their later events are recorded in their
    * folder.
    *
-   * @throws ProcessCluster.BusyException if something stands in the way of starting
+   * @throws BusyException if something stands in the way of starting
    */
   public static LabCluster set(RunPlan plan, Layout layout, List<String> moreOptions)
-      throws IOException, ProcessCluster.BusyException {
+      throws IOException, BusyException {
     List<String> options = new ArrayList<>(plan.nodeOptions());
     options.addAll(moreOptions);
-    ProcessCluster cluster = ProcessCluster.prepare(layout, Launch.current(), options);
-    return new LabCluster(plan, cluster, Observation.ofChildren(cluster, plan.variable()));
+    LocalCluster cluster = new LabNodes(layout, Launch.current(), options).cluster();
+    return new LabCluster(
+        plan, layout, cluster, Observation.ofChildren(layout, cluster, plan.variable()));
   }
 
   /**
@@ -77,13 +82,13 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /** Its processes. */
-  public ProcessCluster cluster() {
+  public LocalCluster cluster() {
     return cluster;
   }
 
   /** Where everything is. */
   public Layout layout() {
-    return cluster.layout();
+    return layout;
   }
 
   /** How one talks to a node. */
@@ -109,7 +114,7 @@ public final class LabCluster implements AutoCloseable {
   /** The status of the live nodes. */
   public List<NodeView> views() throws IOException {
     List<NodeView> views = new ArrayList<>();
-    for (long node : cluster.aliveNodes()) {
+    for (long node : cluster.aliveIds()) {
       views.add(client(node).view(PATIENCE_MILLIS));
     }
     return views;
@@ -117,7 +122,7 @@ public final class LabCluster implements AutoCloseable {
 
   /** One node leads, as of now and in the eyes of all live nodes. */
   public Leadership.OneLeader oneLeader() throws IOException {
-    List<Long> alive = cluster.aliveNodes();
+    List<Long> alive = cluster.aliveIds();
     return new Leadership.OneLeader(views(), files(alive), layout()::address);
   }
 
@@ -159,20 +164,25 @@ public final class LabCluster implements AutoCloseable {
 
   /** The live nodes but one. */
   public List<Long> aliveBut(long node) {
-    return cluster.aliveNodes().stream().filter(each -> each != node).toList();
+    return cluster.aliveIds().stream().filter(each -> each != node).toList();
   }
 
   /** Starts a node and waits until it answers. */
-  public NodeProcess startAndAwait(long node) throws IOException, InterruptedException {
+  public ChildProcess startAndAwait(long node) throws IOException, InterruptedException {
     return startAndAwait(node, List.of());
   }
 
   /** The same with further options for this start alone. */
-  public NodeProcess startAndAwait(long node, List<String> moreOptions)
+  public ChildProcess startAndAwait(long node, List<String> moreOptions)
       throws IOException, InterruptedException {
-    NodeProcess process = cluster.start(node, moreOptions);
+    ChildProcess process = cluster.start(node, moreOptions.toArray(String[]::new));
     awaitAnswer(node);
     return process;
+  }
+
+  /** Starts a process that does not count as a node of the cluster, such as a second copy. */
+  public ChildProcess spawn(long node) throws IOException {
+    return cluster.spawn(LabNodes.member(layout, node), cluster.members());
   }
 
   /** Starts all nodes and waits until they answer. */
@@ -189,7 +199,7 @@ public final class LabCluster implements AutoCloseable {
         "the start of node " + node,
         START_MILLIS,
         () -> {
-          if (!cluster.alive(node)) {
+          if (!cluster.isAlive(node)) {
             throw new DeadNodeException(node, errors(node));
           }
           return client(node).view(PATIENCE_MILLIS).node() == node;

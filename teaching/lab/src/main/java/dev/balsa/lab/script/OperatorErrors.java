@@ -1,8 +1,9 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.FileTrees;
-import dev.balsa.lab.process.NodeProcess;
+import dev.balsa.lab.process.LabNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,8 +81,15 @@ final class OperatorErrors {
     if (node > other) {
       return;
     }
-    NodeProcess process = labCluster.cluster().spawn(node, other, List.of("--no-demo"));
-    int exitCode = process.exitCode(END_MILLIS);
+    ChildProcess process =
+        labCluster
+            .cluster()
+            .spawn(
+                labCluster.cluster().member(node),
+                java.util.stream.LongStream.rangeClosed(1, other)
+                    .mapToObj(id -> LabNodes.member(labCluster.layout(), id))
+                    .toList());
+    int exitCode = process.awaitExit(END_MILLIS);
     if (exitCode != OTHER_MEMBERS) {
       throw new IOException(
           "node "
@@ -112,7 +120,7 @@ final class OperatorErrors {
     FileTrees.delete(store);
     copy(copy, store);
     FileTrees.delete(copy);
-    int exitCode = labCluster.cluster().start(node).exitCode(END_MILLIS);
+    int exitCode = labCluster.cluster().start(node).awaitExit(END_MILLIS);
     if (exitCode != RETIRED) {
       throw new IOException(
           "node "

@@ -1,7 +1,7 @@
 package dev.balsa.lab.script;
 
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
 import java.io.IOException;
 import java.util.List;
 
@@ -22,7 +22,7 @@ public final class Repair {
    * @return whether every check was met
    */
   public static boolean run(RunPlan plan, Report report, double stepSeconds)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     oneStep(plan, report, stepSeconds);
     hintsAndSnapshots(plan, report);
     report.summary();
@@ -31,7 +31,7 @@ public final class Repair {
 
   /** One step back for each refusal, as in Figure 2. */
   static void oneStep(RunPlan plan, Report report, double stepSeconds)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     report.section(
         "Log repair, one entry at a time (" + plan.folder() + "/" + FOLDER_ONE_STEP + ")",
         "Node 3 rejects AppendEntries until the preceding entry matches its own.",
@@ -44,7 +44,7 @@ public final class Repair {
 
   /** The refusals' hints, and then nodes that need what the log has forgotten. */
   static void hintsAndSnapshots(RunPlan plan, Report report)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     report.section(
         "Faster log repair, then snapshots (" + plan.folder() + "/" + FOLDER_HINTS + ")",
         "A rejection now carries a hint, so the leader skips the conflicting terms.",
@@ -58,7 +58,7 @@ public final class Repair {
   }
 
   private static LabCluster built(RunPlan plan, String folder, List<String> options)
-      throws IOException, ProcessCluster.BusyException {
+      throws IOException, BusyException {
     Layout layout = plan.layout(folder, 3);
     Folder.clear(layout);
     Rebuilding.build(layout);

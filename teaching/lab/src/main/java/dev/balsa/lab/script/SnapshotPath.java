@@ -1,5 +1,6 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileShapes;
 import dev.balsa.lab.check.NodeFiles;
@@ -7,7 +8,6 @@ import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.lesson.Narrator;
 import dev.balsa.lab.load.Reply;
-import dev.balsa.lab.process.NodeProcess;
 import java.io.IOException;
 import java.util.List;
 
@@ -39,13 +39,13 @@ final class SnapshotPath {
 
   /** A node is away until the log of the others begins after its end. */
   void away(long node) throws IOException, InterruptedException {
-    NodeProcess process = labCluster.cluster().living(node);
+    ChildProcess process = labCluster.cluster().process(node);
     process.kill();
-    process.exitCode(REQUEST_MILLIS);
+    process.awaitExit(REQUEST_MILLIS);
     forget("away");
     labCluster.startAndAwait(node);
     caughtUp(node, "which was down");
-    report.check(new FileShapes.Parse(labCluster.files(labCluster.cluster().aliveNodes())));
+    report.check(new FileShapes.Parse(labCluster.files(labCluster.cluster().aliveIds())));
   }
 
   /** Writes until the leader's log begins later than it did. */

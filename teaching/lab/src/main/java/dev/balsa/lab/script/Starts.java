@@ -1,11 +1,13 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.LocalMember;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.Leadership;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.LabNodes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 
@@ -60,12 +62,14 @@ public final class Starts {
   }
 
   private void unknownNode() throws IOException, InterruptedException {
-    ProcessCluster cluster = labCluster.cluster();
+    long unknown = labCluster.layout().size() + 1;
     List<String> before = LabCluster.listing(labCluster.layout().folder());
-    NodeProcess wrong = cluster.spawn(labCluster.layout().size() + 1, List.of());
-    int code = wrong.exitCode(EXIT_MILLIS);
-    String errors = labCluster.errors(wrong.node());
-    cluster.forgetOutput(wrong.node());
+    ChildProcess wrong = labCluster.spawn(unknown);
+    int code = wrong.awaitExit(EXIT_MILLIS);
+    String errors = labCluster.errors(unknown);
+    LocalMember files = LabNodes.member(labCluster.layout(), unknown);
+    Files.delete(files.output());
+    Files.delete(files.errors());
     List<String> after = LabCluster.listing(labCluster.layout().folder());
     boolean good = code == WRONG_USAGE && !errors.isBlank() && before.equals(after);
     report.check(
@@ -73,14 +77,14 @@ public final class Starts {
             Requirement.LC_08,
             good,
             "exit code 2, a reason, no new file",
-            "node " + wrong.node() + " of 3: exit code " + code + ", '" + firstLine(errors) + "'"));
+            "node " + unknown + " of 3: exit code " + code + ", '" + firstLine(errors) + "'"));
   }
 
   private void secondCopy(long node) throws IOException, InterruptedException {
-    String pid = Long.toString(labCluster.cluster().living(node).pid());
+    String pid = Long.toString(labCluster.cluster().process(node).pid());
     int length = labCluster.errors(node).length();
-    NodeProcess copy = labCluster.cluster().spawn(node, List.of());
-    int code = copy.exitCode(EXIT_MILLIS);
+    ChildProcess copy = labCluster.spawn(node);
+    int code = copy.awaitExit(EXIT_MILLIS);
     String errors = labCluster.errors(node).substring(length);
     report.check(
         new Fact(

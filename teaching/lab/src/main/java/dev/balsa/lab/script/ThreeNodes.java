@@ -1,5 +1,6 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileShapes;
 import dev.balsa.lab.check.Leadership;
@@ -9,7 +10,6 @@ import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.check.Writes;
 import dev.balsa.lab.load.Reply;
-import dev.balsa.lab.process.NodeProcess;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -101,11 +101,11 @@ public final class ThreeNodes {
     NodeView old = labCluster.leader();
     List<Long> survivors = labCluster.aliveBut(old.node());
     Map<Long, NodeFiles> before = byNode(labCluster.files());
-    NodeProcess process = labCluster.cluster().living(old.node());
+    ChildProcess process = labCluster.cluster().process(old.node());
     String printed = labCluster.printed(old.node());
     long begun = System.nanoTime();
     if (ending == Ending.CTRL_C) {
-      process.ctrlC();
+      process.interrupt();
     } else {
       process.kill();
     }
@@ -114,7 +114,7 @@ public final class ThreeNodes {
         LabCluster.PATIENCE_MILLIS,
         () -> labCluster.files(survivors).stream().allMatch(each -> newLeader(each, before)));
     long millis = (System.nanoTime() - begun) / 1_000_000;
-    ended(process, ending, printed);
+    ended(old.node(), process, ending, printed);
     NodeView leader = labCluster.leader();
     List<List<String>> lines =
         labCluster.files(survivors).stream()
@@ -130,19 +130,18 @@ public final class ThreeNodes {
     return !since.isEmpty() && !now.leader().equals("None") && !now.leader().isEmpty();
   }
 
-  private void ended(NodeProcess process, Ending ending, String printedBefore)
+  private void ended(long node, ChildProcess process, Ending ending, String printedBefore)
       throws IOException, InterruptedException {
-    int code = process.exitCode(EXIT_MILLIS);
+    int code = process.awaitExit(EXIT_MILLIS);
     if (ending == Ending.KILL) {
-      report.note(
-          "node " + process.node() + " exited with code " + code + " (" + KILLED + " is kill -9)");
+      report.note("node " + node + " exited with code " + code + " (" + KILLED + " is kill -9)");
       return;
     }
-    String farewell = labCluster.printed(process.node()).substring(printedBefore.length());
+    String farewell = labCluster.printed(node).substring(printedBefore.length());
     boolean good =
         code == INTERRUPTED
             && farewell.lines().count() == 1
-            && !labCluster.errors(process.node()).contains("\tat ");
+            && !labCluster.errors(node).contains("\tat ");
     report.check(
         new Fact(
             Requirement.LC_23,
@@ -170,7 +169,7 @@ public final class ThreeNodes {
         LabCluster.PATIENCE_MILLIS,
         () -> {
           Map<Long, List<String>> lines = new HashMap<>();
-          for (NodeFiles each : labCluster.files(labCluster.cluster().aliveNodes())) {
+          for (NodeFiles each : labCluster.files(labCluster.cluster().aliveIds())) {
             lines.put(each.node(), each.consoleSince(before(before, each)));
           }
           return new Writes.DoneOnce(lines, leader, plan.variable());
@@ -232,10 +231,10 @@ public final class ThreeNodes {
 
   /** One of three left: it does not lead, a write is refused, nothing changes. */
   public void secondLoss() throws IOException, InterruptedException {
-    NodeProcess leader = labCluster.cluster().living(labCluster.leader().node());
+    ChildProcess leader = labCluster.cluster().process(labCluster.leader().node());
     leader.kill();
-    leader.exitCode(EXIT_MILLIS);
-    long last = labCluster.cluster().aliveNodes().getFirst();
+    leader.awaitExit(EXIT_MILLIS);
+    long last = labCluster.cluster().aliveIds().getFirst();
     Poll.millisUntil(
         "the loss of the leader",
         LabCluster.PATIENCE_MILLIS,

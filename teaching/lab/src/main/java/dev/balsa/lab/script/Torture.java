@@ -1,6 +1,7 @@
 package dev.balsa.lab.script;
 
 import dev.balsa.core.Check;
+import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.Outcome;
@@ -13,8 +14,7 @@ import dev.balsa.lab.load.MirrorReader;
 import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.load.WriteLedger;
 import dev.balsa.lab.load.Writers;
-import dev.balsa.lab.process.NodeProcess;
-import dev.balsa.lab.process.ProcessCluster;
+import dev.balsa.lab.process.BusyException;
 import dev.balsa.simulator.history.Operation;
 import dev.balsa.simulator.history.Register;
 import dev.balsa.simulator.history.Verdict;
@@ -111,7 +111,7 @@ public final class Torture {
    * @return whether nothing was lost and every file parsed
    */
   public static boolean run(RunPlan plan, Report report, Measure measure)
-      throws IOException, InterruptedException, ProcessCluster.BusyException {
+      throws IOException, InterruptedException, BusyException {
     Folder.clear(plan.layout("", measure.nodes()));
     Files.deleteIfExists(plan.layout("", measure.nodes()).folder().resolve(HISTORY));
     report.say(
@@ -261,7 +261,7 @@ public final class Torture {
    */
   private int round(boolean second, boolean mistaken, Writers writers)
       throws IOException, InterruptedException {
-    List<Long> alive = new ArrayList<>(labCluster.cluster().aliveNodes());
+    List<Long> alive = new ArrayList<>(labCluster.cluster().aliveIds());
     long leader = leaderOrNobody();
     long victim =
         leader != 0 && random.nextBoolean() ? leader : alive.get(random.nextInt(alive.size()));
@@ -272,9 +272,9 @@ public final class Torture {
     }
     long killed = System.nanoTime();
     for (long node : victims) {
-      NodeProcess process = labCluster.cluster().living(node);
+      ChildProcess process = labCluster.cluster().process(node);
       process.kill();
-      process.exitCode(EXIT_MILLIS);
+      process.awaitExit(EXIT_MILLIS);
     }
     boolean majorityLeft = 2 * (alive.size() + 1 - victims.size()) > labCluster.layout().size();
     if (victim == leader && majorityLeft && !measure.changes()) {
@@ -286,7 +286,7 @@ public final class Torture {
       errors.next(victim);
     }
     for (long node : victims) {
-      if (!labCluster.cluster().alive(node)) {
+      if (!labCluster.cluster().isAlive(node)) {
         labCluster.startAndAwait(node);
       }
     }

@@ -2,7 +2,7 @@ package dev.balsa.lab.grading;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.balsa.lab.process.FileTrees;
+import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.submission.HandIn;
 import dev.balsa.lab.submission.Student;
 import java.io.ByteArrayOutputStream;

@@ -2,6 +2,7 @@ package dev.balsa.lab.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.faults.Signals;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
