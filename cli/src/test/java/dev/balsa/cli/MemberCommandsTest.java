@@ -258,7 +258,7 @@ class MemberCommandsTest {
       assertThat(twice.err())
           .contains("member 2 is a voter already", "--rejoin", "Nothing happened");
       assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
-      assertThat(group.run("member promote 2").err()).contains("member 2 is no learner");
+      assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
       assertThat(group.run("member remove 9").err()).contains("member 9 has no place");
       assertThat(group.run("transfer", "9").err()).contains("member 9 is not another voter");
       assertThat(group.run("member remove x").code()).isEqualTo(2);

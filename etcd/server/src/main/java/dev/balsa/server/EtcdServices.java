@@ -1,6 +1,7 @@
 package dev.balsa.server;
 
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.server.admin.AdminService;
 import dev.balsa.server.auth.AuthGate;
 import dev.balsa.server.auth.AuthService;
 import dev.balsa.server.cluster.ClusterService;
@@ -32,8 +33,6 @@ final class EtcdServices implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   private final MetricsService metrics;
   final CallGate gate;
-  final AuthGate authGate;
-  final WatchService watches;
 
   EtcdServices(
       ServedMember member,
@@ -42,7 +41,7 @@ final class EtcdServices implements AutoCloseable {
       ClientLimits clientLimits,
       List<Certificates> certificates) {
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().timesCalls());
-    gate = new CallGate(member);
+    gate = new CallGate(member, settings.services().events());
     methods.intercept(gate);
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.replica());
@@ -51,17 +50,18 @@ final class EtcdServices implements AutoCloseable {
     ReplyBudget replies = new ReplyBudget(settings.replies(), clientLimits);
     new KvService(member, store, settings, workers, replies).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
-    new ClusterService(member, store, settings.services().learnersMax()).addTo(methods);
-    watches = new WatchService(member, store, settings);
+    ClusterService cluster = new ClusterService(member, store, settings.services().learnersMax());
+    cluster.addTo(methods);
+    WatchService watches = new WatchService(member, store, settings);
     watches.addTo(methods);
+    new AdminService(member, settings, cluster, watches).addTo(methods);
     metrics =
         new MetricsService(
             member, clientLimits, new EtcdMetrics(member, store, watches, calls), certificates);
     new LeaseService(member, store, workers, replies).addTo(methods);
     new LockService(store, watches, workers).addTo(methods);
     new ElectionService(store, watches, workers).addTo(methods);
-    authGate = new AuthGate(member, store, settings.services().auth(), workers);
-    methods.intercept(authGate);
+    methods.intercept(new AuthGate(member, store, settings.services().auth(), workers));
     AuthService auth =
         new AuthService(
             member.identity().memberId(), store, settings.services().auth(), clientLimits);

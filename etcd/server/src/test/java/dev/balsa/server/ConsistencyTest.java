@@ -59,6 +59,9 @@ class ConsistencyTest {
     }
   }
 
+  /** Fits no level, because it needs the member's applier but no leader. It has its own test. */
+  private static final String TAKE_SNAPSHOT = "Admin/TakeSnapshot";
+
   private static final Set<String> FINITE_STREAMS =
       Set.of("KV/RangeStream", "Maintenance/Snapshot");
   private static final Set<String> WITHOUT_LOGIN =
@@ -94,8 +97,31 @@ class ConsistencyTest {
   void everyMethodHasARow() throws IOException {
     try (StaleMember stale = new StaleMember(true)) {
       assertThat(stale.methods().stream().map(RpcMethod::name))
+          .filteredOn(name -> !name.equals(TAKE_SNAPSHOT))
           .as("the methods of the server; each needs a row in consistency.txt")
           .hasSameElementsAs(rows().stream().map(Row::method).toList());
+    }
+  }
+
+  @Test
+  void anIsolatedMemberTakesASnapshotOfItsOwnState() {
+    try (StaleMember stale = new StaleMember(true).fallBehind(Cause.DEPOSED_LEADER)) {
+      DirectCall call = stale.call(TAKE_SNAPSHOT, "root", List.of(""));
+      assertThat(response(stale, call, 1))
+          .isEqualToIgnoringWhitespace("index: " + stale.member.node().status().appliedIndex());
+    }
+  }
+
+  /** A {@link DirectCall} is not local. RoutesTest covers local clients, which need no login. */
+  @Test
+  void diagnosticsFromAnotherMachineNeedALoginButNotRoot() {
+    try (StaleMember stale = new StaleMember(true)) {
+      for (String method : List.of("Admin/Status", "Admin/Explain", "Admin/Members")) {
+        assertThat(response(stale, stale.call(method, null, List.of("")), 1))
+            .isEqualTo("error: etcdserver: user name is empty");
+        assertThat(response(stale, stale.call(method, "ann", List.of("")), 1))
+            .doesNotStartWith("error");
+      }
     }
   }
 

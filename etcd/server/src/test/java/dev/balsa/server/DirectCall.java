@@ -167,6 +167,11 @@ final class DirectCall extends Call {
   }
 
   @Override
+  public boolean isLocal() {
+    return false;
+  }
+
+  @Override
   public void clearTimeout() {}
 
   @Override

@@ -15,6 +15,7 @@ import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.transport.AdminJson;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
 import io.grpc.Metadata;
@@ -61,7 +62,7 @@ class RoutesTest {
       String name, InetSocketAddress address, boolean grpc, Predicate<Route> serves) {}
 
   private static final Set<String> DIAGNOSTICS =
-      Set.of("/balsa/status", "/balsa/explain", "/balsa/members");
+      Set.of("Admin/Status", "Admin/Explain", "Admin/Members");
   private static final Set<String> WITHOUT_LOGIN = Set.of("Auth/Authenticate", "Auth/AuthStatus");
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -86,6 +87,9 @@ class RoutesTest {
     for (RpcMethod method : served.server().methods()) {
       routes.add(new Route(method.name(), method, "", ""));
       GatewayPaths.of(method.name()).forEach(path -> methodsByPath.put(path, method.name()));
+      if (method.isAdmin()) {
+        methodsByPath.put(AdminJson.route(method.name()).path(), method.name());
+      }
     }
     served
         .server()
@@ -93,7 +97,7 @@ class RoutesTest {
         .forEach((path, verb) ->
             routes.add(new Route(methodsByPath.getOrDefault(path, path), null, verb, path)));
     routes.sort(Comparator.comparing(Route::name));
-    assertThat(routes).extracting(Route::name).contains("KV/Put", "/events", "/livez");
+    assertThat(routes).extracting(Route::name).contains("KV/Put", "Admin/Events", "/livez");
     setup.done("KV/Put", "key:'election/1' value:'secret'");
   }
 
@@ -147,7 +151,10 @@ class RoutesTest {
       expect(
           listeners,
           token,
-          route -> isUngated(route) && route.grpc() == null ? Verdict.SERVED : Verdict.STOPPED);
+          route ->
+              isProbe(route) || DIAGNOSTICS.contains(route.name())
+                  ? Verdict.SERVED
+                  : Verdict.STOPPED);
     }
   }
 
@@ -222,7 +229,9 @@ class RoutesTest {
       assertThat(stream.receive().status()).isEqualTo(200);
       enableAuthentication();
       Served.lead(served.events, 4);
-      assertThat(stream.isClosed()).isTrue();
+      stream.line();
+      assertThat(stream.line()).startsWith("{\"error\":").contains("user name is empty");
+      assertThat(stream.line() + stream.line()).as("the last chunk").isEqualTo("0");
     }
   }
 

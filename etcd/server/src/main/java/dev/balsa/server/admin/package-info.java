@@ -1,4 +1,4 @@
-/** Balsa's own operations: status, diagnosis, membership, snapshots and events. */
+/** The service {@code balsa.Admin}: status, diagnosis, membership, snapshots and events. */
 @NullMarked
 package dev.balsa.server.admin;
 

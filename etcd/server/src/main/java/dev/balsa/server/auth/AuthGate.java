@@ -15,7 +15,6 @@ import dev.balsa.server.rpc.Interceptor;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.WorkerPool;
-import dev.balsa.server.transport.HttpExchange;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,50 +47,26 @@ public final class AuthGate implements Interceptor {
 
   @Override
   public void intercept(Call call, Message request, Runnable proceed) {
+    // A login needs a leader, and operators must be able to find out why there is none.
+    if (call.method().isDiagnostic() && call.isLocal()) {
+      proceed.run();
+      return;
+    }
     String method = call.method().name();
     Consumer<Access> rule = access -> MethodRules.check(method, request, access, member.limits());
+    Consumer<Access> decide = rule.andThen(access -> proceed.run());
     identify(
         call,
         call.token(),
         settings.commonNameIsUser() ? call.commonName() : null,
         caller -> {
           call.identified(caller, rule);
-          admit(
-              call, caller.get(), rule, MethodRules.bypassesStore(method), access -> proceed.run());
+          if (MethodRules.bypassesStore(method)) {
+            store.latestAccess(call, caller.get(), decide);
+          } else {
+            store.access(call, caller.get(), rule, decide);
+          }
         });
-  }
-
-  /**
-   * Lets a request for one of Balsa's own paths pass, or ends it.
-   *
-   * @param rule throws a {@link KvException} to refuse
-   * @param latest whether the rule must hold in the cluster's latest state; this member may be
-   *     behind
-   * @param proceed receives the caller for later checks, as by {@link Access#admitted}
-   */
-  public void guard(
-      HttpExchange exchange, Consumer<Access> rule, boolean latest, Consumer<Caller> proceed) {
-    identify(
-        exchange,
-        Call.withoutScheme(exchange.header("authorization")),
-        null,
-        caller ->
-            admit(
-                exchange, caller.get(), rule, latest, access -> proceed.accept(access.admitted())));
-  }
-
-  private void admit(
-      Exchange exchange,
-      Caller caller,
-      Consumer<Access> rule,
-      boolean latest,
-      Consumer<Access> proceed) {
-    Consumer<Access> decide = rule.andThen(proceed);
-    if (latest) {
-      store.latestAccess(exchange, caller, decide);
-    } else {
-      store.access(exchange, caller, rule, decide);
-    }
   }
 
   /** Gives a supplier, because a stream uses its token again with each request. */

@@ -37,6 +37,8 @@ final class MethodRules {
    */
   static boolean bypassesStore(String method) {
     return (method.startsWith("Cluster/") && !method.equals("Cluster/MemberList"))
+        || (method.startsWith("Admin/") && method.endsWith("Member"))
+        || method.equals("Admin/TransferLeadership")
         || method.equals("Maintenance/MoveLeader");
   }
 
@@ -58,7 +60,10 @@ final class MethodRules {
           "Election/Proclaim",
           "Election/Resign",
           "Cluster/MemberList",
-          "Maintenance/Status" ->
+          "Maintenance/Status",
+          "Admin/Status",
+          "Admin/Explain",
+          "Admin/Members" ->
           access.checkLogin();
       case "KV/Range", "KV/RangeStream" -> {
         access.checkLogin();

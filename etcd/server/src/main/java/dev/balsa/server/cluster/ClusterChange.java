@@ -5,18 +5,20 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.error.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the members that a client of etcd's API has asked for, with etcd's rules for it.
+ * A membership change that a client has requested.
  *
- * @param id the member that it concerns, also a new one
+ * @param id the member to add, remove, update or promote
  * @param urls the peer URLs of a new or moved member; the others dial the first one
+ * @param replaced the voter that {@link Kind#REPLACE} removes; otherwise 0
  */
-record ClusterChange(Kind kind, long id, List<MemberUrl> urls) {
+public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long replaced) {
   static final ApiError BAD_URLS =
       ApiError.of(ApiError.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid");
   static final ApiError NOT_FOUND = ApiError.of(ApiError.NOT_FOUND, "etcdserver: member not found");
@@ -31,12 +33,19 @@ record ClusterChange(Kind kind, long id, List<MemberUrl> urls) {
       refusal("re-configuration failed due to not enough started members");
 
   /** The names are part of the wire format. */
-  enum Kind {
+  public enum Kind {
     ADD_VOTER,
     ADD_LEARNER,
     REMOVE,
     UPDATE,
-    PROMOTE
+    PROMOTE,
+    /** Not in etcd's API, and therefore never forwarded. */
+    REPLACE
+  }
+
+  /** Creates a change of any kind except {@link Kind#REPLACE}. */
+  public ClusterChange(Kind kind, long id, List<MemberUrl> urls) {
+    this(kind, id, urls, 0);
   }
 
   private static ApiError refusal(String text) {
@@ -47,7 +56,7 @@ record ClusterChange(Kind kind, long id, List<MemberUrl> urls) {
     return kind == Kind.ADD_VOTER || kind == Kind.ADD_LEARNER;
   }
 
-  /** Why this change does not fit a configuration, or null if it does. */
+  /** Returns the error with which etcd would reject this change, or null. */
   @Nullable ApiError check(Configuration now, int learnersMax) {
     if (!adds() && !now.isMember(id)) {
       return NOT_FOUND;
@@ -62,17 +71,28 @@ record ClusterChange(Kind kind, long id, List<MemberUrl> urls) {
       case ADD_LEARNER -> now.learners().size() >= learnersMax ? TOO_MANY_LEARNERS : null;
       case PROMOTE -> now.learners().contains(id) ? null : NOT_LEARNER;
       case REMOVE -> now.voters().equals(List.of(id)) ? NOT_ENOUGH_STARTED : null;
-      case ADD_VOTER, UPDATE -> null;
+      case ADD_VOTER, UPDATE, REPLACE -> null;
     };
   }
 
   MembershipTarget applyTo(MembershipTarget now) {
+    if (kind == Kind.ADD_VOTER && now.voters().contains(id)) {
+      throw new IllegalArgumentException(
+          "member "
+              + MemberId.text(id)
+              + " is a voter already; if it has lost its data, start it with --rejoin, and if its"
+              + " address has changed, use 'balsa member move'");
+    }
+    if (kind == Kind.PROMOTE && !now.learners().contains(id)) {
+      throw new IllegalArgumentException("member " + id + " is not a learner");
+    }
     return switch (kind) {
       case ADD_VOTER -> now.withVoter(id, urls.getFirst().address());
       case ADD_LEARNER -> now.withLearner(id, urls.getFirst().address());
       case REMOVE -> now.without(id);
       case UPDATE -> now.at(id, urls.getFirst().address());
       case PROMOTE -> now.withVoter(id, "");
+      case REPLACE -> now.replacing(replaced, id, urls.getFirst().address());
     };
   }
 

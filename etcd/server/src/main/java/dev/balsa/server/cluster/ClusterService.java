@@ -15,6 +15,7 @@ import dev.balsa.etcd.rpc.MemberUpdateRequest;
 import dev.balsa.etcd.rpc.MemberUpdateResponse;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.net.PeerCalls;
+import dev.balsa.node.MembershipView;
 import dev.balsa.server.cluster.ClusterChange.Kind;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
@@ -39,6 +40,7 @@ public final class ClusterService {
 
   private final ServedMember member;
   private final StoreAccess store;
+  private final LeaderChanges leader;
   private final ChangeForwarder changes;
 
   /**
@@ -49,7 +51,21 @@ public final class ClusterService {
   public ClusterService(ServedMember member, StoreAccess store, int learnersMax) {
     this.member = member;
     this.store = store;
-    this.changes = new ChangeForwarder(member, new LeaderChanges(member, store, learnersMax));
+    this.leader = new LeaderChanges(member, store, learnersMax);
+    this.changes = new ChangeForwarder(member, leader);
+  }
+
+  /**
+   * Makes a change without forwarding it and without etcd's restrictions. The future completes when
+   * the change is complete, and fails as not done unless this member is the leader.
+   */
+  public CompletableFuture<MembershipView> changeAsLeader(ClusterChange change) {
+    return leader.start(change);
+  }
+
+  /** Returns whether the members connect to each other with TLS. */
+  public boolean peersUseTls() {
+    return changes.isTls();
   }
 
   public void addTo(MethodTable methods) {

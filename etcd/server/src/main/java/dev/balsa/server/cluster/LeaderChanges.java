@@ -8,10 +8,10 @@ import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.turns.RefusalText;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.error.ApiException;
 import dev.balsa.server.rpc.Replica;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
@@ -24,8 +24,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out changes of the members on the leader, one at a time. Its methods block. Safe for use
- * by many threads.
+ * Carries out changes of the members on the leader, one at a time. Safe for use by many threads.
  */
 final class LeaderChanges {
   /** How long a change waits for the one before it, and a learner may take to catch up. */
@@ -49,7 +48,7 @@ final class LeaderChanges {
   }
 
   /**
-   * Makes a change.
+   * Makes a change under etcd's rules, and blocks until etcd would respond.
    *
    * @throws ExecutionException if its outcome is unknown
    */
@@ -123,25 +122,40 @@ final class LeaderChanges {
       // Before the member can start: later this could overwrite the name that it publishes.
       storeUrls(change).get();
     }
-    CompletableFuture<MembershipView> done = replica.changeMembers(change::applyTo);
+    CompletableFuture<MembershipView> done = start(change);
     // A client starts a new voter only after the answer, so the answer cannot wait for its vote.
     await(() -> done.isDone() || (change.adds() && isCommittedMember(id)), Long.MAX_VALUE);
-    Configuration after = (done.isDone() ? done.get() : replica.status().members()).configuration();
-    if (change.kind() == ClusterChange.Kind.UPDATE) {
-      // The member has moved, so a failure must not read as a refusal.
-      storeUrls(change)
-          .exceptionally(failure -> {
-            throw new ApiException(ApiError.of(failure));
-          })
-          .get();
+    return (done.isDone() ? done.get() : replica.status().members()).configuration();
+  }
+
+  /** Starts a change. The future completes once the members and their stored URLs have changed. */
+  CompletableFuture<MembershipView> start(ClusterChange change) {
+    CompletableFuture<MembershipView> done = replica.changeMembers(change::applyTo);
+    if (change.adds() || change.kind() == ClusterChange.Kind.PROMOTE) {
+      return done;
     }
-    // If one of these proposals is lost, the next change repeats it.
+    return done.thenCompose(after -> updateAttributes(change, after));
+  }
+
+  private CompletableFuture<MembershipView> updateAttributes(
+      ClusterChange change, MembershipView after) {
+    // If one of these proposals is lost, the next removal repeats it.
     member.store().view().members().keys().stream()
-        .filter(each -> !after.isMember(each))
+        .filter(each -> !after.configuration().isMember(each))
         .forEach(gone ->
             store.propose(
                 new MemberAttributesRequest(new MemberAttributes(gone, "", List.of(), List.of()))));
-    return after;
+    if (change.kind() != ClusterChange.Kind.UPDATE) {
+      return CompletableFuture.completedFuture(after);
+    }
+    return storeUrls(change)
+        .handle((stored, failure) -> {
+          if (failure != null) {
+            // The member has moved, so the failure must not be reported as a rejection.
+            throw new RequestException.Unknown(failure.toString());
+          }
+          return after;
+        });
   }
 
   private boolean isCommittedMember(long id) {

@@ -6,6 +6,7 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.Version;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.rpc.ServedMember;
@@ -162,5 +163,17 @@ public final class HealthService {
 
   private static HttpResponseStatus status(boolean isGood) {
     return isGood ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+  }
+
+  /** Responds with the version of etcd's API and with Balsa's own. */
+  public static void version(HttpExchange exchange) {
+    exchange.answer(
+        Reply.ok(
+            new JsonWriter()
+                .text("etcdserver", Version.ETCD)
+                .text("etcdcluster", Version.ETCD_CLUSTER)
+                .text("storage", Version.ETCD_CLUSTER)
+                .text("balsa", Version.TEXT)
+                .end()));
   }
 }

@@ -225,8 +225,8 @@ public final class KvService {
         call,
         serializable,
         view -> {
-          if (serializable) {
-            call.httpHeaders(this::age);
+          if (serializable && call.usesExtensions()) {
+            call.responseMetadata(age());
           }
           then.accept(view);
         });

@@ -34,6 +34,12 @@ public final class ClientName {
         : subject;
   }
 
+  /** Returns whether the client connected from a loopback address. */
+  public static boolean isLocal(Channel channel) {
+    return channel.remoteAddress() instanceof InetSocketAddress remote
+        && remote.getAddress().isLoopbackAddress();
+  }
+
   private static String address(Channel channel) {
     return ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
   }

@@ -28,6 +28,9 @@ public abstract class Call extends Exchange {
   /** A stream with this many bytes on their way is not ready. */
   public static final int UNSENT_BYTES_MAX = 64 << 10;
 
+  /** The metadata with which a gRPC client requests Balsa's extensions. */
+  protected static final String EXTENSIONS = "x-balsa-extensions";
+
   private static final String BEARER = "Bearer ";
 
   private final RpcMethod method;
@@ -58,17 +61,13 @@ public abstract class Call extends Exchange {
     return method;
   }
 
-  /** The value of the client's metadata named token, authorization or hasleader, or null. */
+  /** Returns the metadata named token, authorization, hasleader or {@link #EXTENSIONS}, or null. */
   public abstract @Nullable String metadata(String name);
 
   /** The auth token of the client, or null. */
   public final @Nullable String token() {
     String token = metadata("token");
-    return withoutScheme(token == null ? metadata("authorization") : token);
-  }
-
-  /** The token in the value of a header. */
-  public static @Nullable String withoutScheme(@Nullable String token) {
+    token = token == null ? metadata("authorization") : token;
     return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
   }
 
@@ -79,6 +78,14 @@ public abstract class Call extends Exchange {
 
   /** Whether the call came through the JSON gateway. */
   public abstract boolean isJson();
+
+  /** Returns whether the client connected from a loopback address. */
+  public abstract boolean isLocal();
+
+  /** Returns whether the client accepts behavior that etcd's gRPC clients would not expect. */
+  public final boolean usesExtensions() {
+    return isJson() || method.isAdmin() || metadata(EXTENSIONS) != null;
+  }
 
   /** Sets who calls, and the checks that each view must pass before the call may read it. */
   public final void identified(Supplier<Caller> newCaller, Consumer<Access> newRule) {
@@ -103,8 +110,8 @@ public abstract class Call extends Exchange {
     }
   }
 
-  /** Gives a JSON answer further headers of HTTP. */
-  public void httpHeaders(Supplier<Map<String, String>> headers) {}
+  /** Sets the HTTP headers or gRPC trailers of a unary response. */
+  public void responseMetadata(Map<String, String> metadata) {}
 
   /** Ends a unary call with its answer. */
   public abstract void answer(Message response);

@@ -3,6 +3,7 @@ package dev.balsa.server.rpc;
 import com.google.protobuf.Message;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
+import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.error.ApiError;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The gate in front of every gRPC method and HTTP path. Except for the routes in {@link #UNGATED},
- * it lets no request pass before this member has loaded its state, or after the server has begun to
- * stop. It also rejects calls that a learner does not serve and, without a leader, calls with the
- * metadata {@code hasleader}, and it ends long calls for the same reasons. Thread-safe.
+ * The gate in front of every gRPC method and HTTP path. Except for {@linkplain
+ * RpcMethod#isDiagnostic diagnostics} and {@link #UNGATED} routes, it lets no request pass before
+ * this member has loaded its state, or after the server has begun to stop. It also rejects calls
+ * that a learner does not serve and, without a leader, calls with the metadata {@code hasleader},
+ * and it ends long calls for the same reasons. Thread-safe.
  *
  * <p>The state is loaded once a linearizable read has succeeded. Until then the store may lack any
  * write, including the one that enabled authentication (decision 0047).
@@ -30,16 +32,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
   /** Routes that reveal no keys and are needed to diagnose a member that cannot load its state. */
   private static final Set<String> UNGATED =
       Set.of(
-          "Health/Check",
-          "Health/Watch",
-          "/livez",
-          "/readyz",
-          "/health",
-          "/metrics",
-          "/version",
-          "/balsa/status",
-          "/balsa/explain",
-          "/balsa/members");
+          "Health/Check", "Health/Watch", "/livez", "/readyz", "/health", "/metrics", "/version");
 
   /** Streams end after so many election timeouts without a leader, as in etcd. */
   private static final int LEADERLESS_TIMEOUTS = 3;
@@ -48,6 +41,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
 
   private final Replica replica;
   private final long self;
+  private final boolean eventsUngated;
 
   private final Set<Call> longCalls = ConcurrentHashMap.newKeySet();
   private final Set<Call> needingLeader = ConcurrentHashMap.newKeySet();
@@ -56,7 +50,8 @@ public final class CallGate implements Interceptor, AutoCloseable {
   private volatile boolean loaded;
   private int leaderless;
 
-  public CallGate(ServedMember member) {
+  public CallGate(ServedMember member, ServiceSettings.Events events) {
+    this.eventsUngated = events == ServiceSettings.Events.UNGATED;
     this.replica = member.replica();
     this.self = member.identity().memberId();
   }
@@ -103,12 +98,19 @@ public final class CallGate implements Interceptor, AutoCloseable {
     }
   }
 
-  private static boolean isUngated(String route) {
-    return UNGATED.contains(route) || route.startsWith("/livez/") || route.startsWith("/readyz/");
+  private boolean isUngated(String route) {
+    return UNGATED.contains(route)
+        || (eventsUngated && route.equals("Admin/Events"))
+        || route.startsWith("/livez/")
+        || route.startsWith("/readyz/");
   }
 
   @Override
   public void intercept(Call call, Message request, Runnable proceed) {
+    if (call.method().isDiagnostic()) {
+      proceed.run();
+      return;
+    }
     boolean needsLeader = "true".equals(call.metadata("hasleader"));
     boolean stream = call.method().type() != RpcMethod.Type.UNARY;
     if (stream || WAITING.contains(call.method().name())) {
@@ -135,12 +137,9 @@ public final class CallGate implements Interceptor, AutoCloseable {
     }
   }
 
-  /**
-   * A learner can pass any request on to the leader, and does so for JSON, which Balsa's own
-   * commands speak.
-   */
+  /** A learner can forward any request, but etcd's gRPC clients expect it to reject most. */
   private static boolean learnerServes(Call call, Message request) {
-    return call.isJson()
+    return call.usesExtensions()
         || FOR_LEARNERS.contains(call.method().name())
         || (request instanceof dev.balsa.etcd.rpc.RangeRequest range && range.getSerializable());
   }

@@ -2,6 +2,7 @@ package dev.balsa.server.rpc;
 
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -19,6 +20,9 @@ public final class RpcMethod {
 
   /** The codes of gRPC are 0 to one less than this. */
   public static final int CODES = 17;
+
+  private static final Set<String> DIAGNOSTICS =
+      Set.of("Admin/Status", "Admin/Explain", "Admin/Members");
 
   private final Descriptors.MethodDescriptor descriptor;
   private final String name;
@@ -52,6 +56,19 @@ public final class RpcMethod {
   /** Service and method without the package, such as {@code KV/Put}. */
   public String name() {
     return name;
+  }
+
+  /** Returns whether the method belongs to {@code balsa.Admin}. */
+  public boolean isAdmin() {
+    return name.startsWith("Admin/");
+  }
+
+  /**
+   * Returns whether operators need the method to diagnose a member that cannot serve. Such a method
+   * reveals no keys.
+   */
+  public boolean isDiagnostic() {
+    return DIAGNOSTICS.contains(name);
   }
 
   public Descriptors.MethodDescriptor descriptor() {

@@ -8,8 +8,11 @@ import java.util.stream.Stream;
 public final class GatewayPaths {
   private GatewayPaths() {}
 
-  /** All paths of a method such as {@code KV/Put}; none if it is for gRPC only. */
+  /** All paths of a method such as {@code KV/Put}; none if the gateway does not serve it. */
   public static List<String> of(String method) {
+    if (method.startsWith("Admin/")) {
+      return List.of();
+    }
     return endings(method).stream()
         .flatMap(ending -> Stream.of("/v3/" + ending, "/v3beta/" + ending))
         .toList();

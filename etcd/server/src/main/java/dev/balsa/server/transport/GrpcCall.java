@@ -9,6 +9,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.AnswerRoom;
+import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.Reservation;
 import dev.balsa.server.rpc.Call;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** A call that came as gRPC. */
 final class GrpcCall extends Call {
   private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
-  private static final List<String> KEPT_NAMES = List.of("token", "authorization", "hasleader");
+  private static final List<String> KEPT_NAMES =
+      List.of("token", "authorization", "hasleader", EXTENSIONS);
   private static final List<Metadata.Key<String>> KEPT_KEYS =
       KEPT_NAMES.stream().map(GrpcCall::key).toList();
   private static final ApiError TIMEOUT =
@@ -59,6 +62,7 @@ final class GrpcCall extends Call {
   private final Reservation room;
   private final long term;
   private @Nullable ScheduledFuture<?> timeout;
+  private volatile Map<String, String> responseMetadata = Map.of();
   private long arrivedBytes;
   private boolean started;
   private boolean headersSent;
@@ -71,7 +75,13 @@ final class GrpcCall extends Call {
       RpcMethod method,
       ServerCall<ByteString, ByteString> call,
       Metadata metadata) {
-    super(method, server.clientLimits.of(connection.clientName), connection.channel.eventLoop());
+    // Operators must be able to examine and repair a member whose clients overload it.
+    super(
+        method,
+        method.isAdmin()
+            ? server.clientLimits.exempt()
+            : server.clientLimits.of(connection.clientName),
+        connection.channel.eventLoop());
     this.server = server;
     this.connection = connection;
     this.call = call;
@@ -167,6 +177,22 @@ final class GrpcCall extends Call {
   }
 
   @Override
+  public boolean isLocal() {
+    return ClientName.isLocal(connection.channel);
+  }
+
+  @Override
+  public void responseMetadata(Map<String, String> entries) {
+    responseMetadata = entries;
+  }
+
+  private static Metadata trailers(Map<String, String> entries) {
+    Metadata trailers = new Metadata();
+    entries.forEach((name, value) -> trailers.put(key(name), value));
+    return trailers;
+  }
+
+  @Override
   public void answer(Message response) {
     ByteString encoded = response.toByteString();
     onLoop(() -> {
@@ -174,7 +200,7 @@ final class GrpcCall extends Call {
       hold(Math.min(encoded.size(), AnswerRoom.LONG_BYTES));
       if (lifecycle.answer()) {
         write(encoded);
-        close(Status.OK, new Metadata());
+        close(Status.OK, trailers(responseMetadata));
         if (encoded.size() > SHORT_BYTES) {
           // A closed call cannot be cancelled, so the connection has to free the bytes.
           setTimeout(
@@ -249,7 +275,7 @@ final class GrpcCall extends Call {
   @Override
   protected ApiError errorOf(Throwable failure) {
     ApiError error = ApiError.of(failure);
-    return error.equals(ApiError.NO_LEADER) ? TIMEOUT : error;
+    return error.equals(ApiError.NO_LEADER) && !usesExtensions() ? TIMEOUT : error;
   }
 
   @Override
@@ -260,7 +286,7 @@ final class GrpcCall extends Call {
           case UNKNOWN -> error.code() == ApiError.INTERNAL ? error : unknownOutcome();
           case DONE -> ANSWER_LOST;
         };
-    Metadata trailers = new Metadata();
+    Metadata trailers = trailers(told.headers());
     trailers.put(OUTCOME, outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     onLoop(
         () -> close(Status.fromCodeValue(told.code()).withDescription(told.message()), trailers));

@@ -6,6 +6,7 @@ import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.rpc.Exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -27,7 +28,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.net.SocketAddress;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,6 @@ public final class HttpExchange extends Exchange {
   private @Nullable ScheduledFuture<?> timeout;
   private IntConsumer endListener = code -> {};
   private volatile boolean chunked;
-  private boolean takenOver;
   private @Nullable String allowedOrigin;
 
   /**
@@ -170,11 +169,13 @@ public final class HttpExchange extends Exchange {
   }
 
   /** Sends a part of a JSON answer of unknown length; on the event loop. */
-  public ChannelFuture sendChunk(Bytes json) {
+  public ChannelFuture sendChunk(String contentType, Bytes json) {
     if (!chunked) {
       chunked = true;
       HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-      head.headers().set(HttpHeaderNames.CONTENT_TYPE, Reply.JSON);
+      head.headers()
+          .set(HttpHeaderNames.CONTENT_TYPE, contentType)
+          .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
       HttpUtil.setTransferEncodingChunked(head, true);
       HttpUtil.setKeepAlive(head, keepAlive);
       addCors(head.headers());
@@ -209,23 +210,8 @@ public final class HttpExchange extends Exchange {
     return Unpooled.wrappedBuffer(body.sharedArray(), body.sharedOffset(), body.length());
   }
 
-  /** Takes the connection for an answer without an end. */
-  public ChannelHandlerContext takeOver() {
-    if (!lifecycle.answer()) {
-      throw new IllegalStateException("answered already");
-    }
-    takenOver = true;
-    return context;
-  }
-
-  /** Whether the connection serves nothing but this answer from now on. */
-  boolean isTakenOver() {
-    return takenOver;
-  }
-
-  /** The address of the client. */
-  public SocketAddress remote() {
-    return context.channel().remoteAddress();
+  boolean isLocal() {
+    return ClientName.isLocal(context.channel());
   }
 
   private FullHttpResponse response(Reply reply) {

@@ -5,6 +5,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
+import dev.balsa.etcd.admin.EventsResponse;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
@@ -18,7 +19,7 @@ import dev.balsa.server.rpc.WorkerPool;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,9 @@ public final class JsonCall extends Call {
     }
     if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       methods.start(this, method().prototype());
+    } else if (!exchange.asked().method().equals("POST")) {
+      run(() ->
+          methods.start(this, AdminJson.request(method().prototype(), exchange.asked().query())));
     } else {
       run(() -> parse(exchange.asked().body(), request -> methods.start(this, request)));
     }
@@ -117,14 +121,20 @@ public final class JsonCall extends Call {
   }
 
   @Override
-  public void httpHeaders(Supplier<Map<String, String>> more) {
-    headers = more.get();
+  public boolean isLocal() {
+    return exchange.isLocal();
+  }
+
+  @Override
+  public void responseMetadata(Map<String, String> metadata) {
+    headers = metadata;
   }
 
   @Override
   public void answer(Message response) {
-    exchange.answer(
-        new Reply(HttpResponseStatus.OK, Reply.JSON, ProtoJson.write(response), headers));
+    Bytes body =
+        method().isAdmin() ? Bytes.utf8(AdminJson.write(response)) : ProtoJson.write(response);
+    exchange.answer(new Reply(HttpResponseStatus.OK, Reply.JSON, body, headers));
   }
 
   @Override
@@ -142,11 +152,23 @@ public final class JsonCall extends Call {
     if (!isOpen()) {
       return;
     }
-    Bytes line = Bytes.utf8("{\"result\":" + ProtoJson.write(response).utf8() + "}\n");
+    if (response instanceof EventsResponse events) {
+      sendChunk(
+          "application/x-ndjson",
+          events.getLinesList().stream().map(line -> line + "\n").collect(Collectors.joining()));
+    } else {
+      sendChunk(Reply.JSON, "{\"result\":" + ProtoJson.write(response).utf8() + "}\n");
+    }
+  }
+
+  private void sendChunk(String contentType, String text) {
+    Bytes line = Bytes.utf8(text);
     int length = line.length();
     unsentBytes += length;
     // The write may end at once, and the service must not be called back within its own send.
-    exchange.sendChunk(line).addListener(done -> executor().execute(() -> sent(length)));
+    exchange
+        .sendChunk(contentType, line)
+        .addListener(done -> executor().execute(() -> sent(length)));
   }
 
   private void sent(int bytes) {

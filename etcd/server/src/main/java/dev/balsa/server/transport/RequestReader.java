@@ -265,10 +265,6 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
               ApiError.PERMISSION_DENIED, "balsa: pages of " + origin + " may not ask here"));
     } else {
       routes.route(exchange);
-      if (exchange.isTakenOver()) {
-        disarm();
-        state = State.GONE;
-      }
     }
   }
 

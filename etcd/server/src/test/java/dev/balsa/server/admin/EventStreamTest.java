@@ -110,7 +110,7 @@ class EventStreamTest {
         assertThat(lines).isNotNull();
         RawHttp.Reply refused = served.get("/events");
         assertThat(refused.status()).isEqualTo(429);
-        assertThat(refused.body()).contains("1 readers of /events are here already");
+        assertThat(refused.body()).contains("/events is at its limit of 1 readers");
       }
       served.awaitConnections(0);
       try (Lines lines = new Lines(served, "/events")) {

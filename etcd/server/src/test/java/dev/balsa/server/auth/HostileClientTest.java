@@ -54,12 +54,10 @@ final class HostileClientTest {
     assertEquals(
         KvError.TOO_LARGE.text(), send(member.anonymous, "Watch/Watch", packedFilters).error());
     String json = "{\"x\":[" + "{},".repeat(500_000) + "0]}";
-    for (String path : List.of("/v3/kv/txn", "/v3/watch")) {
+    for (String path : List.of("/v3/kv/txn", "/v3/watch", "/balsa/members/add")) {
       assertEquals(
           KvError.TOO_LARGE.text(), member.anonymous.http("POST", path, json).error(), path);
     }
-    assertThat(member.login("root").http("POST", "/balsa/members/add", json).error())
-        .contains("longer than");
   }
 
   @Test

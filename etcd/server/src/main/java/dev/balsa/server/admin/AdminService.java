@@ -1,0 +1,193 @@
+package dev.balsa.server.admin;
+
+import dev.balsa.Member;
+import dev.balsa.etcd.admin.AddMemberRequest;
+import dev.balsa.etcd.admin.EventsRequest;
+import dev.balsa.etcd.admin.ExplainRequest;
+import dev.balsa.etcd.admin.Explanation;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.admin.MembersRequest;
+import dev.balsa.etcd.admin.MoveMemberRequest;
+import dev.balsa.etcd.admin.PromoteMemberRequest;
+import dev.balsa.etcd.admin.RemoveMemberRequest;
+import dev.balsa.etcd.admin.ReplaceMemberRequest;
+import dev.balsa.etcd.admin.TakeSnapshotRequest;
+import dev.balsa.etcd.admin.TakeSnapshotResponse;
+import dev.balsa.etcd.admin.TransferLeadershipRequest;
+import dev.balsa.etcd.admin.TransferLeadershipResponse;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.server.cluster.ClusterChange;
+import dev.balsa.server.cluster.ClusterChange.Kind;
+import dev.balsa.server.cluster.ClusterService;
+import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.ServiceSettings;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.watch.WatchService;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+
+/**
+ * The service {@code balsa.Admin}. A follower rejects membership changes and transfers as not done,
+ * so clients fail over to the leader. Thread-safe.
+ */
+public final class AdminService {
+  private static final ApiError EVENTS_DISABLED =
+      ApiError.of(
+          ApiError.NOT_FOUND,
+          "balsa: /events is disabled; start 'balsa node' with --enable-events,"
+              + " or 'balsa etcd' with --balsa-enable-events");
+
+  private final ServedMember member;
+  private final ServerSettings settings;
+  private final ClusterService cluster;
+  private final WatchService watches;
+  private final Semaphore eventStreams;
+
+  public AdminService(
+      ServedMember member, ServerSettings settings, ClusterService cluster, WatchService watches) {
+    this.member = member;
+    this.settings = settings;
+    this.cluster = cluster;
+    this.watches = watches;
+    this.eventStreams = new Semaphore(settings.connections().eventStreamsMax());
+  }
+
+  public void addTo(MethodTable methods) {
+    methods.add(
+        "Admin/Status",
+        MemberStatusRequest.getDefaultInstance(),
+        (call, _) -> call.answer(StatusMessages.status(member, watches.watcherCount())));
+    methods.add("Admin/Explain", ExplainRequest.getDefaultInstance(), (call, _) -> explain(call));
+    methods.add(
+        "Admin/Members",
+        MembersRequest.getDefaultInstance(),
+        (call, _) -> call.answer(StatusMessages.membership(member.replica().status().members())));
+    methods.add("Admin/AddMember", AddMemberRequest.getDefaultInstance(), this::add);
+    methods.add("Admin/PromoteMember", PromoteMemberRequest.getDefaultInstance(), this::promote);
+    methods.add("Admin/RemoveMember", RemoveMemberRequest.getDefaultInstance(), this::remove);
+    methods.add("Admin/ReplaceMember", ReplaceMemberRequest.getDefaultInstance(), this::replace);
+    methods.add("Admin/MoveMember", MoveMemberRequest.getDefaultInstance(), this::move);
+    methods.add(
+        "Admin/TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), this::transfer);
+    methods.add(
+        "Admin/TakeSnapshot",
+        TakeSnapshotRequest.getDefaultInstance(),
+        (call, _) -> snapshot(call));
+    methods.add("Admin/Events", EventsRequest.getDefaultInstance(), this::events);
+  }
+
+  private void explain(Call call) {
+    NodeStatus status = member.replica().status();
+    call.answer(
+        Explanation.newBuilder()
+            .setMember(status.member())
+            .addAllLines(Diagnosis.lines(status, member.links().get()))
+            .build());
+  }
+
+  private void add(Call call, AddMemberRequest request) {
+    long id = requiredMember(request.getId());
+    Kind kind = request.getLearner() ? Kind.ADD_LEARNER : Kind.ADD_VOTER;
+    change(call, new ClusterChange(kind, id, urls(id, request.getAddress())));
+  }
+
+  private void promote(Call call, PromoteMemberRequest request) {
+    change(call, new ClusterChange(Kind.PROMOTE, requiredMember(request.getId()), List.of()));
+  }
+
+  private void remove(Call call, RemoveMemberRequest request) {
+    change(call, new ClusterChange(Kind.REMOVE, requiredMember(request.getId()), List.of()));
+  }
+
+  private void replace(Call call, ReplaceMemberRequest request) {
+    long replaced = requiredMember(request.getId());
+    long id = positive("by", request.getBy());
+    change(call, new ClusterChange(Kind.REPLACE, id, urls(id, request.getAddress()), replaced));
+  }
+
+  private void move(Call call, MoveMemberRequest request) {
+    long id = requiredMember(request.getId());
+    change(call, new ClusterChange(Kind.UPDATE, id, urls(id, request.getAddress())));
+  }
+
+  private void change(Call call, ClusterChange change) {
+    if (call.propose()) {
+      call.when(
+          cluster.changeAsLeader(change), done -> call.answer(StatusMessages.membership(done)));
+    }
+  }
+
+  private void transfer(Call call, TransferLeadershipRequest request) {
+    if (call.propose()) {
+      call.when(
+          member.replica().transferLeadership(resolve(request.getTo())),
+          leader -> call.answer(TransferLeadershipResponse.newBuilder().setLeader(leader).build()));
+    }
+  }
+
+  private void snapshot(Call call) {
+    if (call.propose()) {
+      call.when(
+          member.replica().takeSnapshot(),
+          index -> call.answer(TakeSnapshotResponse.newBuilder().setIndex(index).build()));
+    }
+  }
+
+  private void events(Call call, EventsRequest request) {
+    if (settings.services().events() == ServiceSettings.Events.DISABLED) {
+      call.answer(EVENTS_DISABLED);
+    } else if (request.getAfter() < 0 || request.getAfter() == Long.MAX_VALUE) {
+      throw invalid("after must be a sequence number, not " + request.getAfter());
+    } else if (!call.isLocal()) {
+      call.answer(
+          ApiError.of(ApiError.PERMISSION_DENIED, "balsa: /events is for this machine only"));
+    } else if (!eventStreams.tryAcquire()) {
+      int max = settings.connections().eventStreamsMax();
+      call.answer(
+          ApiError.of(
+              ApiError.RESOURCE_EXHAUSTED,
+              "balsa: /events is at its limit of " + max + " readers"));
+    } else {
+      call.onEnd(eventStreams::release);
+      new EventStream(call, member, request).start();
+    }
+  }
+
+  private long requiredMember(long id) {
+    return resolve(positive("id", id));
+  }
+
+  /** Operators name a member by its number, even if a new data directory has changed its ID. */
+  private long resolve(long id) {
+    return member.replica().status().members().configuration().members().stream()
+        .filter(each -> MemberId.isSameNumber(each, id))
+        .findFirst()
+        .orElse(id);
+  }
+
+  private static long positive(String field, long id) {
+    if (id < 1) {
+      throw invalid(field + " must be a member's number, starting at 1");
+    }
+    return id;
+  }
+
+  private List<MemberUrl> urls(long id, String address) {
+    try {
+      Member parsed = Member.of(id, address);
+      return List.of(new MemberUrl(cluster.peersUseTls(), parsed.host(), parsed.port()));
+    } catch (IllegalArgumentException malformed) {
+      throw invalid(String.valueOf(malformed.getMessage()));
+    }
+  }
+
+  private static ApiException invalid(String message) {
+    return new ApiException(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: " + message));
+  }
+}
