@@ -30,6 +30,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -72,6 +74,10 @@ public final class Main implements Runnable {
 
   static final String LOG_FORMAT = "%1$tF %1$tT.%1$tL %4$s %5$s%n";
 
+  /** Held in a field, because a logger loses its level when it is garbage collected. */
+  private static final Logger MAC_ADDRESS_LOG =
+      Logger.getLogger("io.netty.util.internal.MacAddressUtil");
+
   @Spec private CommandSpec spec;
 
   @Option(
@@ -93,6 +99,8 @@ public final class Main implements Runnable {
         && System.getProperty(LOG_FORMAT_PROPERTY) == null) {
       System.setProperty(LOG_FORMAT_PROPERTY, LOG_FORMAT);
     }
+    // On a host without a network, Netty warns that it has no MAC address, which is harmless.
+    MAC_ADDRESS_LOG.setLevel(Level.SEVERE);
     int code = run(args, out, err, Ansi.AUTO);
     System.out.close();
     System.err.close();
