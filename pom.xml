@@ -86,12 +86,12 @@
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.83.1</version.grpc>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
-    <version.jackson>3.2.4</version.jackson>
+    <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057. -->
+    <version.jackson>3.1.10</version.jackson>
     <version.jacoco>0.8.16</version.jacoco>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
-    <version.logback>1.6.6</version.logback>
     <version.micrometer>1.15.0</version.micrometer>
     <version.netty>4.2.18.Final</version.netty>
     <version.netty-4.1>4.1.135.Final</version.netty-4.1>
@@ -184,7 +184,7 @@
       </dependency>
       <dependency>
         <groupId>tools.jackson.core</groupId>
-        <artifactId>jackson-core</artifactId>
+        <artifactId>jackson-databind</artifactId>
         <version>${version.jackson}</version>
       </dependency>
       <dependency>
@@ -196,11 +196,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${version.picocli}</version>
-      </dependency>
-      <dependency>
-        <groupId>ch.qos.logback</groupId>
-        <artifactId>logback-classic</artifactId>
-        <version>${version.logback}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

@@ -20,6 +20,7 @@ import dev.balsa.server.transport.GrpcServer;
 import dev.balsa.server.transport.HttpPipeline;
 import dev.balsa.server.transport.HttpPort;
 import dev.balsa.server.transport.JsonLimits;
+import dev.balsa.server.transport.ProtoJson;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -78,7 +79,9 @@ public final class BalsaServer implements AutoCloseable {
     this.services = new EtcdServices(member, settings, workers, clientLimits, certificates);
     this.bodies = bodies(settings);
     RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());
-    this.json = new JsonLimits(settings.requests().jsonDepthMax(), fields, bodies, clientLimits);
+    this.json =
+        new JsonLimits(
+            new ProtoJson(settings.requests().jsonDepthMax()), fields, bodies, clientLimits);
     this.router = router(Router.Scope.ALL);
     this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
     this.port =

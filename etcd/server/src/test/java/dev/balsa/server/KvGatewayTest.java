@@ -99,7 +99,7 @@ class KvGatewayTest {
   void jsonThatIsTooDeepIsRefusedWhateverItMeans() {
     try (Served served = new Served()) {
       String deep = "{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}";
-      assertThat(served.post(RANGE, deep).body()).contains("nesting deeper than 100");
+      assertThat(served.post(RANGE, deep).body()).contains("nesting depth (101) exceeds");
       String txn = "{\"success\":[{\"request_txn\":".repeat(30) + "{}" + "}]}".repeat(30);
       assertThat(served.post("/v3/kv/txn", txn).body()).contains("too many operations");
     }

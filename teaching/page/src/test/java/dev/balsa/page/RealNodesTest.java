@@ -13,7 +13,6 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.LabNodes;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
 import dev.balsa.testing.Ports;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Performs steps 2a, 2b and 2c on real processes. After each step the page must show exactly what
@@ -245,11 +245,12 @@ final class RealNodesTest {
     text.substring(0, text.lastIndexOf('\n'))
         .lines()
         .filter(line -> line.startsWith("{\"kind\":\"file\""))
-        .map(JsonValue::parse)
+        .map(JsonMapper.shared()::readTree)
         .forEach(event -> {
-          String name = event.get("name").text();
-          String kept = files.getOrDefault(name, "").substring(0, (int) event.get("keep").number());
-          files.put(name, kept + event.get("text").text());
+          String name = event.path("name").asString();
+          String kept =
+              files.getOrDefault(name, "").substring(0, (int) event.path("keep").asLong());
+          files.put(name, kept + event.path("text").asString());
         });
     StringBuilder all = new StringBuilder();
     for (Path file : files()) {

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.net.tls.KeyFiles;
-import dev.balsa.server.json.JsonException;
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -17,6 +15,9 @@ import java.time.Instant;
 import java.util.Base64;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Signs and verifies tokens (RFC 7519) with etcd's claims: username, revision and exp. The settings
@@ -111,26 +112,28 @@ public final class JsonWebTokens {
               verifyingKey,
               (parts[0] + "." + parts[1]).getBytes(UTF_8),
               Base64.getUrlDecoder().decode(parts[2]))
-          || !parse(parts[0]).get("alg").text().equals(method.name())) {
+          || !parse(parts[0]).path("alg").asString("").equals(method.name())) {
         return null;
       }
-      JsonValue claims = parse(parts[1]);
-      long expiry =
-          claims.get("exp") instanceof JsonValue.Null ? Long.MAX_VALUE : claims.get("exp").number();
-      boolean inTime =
-          claims.get("nbf").number() <= now.getEpochSecond() && now.getEpochSecond() < expiry;
-      return inTime
-              && claims.get("username") instanceof JsonValue.Text user
-              && claims.get("revision") instanceof JsonValue.Num revision
-          ? new Claims(new Caller.Signed(user.value(), revision.number()), expiry)
+      JsonNode claims = parse(parts[1]);
+      if (!claims.path("username").isString() || !claims.path("revision").isIntegralNumber()) {
+        return null;
+      }
+      long notBefore = claims.hasNonNull("nbf") ? claims.get("nbf").asLong() : 0;
+      long expiry = claims.hasNonNull("exp") ? claims.get("exp").asLong() : Long.MAX_VALUE;
+      Caller.Signed caller =
+          new Caller.Signed(
+              claims.get("username").stringValue(), claims.get("revision").longValue());
+      return notBefore <= now.getEpochSecond() && now.getEpochSecond() < expiry
+          ? new Claims(caller, expiry)
           : null;
-    } catch (GeneralSecurityException | IllegalArgumentException | JsonException malformed) {
+    } catch (GeneralSecurityException | IllegalArgumentException | JacksonException malformed) {
       return null;
     }
   }
 
-  private static JsonValue parse(String part) {
-    return JsonValue.parse(new String(Base64.getUrlDecoder().decode(part), UTF_8));
+  private static JsonNode parse(String part) {
+    return JsonMapper.shared().readTree(new String(Base64.getUrlDecoder().decode(part), UTF_8));
   }
 
   private static String encode(byte[] bytes) {

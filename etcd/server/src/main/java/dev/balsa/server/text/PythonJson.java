@@ -1,10 +1,6 @@
 package dev.balsa.server.text;
 
 import java.io.StringWriter;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -52,38 +48,6 @@ public final class PythonJson {
     }
   }
 
-  /**
-   * Reads one JSON value into maps, lists, strings, numbers as their text in a {@link
-   * java.math.BigDecimal}, booleans and null.
-   *
-   * @throws IllegalArgumentException if the text is not exactly one JSON value; the message has the
-   *     place
-   */
-  public static @Nullable Object parse(String text) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
-      if (parser.nextToken() == null) {
-        throw new IllegalArgumentException("nothing there");
-      }
-      Object value = value(parser);
-      if (parser.nextToken() != null) {
-        throw new IllegalArgumentException("more than one value");
-      }
-      return value;
-    } catch (JacksonException notJson) {
-      throw new IllegalArgumentException(notJson.getOriginalMessage(), notJson);
-    }
-  }
-
-  /** As {@link #parse}, for a text that must hold an object. */
-  public static Map<String, @Nullable Object> parseObject(String text) {
-    if (parse(text) instanceof Map<?, ?> map) {
-      Map<String, @Nullable Object> object = new LinkedHashMap<>();
-      map.forEach((key, value) -> object.put(String.valueOf(key), value));
-      return object;
-    }
-    throw new IllegalArgumentException("not an object");
-  }
-
   /** Recognises most plain words without the cost of an exception. */
   private static boolean mayBeJson(String text) {
     if (text.isEmpty()) {
@@ -127,31 +91,5 @@ public final class PythonJson {
       case VALUE_STRING -> out.append(quote(parser.getString()));
       default -> out.append(parser.getString());
     }
-  }
-
-  private static @Nullable Object value(JsonParser parser) {
-    return switch (parser.currentToken()) {
-      case START_OBJECT -> {
-        Map<String, @Nullable Object> map = new LinkedHashMap<>();
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-          String name = parser.currentName();
-          parser.nextToken();
-          map.put(name, value(parser));
-        }
-        yield map;
-      }
-      case START_ARRAY -> {
-        List<@Nullable Object> list = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          list.add(value(parser));
-        }
-        yield list;
-      }
-      case VALUE_STRING -> parser.getString();
-      case VALUE_TRUE -> true;
-      case VALUE_FALSE -> false;
-      case VALUE_NULL -> null;
-      default -> parser.getDecimalValue();
-    };
   }
 }

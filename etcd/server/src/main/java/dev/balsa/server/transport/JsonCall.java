@@ -10,7 +10,6 @@ import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.error.Reply;
-import dev.balsa.server.json.JsonException;
 import dev.balsa.server.limits.Reservation;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
@@ -74,9 +73,9 @@ public final class JsonCall extends Call {
         () -> {
           try {
             Message.Builder request = method().prototype().newBuilderForType();
-            ProtoJson.read(json, limits.depthMax(), request);
+            limits.reader().read(json, request);
             onLoop(() -> then.accept(request.build()));
-          } catch (JsonException e) {
+          } catch (InvalidProtocolBufferException e) {
             answer(ApiError.of(ApiError.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
           }
         };
@@ -94,7 +93,7 @@ public final class JsonCall extends Call {
 
   private void readNext() {
     Bytes body = exchange.asked().body();
-    int end = ProtoJson.objectEnd(body, bodyOffset);
+    int end = limits.reader().objectEnd(body, bodyOffset);
     Bytes next = Bytes.wrap(body.sharedArray(), body.sharedOffset() + bodyOffset, end - bodyOffset);
     bodyOffset = end;
     if (next.utf8().isBlank()) {

@@ -7,8 +7,8 @@ import dev.balsa.server.rpc.RequestFields;
 /**
  * The limits that all calls of the gateway share.
  *
- * @param depthMax the deepest nesting of JSON
+ * @param reader parses requests, and limits their nesting
  * @param bodies the quota against which parsed requests count
  */
 public record JsonLimits(
-    int depthMax, RequestFields fields, FairQuota bodies, ClientLimits clients) {}
+    ProtoJson reader, RequestFields fields, FairQuota bodies, ClientLimits clients) {}

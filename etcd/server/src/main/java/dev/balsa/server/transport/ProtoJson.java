@@ -7,12 +7,17 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import dev.balsa.core.Bytes;
-import dev.balsa.server.json.JsonException;
-import dev.balsa.server.json.JsonValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Messages of etcd's API as the JSON of its gateway: names as in the protobuf files, 64-bit numbers
@@ -20,86 +25,116 @@ import java.util.List;
  * understood too, and names unknown to this version are passed over, as etcd does both. Safe for
  * use by many threads.
  */
-final class ProtoJson {
+public final class ProtoJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-  private ProtoJson() {}
+  private final JsonFactory factory;
+
+  /** Creates a reader that rejects JSON nested deeper than {@code depthMax}. */
+  public ProtoJson(int depthMax) {
+    this.factory =
+        JsonFactory.builder()
+            .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
+            .streamReadConstraints(
+                StreamReadConstraints.builder().maxNestingDepth(depthMax).build())
+            .build();
+  }
 
   /**
-   * Reads a message; no text at all is the empty message.
+   * Merges a JSON object into a message. Blank input and {@code null} are the empty message.
    *
-   * @throws JsonException naming the fault
+   * @throws InvalidProtocolBufferException if the input is not valid JSON for the message's type
    */
-  static void read(Bytes json, int depthMax, Message.Builder into) {
+  void read(Bytes json, Message.Builder into) throws InvalidProtocolBufferException {
     String text = utf8(json);
-    if (text.isBlank()) {
-      return;
+    boolean isEmpty;
+    // JsonFormat accepts malformed JSON and has no configurable depth limit, so Jackson goes first.
+    try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
+      isEmpty = parser.nextToken() == null || parser.hasToken(JsonToken.VALUE_NULL);
+      if (!isEmpty) {
+        checkMessage(parser, into.getDescriptorForType());
+      }
+      if (parser.nextToken() != null) {
+        throw new InvalidProtocolBufferException("invalid JSON: more than one value");
+      }
+    } catch (JacksonException e) {
+      String where =
+          e.getLocation() == null ? "" : " at character " + e.getLocation().getCharOffset();
+      throw new InvalidProtocolBufferException(
+          "invalid JSON" + where + ": " + e.getOriginalMessage());
     }
-    JsonValue value = JsonValue.parse(text, depthMax);
-    if (value instanceof JsonValue.Null) {
-      return;
-    }
-    check(value, into.getDescriptorForType());
-    try {
+    if (!isEmpty) {
       PARSER.merge(text, into);
-    } catch (InvalidProtocolBufferException e) {
-      throw new JsonException(String.valueOf(e.getMessage()));
     }
   }
 
   /**
-   * Refuses input that the parser accepts and etcd does not: unknown names of enum values, and
-   * lists where one value should be.
+   * Rejects input that {@link JsonFormat} accepts and etcd does not: unknown enum names, and arrays
+   * in the place of single values.
    */
-  private static void check(JsonValue json, Descriptor type) {
-    if (!(json instanceof JsonValue.Obj object)) {
-      throw new JsonException("an object is needed for " + type.getName());
+  private static void checkMessage(JsonParser parser, Descriptor type)
+      throws InvalidProtocolBufferException {
+    if (!parser.isExpectedStartObjectToken()) {
+      throw new InvalidProtocolBufferException("an object is needed for " + type.getName());
     }
-    for (FieldDescriptor field : type.getFields()) {
-      JsonValue value =
-          object.members().getOrDefault(field.getName(), object.get(field.getJsonName()));
-      if (value instanceof JsonValue.Null) {
-        continue;
-      }
-      for (JsonValue each : field.isRepeated() ? value.elements() : List.of(value)) {
-        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-          check(each, field.getMessageType());
-        } else if (each instanceof JsonValue.Array || each instanceof JsonValue.Obj) {
-          throw new JsonException("a single value is needed for " + field.getName());
-        } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM
-            && each instanceof JsonValue.Text name
-            && field.getEnumType().findValueByName(name.value()) == null) {
-          throw new JsonException("unknown value \"" + name.value() + "\" for " + field.getName());
+    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+      FieldDescriptor field = field(type, name);
+      if (parser.nextToken() == JsonToken.VALUE_NULL || field == null) {
+        parser.skipChildren();
+      } else if (!field.isRepeated()) {
+        checkValue(parser, field);
+      } else if (parser.isExpectedStartArrayToken()) {
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          checkValue(parser, field);
         }
+      } else {
+        throw new InvalidProtocolBufferException("an array is needed for " + field.getName());
       }
     }
   }
 
-  /**
-   * The end of the first object at or after an offset, or the length if no object ends. {@link
-   * #read} finds all faults.
-   */
-  static int objectEnd(Bytes json, int offset) {
-    int depth = 0;
-    boolean quoted = false;
-    boolean escaped = false;
-    for (int i = offset; i < json.length(); i++) {
-      int next = json.at(i);
-      if (escaped) {
-        escaped = false;
-      } else if (next == '"') {
-        quoted = !quoted;
-      } else if (quoted) {
-        escaped = next == '\\';
-      } else if (next == '{') {
-        depth++;
-      } else if (next == '}' && --depth == 0) {
-        return i + 1;
+  private static void checkValue(JsonParser parser, FieldDescriptor field)
+      throws InvalidProtocolBufferException {
+    if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+      checkMessage(parser, field.getMessageType());
+    } else if (parser.currentToken().isStructStart()) {
+      throw new InvalidProtocolBufferException("a single value is needed for " + field.getName());
+    } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM
+        && parser.hasToken(JsonToken.VALUE_STRING)
+        && field.getEnumType().findValueByName(parser.getString()) == null) {
+      throw new InvalidProtocolBufferException(
+          "unknown value \"" + parser.getString() + "\" for " + field.getName());
+    }
+  }
+
+  private static @Nullable FieldDescriptor field(Descriptor type, String name) {
+    for (FieldDescriptor field : type.getFields()) {
+      if (name.equals(field.getName()) || name.equals(field.getJsonName())) {
+        return field;
       }
     }
-    return json.length();
+    return null;
+  }
+
+  /**
+   * Returns the end of the object that starts at an offset, or the length of the input if there is
+   * no valid object, so that {@link #read} reports the error.
+   */
+  int objectEnd(Bytes json, int offset) {
+    try (JsonParser parser =
+        factory.createParser(
+            ObjectReadContext.empty(),
+            json.sharedArray(),
+            json.sharedOffset() + offset,
+            json.length() - offset)) {
+      return parser.nextToken() == JsonToken.START_OBJECT
+          ? offset + (int) parser.skipChildren().currentLocation().getByteOffset()
+          : json.length();
+    } catch (JacksonException invalid) {
+      return json.length();
+    }
   }
 
   static Bytes write(MessageOrBuilder message) {
@@ -110,12 +145,12 @@ final class ProtoJson {
     }
   }
 
-  private static String utf8(Bytes bytes) {
+  private static String utf8(Bytes bytes) throws InvalidProtocolBufferException {
     ByteBuffer buffer = ByteBuffer.wrap(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(buffer).toString();
     } catch (CharacterCodingException e) {
-      throw new JsonException("the JSON text is not UTF-8: " + e.getMessage());
+      throw new InvalidProtocolBufferException("invalid JSON: not UTF-8: " + e.getMessage());
     }
   }
 }

@@ -13,6 +13,7 @@ import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.transport.HttpExchange;
 import dev.balsa.server.transport.JsonCall;
 import dev.balsa.server.transport.JsonLimits;
+import dev.balsa.server.transport.ProtoJson;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -103,7 +104,8 @@ class WorkerPoolTest {
               range,
               exchange(client, "{\"key\":\"YQ==\"}"),
               workers,
-              new JsonLimits(10, new RequestFields(10), new FairQuota(1, 1), clientLimits))
+              new JsonLimits(
+                  new ProtoJson(10), new RequestFields(10), new FairQuota(1, 1), clientLimits))
           .start(methods);
       assertThat(answeredStatus()).isEqualTo(429);
       assertThat(client.replies.held()).isZero();

@@ -1,11 +1,8 @@
 package dev.balsa.server.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.math.BigDecimal;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PythonJsonTest {
@@ -24,16 +21,6 @@ class PythonJsonTest {
         List.of("", "HashCode", "{", "1 2", "{\"a\":1}x", "tru", "nullable", "[1,]", "01")) {
       assertThat(PythonJson.restyled(text)).as(text).isNull();
     }
-  }
-
-  @Test
-  void aValueIsReadIntoMapsAndLists() {
-    assertThat(PythonJson.parseObject("{\"term\": 2, \"x\": [\"y\", false]}"))
-        .isEqualTo(Map.of("term", new BigDecimal(2), "x", List.of("y", false)));
-    assertThatThrownBy(() -> PythonJson.parseObject("{\"term\": 2"))
-        .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> PythonJson.parseObject("[]")).hasMessageContaining("not an object");
-    assertThatThrownBy(() -> PythonJson.parse("")).hasMessageContaining("nothing there");
   }
 
   @Test

@@ -1,17 +1,19 @@
 package dev.balsa.lab.check;
 
+import dev.balsa.lab.mirror.JsonObjects;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.server.text.PythonJson;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The readable files of one node as they were at one moment.
@@ -64,32 +66,25 @@ public record NodeFiles(long node, String log, String storage, String state, Str
   public List<LogLine> logLines() {
     List<LogLine> lines = new ArrayList<>();
     for (String line : log.lines().toList()) {
-      Map<String, @Nullable Object> fields = PythonJson.parseObject(line);
-      Map<String, @Nullable Object> command = new LinkedHashMap<>();
-      if (fields.get("command") instanceof Map<?, ?> map) {
-        map.forEach((key, value) -> command.put(String.valueOf(key), value));
-      }
-      lines.add(new LogLine(number(fields, "term"), command));
+      ObjectNode fields = JsonObjects.parse(line);
+      lines.add(new LogLine(term(fields), toMap(fields.path("command"))));
     }
     return lines;
   }
 
   /** The term in the {@code .storage}, 0 if there is none yet. */
   public long term() {
-    return storage.isEmpty() ? 0 : number(PythonJson.parseObject(storage), "term");
+    return storage.isEmpty() ? 0 : term(JsonObjects.parse(storage));
   }
 
   /** The address in the {@code .storage} that was voted for, "" if there is none. */
   public String votedFor() {
-    return !storage.isEmpty()
-            && PythonJson.parseObject(storage).get("voted_for") instanceof String vote
-        ? vote
-        : "";
+    return storage.isEmpty() ? "" : JsonObjects.parse(storage).path("voted_for").stringValue("");
   }
 
   /** The fields of the {@code .state_machine}. */
   public Map<String, @Nullable Object> stateFields() {
-    return state.isEmpty() ? Map.of() : PythonJson.parseObject(state);
+    return state.isEmpty() ? Map.of() : toMap(JsonObjects.parse(state));
   }
 
   /** The lines of the console log. */
@@ -116,10 +111,17 @@ public record NodeFiles(long node, String log, String storage, String state, Str
         .toList();
   }
 
-  private static long number(Map<String, @Nullable Object> fields, String name) {
-    if (fields.get(name) instanceof BigDecimal number) {
-      return number.longValueExact();
-    }
-    throw new IllegalArgumentException("no number \"" + name + "\" in " + fields);
+  private static long term(ObjectNode fields) {
+    return fields
+        .path("term")
+        .longValueOpt()
+        .orElseThrow(() -> new IllegalArgumentException("no number \"term\" in " + fields));
+  }
+
+  private static Map<String, @Nullable Object> toMap(JsonNode json) {
+    return json.isObject()
+        ? JsonMapper.shared()
+            .convertValue(json, new TypeReference<Map<String, @Nullable Object>>() {})
+        : Map.of();
   }
 }

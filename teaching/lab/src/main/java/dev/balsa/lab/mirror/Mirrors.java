@@ -7,7 +7,6 @@ import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
-import dev.balsa.server.text.PythonJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -363,7 +362,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
   private static boolean holdsObject(Path path) throws IOException {
     try {
       if (Files.exists(path)) {
-        PythonJson.parseObject(Files.readString(path));
+        JsonObjects.parse(Files.readString(path));
         return true;
       }
       return false;

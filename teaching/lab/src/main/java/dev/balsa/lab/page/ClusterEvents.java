@@ -4,8 +4,6 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.client.MemberStatus;
-import dev.balsa.server.json.JsonException;
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Follows the members of a cluster: streams their events, and polls their status and the membership
@@ -190,7 +190,7 @@ public final class ClusterEvents implements AutoCloseable {
             merger.take(member, line, System.nanoTime(), System.currentTimeMillis());
             return !closing.get();
           });
-    } catch (GatewayException | JsonException unreachable) {
+    } catch (GatewayException | JacksonException unreachable) {
       // The status poll reports the failure.
       return;
     }
@@ -243,7 +243,8 @@ public final class ClusterEvents implements AutoCloseable {
       if (!polled.containsKey(member)) {
         best.flatMap(status -> StatusLines.inferred(status, member))
             .ifPresentOrElse(
-                state -> add("state", member, state), () -> add("unobserved", member, Map.of()));
+                state -> add("state", member, state),
+                () -> add("unobserved", member, Recording.JSON.createObjectNode()));
       }
     }
   }
@@ -255,16 +256,16 @@ public final class ClusterEvents implements AutoCloseable {
    */
   void stopped(long member, String why) {
     stopped.add(member);
-    add("stopped", member, Map.of("why", new JsonValue.Text(why)));
+    add("stopped", member, Recording.JSON.createObjectNode().put("why", why));
   }
 
   /** Adds an event that no member can report. */
-  void add(String kind, long member, Map<String, JsonValue> fields) {
+  void add(String kind, long member, ObjectNode fields) {
     add(kind, member, List.of(fields));
   }
 
   /** Adds several events with the same time, so that the page never shows only some of them. */
-  void add(String kind, long member, List<Map<String, JsonValue>> events) {
+  void add(String kind, long member, List<ObjectNode> events) {
     long nanos = System.nanoTime();
     events.forEach(fields -> merger.tell(kind, member, fields, nanos));
   }

@@ -1,13 +1,12 @@
 package dev.balsa.lab.page;
 
-import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.json.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One event, in the form for the page.
@@ -19,8 +18,7 @@ import java.util.Set;
  * @param pair the same for a message that was sent and its arrival; empty for all else
  * @param fields the other fields of the line
  */
-record EventLine(
-    long nanos, long order, String kind, long node, String pair, Map<String, JsonValue> fields)
+record EventLine(long nanos, long order, String kind, long node, String pair, ObjectNode fields)
     implements Comparable<EventLine> {
   /** The fields that contain member IDs. */
   static final Set<String> IDS = Set.of("from", "to", "leader", "vote");
@@ -49,13 +47,11 @@ record EventLine(
    * @param numbers replaces the member IDs
    */
   List<String> json(Map<String, Long> more, NodeNumbers numbers) {
-    List<JsonValue> entries = fields.getOrDefault(ENTRIES, new JsonValue.Null()).elements();
+    List<JsonNode> entries = fields.path(ENTRIES).valueStream().toList();
     if (kind.equals("send") && entries.size() > ENTRIES_SENT_MAX) {
-      Map<String, JsonValue> shortened = new LinkedHashMap<>(fields);
-      long omitted = fields.getOrDefault("omitted", new JsonValue.Null()).number();
-      shortened.put(
-          "omitted", new JsonValue.Num(Long.toString(omitted + entries.size() - ENTRIES_SENT_MAX)));
-      shortened.put(ENTRIES, new JsonValue.Array(entries.subList(0, ENTRIES_SENT_MAX)));
+      ObjectNode shortened = fields.deepCopy();
+      shortened.put("omitted", fields.path("omitted").asLong() + entries.size() - ENTRIES_SENT_MAX);
+      shortened.putArray(ENTRIES).addAll(entries.subList(0, ENTRIES_SENT_MAX));
       return new EventLine(nanos, order, kind, node, pair, shortened).json(more, numbers);
     }
     List<String> lines = new ArrayList<>();
@@ -76,38 +72,21 @@ record EventLine(
     return lines;
   }
 
-  private String json(Map<String, Long> more, NodeNumbers numbers, List<JsonValue> entries) {
-    JsonWriter json = new JsonWriter().text("kind", kind).number("nanos", nanos);
+  private String json(Map<String, Long> more, NodeNumbers numbers, List<JsonNode> entries) {
+    ObjectNode json = Recording.JSON.createObjectNode().put("kind", kind).put("nanos", nanos);
     if (node != 0) {
-      json.number("node", numbers.of(node));
+      json.put("node", numbers.of(node));
     }
-    fields.forEach((name, value) -> {
+    fields.forEachEntry((name, value) -> {
       if (IDS.contains(name)) {
-        json.number(name, numbers.of(value.number()));
+        json.put(name, numbers.of(value.asLong()));
+      } else if (name.equals(ENTRIES)) {
+        json.putArray(name).addAll(entries);
       } else {
-        json.json(name, text(name.equals(ENTRIES) ? new JsonValue.Array(entries) : value));
+        json.set(name, value);
       }
     });
-    more.forEach(json::number);
-    return json.end();
-  }
-
-  private static String text(JsonValue value) {
-    return switch (value) {
-      case JsonValue.Null none -> "null";
-      case JsonValue.Bool bool -> Boolean.toString(bool.value());
-      case JsonValue.Num number -> number.literal();
-      case JsonValue.Text text -> JsonWriter.quoted(text.value());
-      case JsonValue.Array array ->
-          "[" + String.join(",", array.elements().stream().map(EventLine::text).toList()) + "]";
-      case JsonValue.Obj object ->
-          "{"
-              + String.join(
-                  ",",
-                  object.members().entrySet().stream()
-                      .map(each -> JsonWriter.quoted(each.getKey()) + ":" + text(each.getValue()))
-                      .toList())
-              + "}";
-    };
+    more.forEach(json::put);
+    return Recording.JSON.writeValueAsString(json);
   }
 }

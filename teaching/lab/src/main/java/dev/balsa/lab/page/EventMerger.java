@@ -1,17 +1,18 @@
 package dev.balsa.lab.page;
 
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.json.JsonValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Brings the event streams of several members into one order of time, and finds out when each
@@ -88,7 +89,7 @@ public final class EventMerger {
     private int inSecond;
     private boolean tellsState;
     private boolean begun;
-    private Map<String, JsonValue> state = Map.of();
+    private ObjectNode state = Recording.JSON.createObjectNode();
     private long stateNanos;
   }
 
@@ -120,7 +121,7 @@ public final class EventMerger {
   synchronized void begins(long member) {
     Stream stream = stream(member);
     stream.begun = true;
-    stream.state = Map.of();
+    stream.state = Recording.JSON.createObjectNode();
     stream.toldUntilNanos = stream.latestNanos;
   }
 
@@ -133,24 +134,24 @@ public final class EventMerger {
    *
    * @param nowNanos this machine's {@link System#nanoTime}
    * @param nowMillis its wall clock
-   * @throws dev.balsa.server.json.JsonException if it is none
+   * @throws JacksonException if the line is not valid JSON
    */
   synchronized void take(long member, String line, long nowNanos, long nowMillis) {
-    JsonValue json = JsonValue.parse(line);
+    JsonNode json = Recording.JSON.readTree(line);
     Stream stream = stream(member);
-    String kind = json.get("kind").text();
+    String kind = json.path("kind").asString();
     if (kind.equals("dropped")) {
-      stream.dropped += json.get("count").number();
+      stream.dropped += json.path("count").asLong();
       return;
     }
-    long own = json.get("nanos").number();
+    long own = json.path("nanos").asLong();
     List<String> names = KINDS.get(kind);
     if (names == null || own <= stream.toldUntilNanos) {
       return;
     }
     if (stream.latestNanos == Long.MIN_VALUE) {
       long difference =
-          (json.get("millis").number() - nowMillis) * NANOS_PER_MILLI - (own - nowNanos);
+          (json.path("millis").asLong() - nowMillis) * NANOS_PER_MILLI - (own - nowNanos);
       stream.shiftNanos = Math.abs(difference) < SAME_MACHINE_NANOS ? 0 : difference;
       // Lines that were lost before there was a reader are no gap.
       stream.dropped = 0;
@@ -169,15 +170,18 @@ public final class EventMerger {
       tell(
           "dropped",
           member,
-          Map.of("count", number(stream.dropped), "since", number(before + stream.shiftNanos)),
+          Recording.JSON
+              .createObjectNode()
+              .put("count", stream.dropped)
+              .put("since", before + stream.shiftNanos),
           nanos);
       stream.dropped = 0;
     }
-    Map<String, JsonValue> fields = fields(json, names);
+    ObjectNode fields = fields(json, names);
     if (kind.equals("state")) {
       stream.tellsState = true;
       // A reader that connects after a restart has missed the writes that produced these entries.
-      if (!json.get("entries").elements().isEmpty()) {
+      if (!json.path("entries").isEmpty()) {
         tell("log", member, fields(json, List.of("entries")), nanos);
       }
       // This line comes with each heartbeat because of a deadline that is not shown here.
@@ -190,7 +194,12 @@ public final class EventMerger {
     boolean isMessage = kind.equals("send") || kind.equals("received");
     EventLine happened =
         new EventLine(
-            nanos, order++, kind, member, isMessage ? pair(json.get("text").text()) : "", fields);
+            nanos,
+            order++,
+            kind,
+            member,
+            isMessage ? pair(json.path("text").asString()) : "",
+            fields);
     held.add(happened);
     if (kind.equals("received")) {
       arrivals.computeIfAbsent(happened.pair(), _ -> new ArrayDeque<>()).add(happened);
@@ -213,28 +222,24 @@ public final class EventMerger {
     return message.substring(0, Math.min(message.length(), PAIR_LENGTH_MAX));
   }
 
-  private static Map<String, JsonValue> fields(JsonValue json, List<String> names) {
-    Map<String, JsonValue> fields = new LinkedHashMap<>();
+  private static ObjectNode fields(JsonNode json, List<String> names) {
+    ObjectNode fields = Recording.JSON.createObjectNode();
     for (String name : names) {
-      JsonValue value = json.get(name);
-      if (name.equals("entries") && !(value instanceof JsonValue.Array)) {
-        value = new JsonValue.Array(List.of());
-      } else if (value instanceof JsonValue.Null) {
-        continue;
+      JsonNode value = json.path(name);
+      if (name.equals("entries") && !value.isArray()) {
+        fields.putArray(name);
+      } else if (json.hasNonNull(name) && EventLine.IDS.contains(name)) {
+        fields.put(name, MemberId.number(value.asLong()));
+      } else if (json.hasNonNull(name)) {
+        fields.set(name, value);
       }
-      fields.put(
-          name, EventLine.IDS.contains(name) ? number(MemberId.number(value.number())) : value);
     }
     return fields;
   }
 
-  static JsonValue number(long value) {
-    return new JsonValue.Num(Long.toString(value));
-  }
-
   /** Adds an event that no member can report, such as that its process was killed. */
-  synchronized void tell(String kind, long member, Map<String, JsonValue> fields, long nanos) {
-    held.add(new EventLine(nanos, order++, kind, member, "", new LinkedHashMap<>(fields)));
+  synchronized void tell(String kind, long member, ObjectNode fields, long nanos) {
+    held.add(new EventLine(nanos, order++, kind, member, "", fields));
   }
 
   /** The events until {@link #HOLD_NANOS} ago that were not released yet, in order, as JSON. */
@@ -260,7 +265,7 @@ public final class EventMerger {
       case "received" -> {
         early.add(line);
         // An arrival is shown with its message; of the others only votes are counted.
-        yield line.fields().getOrDefault("granted", new JsonValue.Null()).isTrue()
+        yield line.fields().path("granted").asBoolean(false)
             ? line.json(Map.of(), numbers)
             : List.of();
       }
@@ -286,12 +291,11 @@ public final class EventMerger {
       }
       return line.json(Map.of("arrives", Math.max(line.nanos(), arrival.nanos())), numbers);
     }
-    long to = line.fields().getOrDefault("to", number(0)).number();
+    long to = line.fields().path("to").asLong();
     if (!stream(to).begun) {
       return line.json(Map.of(), numbers);
     }
-    Map<String, JsonValue> fields = new LinkedHashMap<>(line.fields());
-    fields.put("why", new JsonValue.Text("unseen"));
+    ObjectNode fields = line.fields().deepCopy().put("why", "unseen");
     return new EventLine(line.nanos(), line.order(), "lost", line.node(), "", fields)
         .json(Map.of(), numbers);
   }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.balsa.lab.mirror.ConsoleWording;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.mirror.MirrorFiles;
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -14,12 +13,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads the files that students inspect with {@code cat} and reports their content as {@code file}
@@ -64,14 +62,14 @@ final class FileEvents {
   }
 
   private final List<WatchedFile> files = new ArrayList<>();
-  private final BiConsumer<Long, List<Map<String, JsonValue>>> events;
+  private final BiConsumer<Long, List<ObjectNode>> events;
 
   /**
    * Watches the files of all nodes of a lab.
    *
    * @param events receives a node and the fields of the events that make up one change
    */
-  FileEvents(Layout layout, BiConsumer<Long, List<Map<String, JsonValue>>> events) {
+  FileEvents(Layout layout, BiConsumer<Long, List<ObjectNode>> events) {
     this.events = events;
     for (long node : layout.nodes()) {
       MirrorFiles mirrors = layout.mirrors(node);
@@ -115,10 +113,8 @@ final class FileEvents {
       }
     } catch (IOException e) {
       if (file.text != null || (isRepeated && (file.isExpected || file.isReported))) {
-        Map<String, JsonValue> fields = named(file);
-        fields.put(
-            "error",
-            new JsonValue.Text(e instanceof NoSuchFileException ? "missing" : "unreadable"));
+        ObjectNode fields = named(file);
+        fields.put("error", e instanceof NoSuchFileException ? "missing" : "unreadable");
         events.accept(file.node, List.of(fields));
         file.stamp = null;
         file.text = null;
@@ -149,20 +145,19 @@ final class FileEvents {
     file.notBeforeNanos = nowNanos + (text.length() - keep) * NANOS_PER_CHAR;
   }
 
-  private static List<Map<String, JsonValue>> chunks(
-      WatchedFile file, String text, int keep, boolean isTail) {
-    List<Map<String, JsonValue>> chunks = new ArrayList<>();
+  private static List<ObjectNode> chunks(WatchedFile file, String text, int keep, boolean isTail) {
+    List<ObjectNode> chunks = new ArrayList<>();
     int from = keep;
     do {
       int to = Math.min(text.length(), from + CHUNK_CHARS);
       if (to < text.length() && Character.isLowSurrogate(text.charAt(to))) {
         to--;
       }
-      Map<String, JsonValue> fields = named(file);
-      fields.put("keep", EventMerger.number(from));
-      fields.put("text", new JsonValue.Text(text.substring(from, to)));
+      ObjectNode fields = named(file);
+      fields.put("keep", from);
+      fields.put("text", text.substring(from, to));
       if (isTail) {
-        fields.put("tailBytes", EventMerger.number(TAIL_BYTES));
+        fields.put("tailBytes", TAIL_BYTES);
       }
       chunks.add(fields);
       from = to;
@@ -170,9 +165,7 @@ final class FileEvents {
     return chunks;
   }
 
-  private static Map<String, JsonValue> named(WatchedFile file) {
-    Map<String, JsonValue> fields = new LinkedHashMap<>();
-    fields.put("name", new JsonValue.Text(file.path.getFileName().toString()));
-    return fields;
+  private static ObjectNode named(WatchedFile file) {
+    return Recording.JSON.createObjectNode().put("name", file.path.getFileName().toString());
   }
 }

@@ -3,12 +3,12 @@ package dev.balsa.lab.page;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.load.Reply;
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Carries out the page's actions on the nodes of a lab, with the same names as for simulated ones.
@@ -41,36 +41,39 @@ public final class LabActions {
    * @throws IOException naming the action that failed, and the reason
    * @throws IllegalArgumentException if there is no such action or node
    */
-  void act(JsonValue actions) throws IOException {
-    if (actions.elements().size() > ACTIONS_MAX) {
+  void act(JsonNode actions) throws IOException {
+    if (!actions.isArray()) {
+      throw new IllegalArgumentException("expected an array of actions");
+    }
+    if (actions.size() > ACTIONS_MAX) {
       throw new IllegalArgumentException("more than " + ACTIONS_MAX + " actions at once");
     }
-    for (JsonValue action : actions.elements()) {
-      act(action.get("what").text(), action);
+    for (JsonNode action : actions) {
+      act(action.path("what").asString(), action);
     }
   }
 
-  private void act(String what, JsonValue action) throws IOException {
+  private void act(String what, JsonNode action) throws IOException {
     if (what.equals("heal")) {
       cluster.healPartitions();
       return;
     }
-    long one = node(action.get("one"));
+    long one = node(action.path("one"));
     switch (what) {
       case "start" -> cluster.start(one);
       case "kill" -> cluster.process(one).kill();
       case "interrupt" -> cluster.process(one).interrupt();
       case "pause" -> cluster.process(one).pause();
       case "resume" -> cluster.process(one).resume();
-      case "cut" -> link(one, node(action.get("two")), true);
-      case "mend" -> link(one, node(action.get("two")), false);
-      case "propose" -> write(one, JsonValue.parse(action.get("text").text()));
+      case "cut" -> link(one, node(action.path("two")), true);
+      case "mend" -> link(one, node(action.path("two")), false);
+      case "propose" -> write(one, Recording.JSON.readTree(action.path("text").asString()));
       default -> throw new IllegalArgumentException("there is no action '" + what + "'");
     }
   }
 
-  private long node(JsonValue number) {
-    long node = number.number();
+  private long node(JsonNode number) {
+    long node = number.asLong();
     if (!cluster.ids().contains(node)) {
       throw new IllegalArgumentException("there is no node " + node);
     }
@@ -88,12 +91,13 @@ public final class LabActions {
     }
   }
 
-  private void write(long node, JsonValue command) throws IOException {
-    if (!(command instanceof JsonValue.Obj pairs)) {
+  private void write(long node, JsonNode command) throws IOException {
+    if (!command.isObject()) {
       throw new IllegalArgumentException("a write is an object with a key and its value");
     }
-    for (Map.Entry<String, JsonValue> pair : pairs.members().entrySet()) {
-      Reply reply = clients.apply(node).put(pair.getKey(), pair.getValue().text(), WRITE_MILLIS);
+    for (Map.Entry<String, JsonNode> pair : command.properties()) {
+      Reply reply =
+          clients.apply(node).put(pair.getKey(), pair.getValue().asString(), WRITE_MILLIS);
       switch (reply) {
         case Reply.Done done -> {}
         case Reply.Refused refused ->

@@ -1,6 +1,5 @@
 package dev.balsa.lab.page;
 
-import dev.balsa.server.json.JsonValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tracks the members of an observed cluster and turns changes into events. Thread-safe. */
 final class MembershipEvents {
@@ -40,7 +40,7 @@ final class MembershipEvents {
    *
    * @param polled the current members; empty if the polled member is still joining
    */
-  synchronized Optional<Map<String, JsonValue>> update(List<ObservedMember> polled, long nowNanos) {
+  synchronized Optional<ObjectNode> update(List<ObservedMember> polled, long nowNanos) {
     boolean isDue =
         !isReported || !polled.equals(members) || nowNanos - reportedNanos > REPEAT_NANOS;
     if (polled.isEmpty() || !isDue) {
@@ -50,7 +50,10 @@ final class MembershipEvents {
     members.forEach(member -> names.put(Long.toString(member.id()), member.name()));
     isReported = true;
     reportedNanos = nowNanos;
-    return Optional.of(Map.of("members", JsonValue.parse(Recording.members(members, numbers))));
+    return Optional.of(
+        Recording.JSON
+            .createObjectNode()
+            .set("members", Recording.JSON.readTree(Recording.members(members, numbers))));
   }
 
   /** Returns a sentence of a diagnosis with member names in place of member IDs. */

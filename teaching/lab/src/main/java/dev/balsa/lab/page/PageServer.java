@@ -6,8 +6,6 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.json.JsonException;
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -20,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /**
  * Serves the page to browsers on this machine: it listens on loopback only, and answers to no name
@@ -227,9 +226,9 @@ public final class PageServer implements AutoCloseable {
       if (body.length > BODY_BYTES_MAX) {
         throw new IllegalArgumentException("more than " + BODY_BYTES_MAX + " bytes");
       }
-      live.actions().act(JsonValue.parse(new String(body, UTF_8)));
+      live.actions().act(Recording.JSON.readTree(new String(body, UTF_8)));
       exchange.sendResponseHeaders(OK, NO_BODY);
-    } catch (IllegalArgumentException | JsonException wrong) {
+    } catch (IllegalArgumentException | JacksonException wrong) {
       say(exchange, BAD_REQUEST, "Invalid action: " + wrong.getMessage());
     } catch (IOException failed) {
       say(exchange, CONFLICT, "The action did not complete: " + failed.getMessage());

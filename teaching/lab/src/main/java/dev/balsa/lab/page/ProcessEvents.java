@@ -79,7 +79,7 @@ final class ProcessEvents {
     startedByHand.remove(node);
     boolean isPaused = process.isPaused();
     if (isPaused ? paused.add(node) : paused.remove(node)) {
-      events.add(isPaused ? "paused" : "resumed", node, Map.of());
+      events.add(isPaused ? "paused" : "resumed", node, Recording.JSON.createObjectNode());
     }
     for (long other : unreachable) {
       links.add(new Link(node, other));
@@ -124,7 +124,7 @@ final class ProcessEvents {
         events.add(
             kind,
             0,
-            Map.of("from", EventMerger.number(link.from()), "to", EventMerger.number(link.to())));
+            Recording.JSON.createObjectNode().put("from", link.from()).put("to", link.to()));
       }
     }
   }

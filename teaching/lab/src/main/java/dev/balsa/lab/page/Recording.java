@@ -1,8 +1,6 @@
 package dev.balsa.lab.page;
 
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.json.JsonException;
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The format of a recording: JSON lines in the order of time, the first of which names the members.
@@ -28,6 +31,13 @@ public final class Recording {
 
   /** The longest line, in bytes, without its end. */
   public static final int LINE_BYTES_MAX = 4096;
+
+  /** Reads and builds the JSON of events and actions, which may be nested 100 levels deep. */
+  static final JsonMapper JSON =
+      new JsonMapper(
+          JsonFactory.builder()
+              .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(100).build())
+              .build());
 
   private static final int SCHEMA = 1;
 
@@ -104,15 +114,15 @@ public final class Recording {
 
   private static void checkHead(String line) throws RefusedException {
     try {
-      JsonValue head = JsonValue.parse(line);
-      if (!head.get("kind").text().equals("recording")) {
+      JsonNode head = JSON.readTree(line);
+      if (!head.path("kind").asString().equals("recording")) {
         throw new RefusedException("its first line does not say so");
       }
-      if (head.get("schema").number() != SCHEMA) {
+      if (head.path("schema").asLong() != SCHEMA) {
         throw new RefusedException(
-            "it has schema " + head.get("schema").number() + ", and this program reads " + SCHEMA);
+            "it has schema " + head.path("schema").asLong() + ", and this program reads " + SCHEMA);
       }
-    } catch (JsonException noJson) {
+    } catch (JacksonException noJson) {
       throw new RefusedException("its first line does not say so");
     }
   }

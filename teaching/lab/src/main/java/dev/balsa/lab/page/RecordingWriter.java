@@ -3,8 +3,6 @@ package dev.balsa.lab.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.json.JsonException;
-import dev.balsa.server.json.JsonValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -12,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Writes a recording, or continues an existing recording of the same members. Lines beyond the size
@@ -41,7 +41,7 @@ final class RecordingWriter implements AutoCloseable {
     this.linesMax = linesMax;
     this.out = new RandomAccessFile(file.toFile(), "rw");
     try {
-      if (isRecordingOf(JsonValue.parse(head))) {
+      if (isRecordingOf(Recording.JSON.readTree(head))) {
         findEnd();
       }
       // This also removes the partial last line of a writer that was killed.
@@ -56,10 +56,10 @@ final class RecordingWriter implements AutoCloseable {
     }
   }
 
-  private boolean isRecordingOf(JsonValue head) throws IOException {
-    JsonValue existing = lineAt(0);
-    return existing.get("schema").equals(head.get("schema"))
-        && existing.get("members").equals(head.get("members"));
+  private boolean isRecordingOf(JsonNode head) throws IOException {
+    JsonNode existing = lineAt(0);
+    return existing.path("schema").equals(head.path("schema"))
+        && existing.path("members").equals(head.path("members"));
   }
 
   private void findEnd() throws IOException {
@@ -77,20 +77,18 @@ final class RecordingWriter implements AutoCloseable {
       }
       position += count;
     }
-    if (lineAt(lastLine).get("nanos") instanceof JsonValue.Num nanos) {
-      previousEndNanos = OptionalLong.of(nanos.number());
-    }
+    previousEndNanos = lineAt(lastLine).path("nanos").longValueOpt();
   }
 
   /** Returns the line that starts at a position, or JSON's null if it is not valid JSON. */
-  private JsonValue lineAt(long position) throws IOException {
+  private JsonNode lineAt(long position) throws IOException {
     byte[] buffer = new byte[(int) Math.min(Recording.LINE_BYTES_MAX, out.length() - position)];
     out.seek(position);
     out.readFully(buffer);
     try {
-      return JsonValue.parse(new String(buffer, UTF_8).lines().findFirst().orElse(""));
-    } catch (JsonException invalid) {
-      return new JsonValue.Null();
+      return Recording.JSON.readTree(new String(buffer, UTF_8).lines().findFirst().orElse(""));
+    } catch (JacksonException invalid) {
+      return Recording.JSON.nullNode();
     }
   }
 
@@ -103,7 +101,7 @@ final class RecordingWriter implements AutoCloseable {
   void write(List<String> events) throws IOException {
     if (previousEndNanos.isPresent() && !hasContinued && !events.isEmpty()) {
       hasContinued = true;
-      long nanos = JsonValue.parse(events.getFirst()).get("nanos").number();
+      long nanos = Recording.JSON.readTree(events.getFirst()).path("nanos").asLong();
       long pause = nanos - previousEndNanos.getAsLong();
       // The pause is negative if the machine was rebooted in between.
       if (pause < 0 || pause > PAUSE_NANOS_MAX) {

@@ -2,12 +2,10 @@ package dev.balsa.lab.page;
 
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.client.MemberStatus;
-import dev.balsa.server.json.JsonValue;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns the members' status answers into lines for the page. */
 final class StatusLines {
@@ -19,7 +17,7 @@ final class StatusLines {
   private StatusLines() {}
 
   /** The state of a member that does not send its events. */
-  static Map<String, JsonValue> state(MemberStatus status) {
+  static ObjectNode state(MemberStatus status) {
     return state(
         status.phase().equals("running"),
         status.role(),
@@ -29,25 +27,25 @@ final class StatusLines {
         status.lastIndex());
   }
 
-  private static Map<String, JsonValue> state(
+  private static ObjectNode state(
       boolean running, String role, MemberStatus from, long commit, long durable, long last) {
-    Map<String, JsonValue> fields = new LinkedHashMap<>();
-    fields.put("running", new JsonValue.Bool(running));
-    fields.put("role", new JsonValue.Text(role));
-    fields.put("term", EventMerger.number(from.term()));
-    fields.put("leader", EventMerger.number(MemberId.number(from.leader())));
-    fields.put("commit", EventMerger.number(commit));
-    fields.put("durable", EventMerger.number(durable));
-    fields.put("last", EventMerger.number(last));
-    return fields;
+    return Recording.JSON
+        .createObjectNode()
+        .put("running", running)
+        .put("role", role)
+        .put("term", from.term())
+        .put("leader", MemberId.number(from.leader()))
+        .put("commit", commit)
+        .put("durable", durable)
+        .put("last", last);
   }
 
   /**
    * Returns the state of a member that is not polled, as far as another member's status reveals it.
    * A leader knows about all members, and a follower only about its leader.
    */
-  static Optional<Map<String, JsonValue>> inferred(MemberStatus status, long member) {
-    Map<String, JsonValue> state;
+  static Optional<ObjectNode> inferred(MemberStatus status, long member) {
+    ObjectNode state;
     if (member == MemberId.number(status.leader())) {
       long commit = status.commitIndex();
       state = state(true, "leader", status, commit, commit, commit);
@@ -63,37 +61,36 @@ final class StatusLines {
           state(running, "follower", status, Math.min(match, status.commitIndex()), match, match);
       if (follower.heardMillis() < 0) {
         // It has not responded in this term, so its own term is unknown.
-        state.put("term", EventMerger.number(0));
+        state.put("term", 0);
       }
     } else {
       return Optional.empty();
     }
-    state.put("inferred", new JsonValue.Bool(true));
+    state.put("inferred", true);
     return Optional.of(state);
   }
 
   /** The facts that its events leave out. */
-  static Map<String, JsonValue> facts(MemberStatus status, long shiftNanos) {
-    return Map.of(
-        "heardMillis",
-        EventMerger.number(status.lastContactMillis()),
-        "isDiskFull",
-        new JsonValue.Bool(status.diskFull()),
-        "shiftNanos",
-        EventMerger.number(shiftNanos));
+  static ObjectNode facts(MemberStatus status, long shiftNanos) {
+    return Recording.JSON
+        .createObjectNode()
+        .put("heardMillis", status.lastContactMillis())
+        .put("isDiskFull", status.diskFull())
+        .put("shiftNanos", shiftNanos);
   }
 
   /** As many sentences as fit into a line of a recording. */
-  static Map<String, JsonValue> explained(List<String> sentences) {
-    List<JsonValue> fitting = new ArrayList<>();
+  static ObjectNode explained(List<String> sentences) {
+    ObjectNode fields = Recording.JSON.createObjectNode();
+    ArrayNode fitting = fields.putArray("lines");
     int left = EXPLAINED_CHARACTERS_MAX;
     for (String sentence : sentences) {
       left -= sentence.length();
       if (left < 0) {
         break;
       }
-      fitting.add(new JsonValue.Text(sentence));
+      fitting.add(sentence);
     }
-    return Map.of("lines", new JsonValue.Array(fitting));
+    return fields;
   }
 }

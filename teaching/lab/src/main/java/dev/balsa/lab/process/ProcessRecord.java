@@ -1,10 +1,9 @@
 package dev.balsa.lab.process;
 
-import dev.balsa.server.text.PythonJson;
-import java.math.BigDecimal;
-import java.util.Map;
+import dev.balsa.lab.mirror.JsonObjects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A running node, as the ledger has it. The system reuses process ids, but not together with the
@@ -45,15 +44,13 @@ public record ProcessRecord(long pid, long startedMillis, long node) {
 
   static Optional<ProcessRecord> parse(String line) {
     try {
-      Map<String, @Nullable Object> fields = PythonJson.parseObject(line);
-      if (fields.get("pid") instanceof BigDecimal pid
-          && fields.get("started_millis") instanceof BigDecimal started
-          && fields.get("node") instanceof BigDecimal node) {
-        return Optional.of(
-            new ProcessRecord(pid.longValue(), started.longValue(), node.longValue()));
-      }
-      return Optional.empty();
-    } catch (IllegalArgumentException damaged) {
+      ObjectNode fields = JsonObjects.parse(line);
+      return Optional.of(
+          new ProcessRecord(
+              fields.required("pid").longValue(),
+              fields.required("started_millis").longValue(),
+              fields.required("node").longValue()));
+    } catch (IllegalArgumentException | JacksonException damaged) {
       return Optional.empty();
     }
   }

@@ -1,17 +1,15 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.server.text.PythonJson;
+import dev.balsa.lab.mirror.JsonObjects;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.math.BigDecimal;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A quiz score, computed from the student's answers and the answer key.
@@ -23,7 +21,7 @@ public record Quiz(int right, int of) {
   /** The number of questions in a quiz. */
   public static final int QUESTIONS = 10;
 
-  private static final BigDecimal SCHEMA = BigDecimal.TWO;
+  private static final int SCHEMA = 2;
   private static final Properties KEY = loadKey();
 
   private static Properties loadKey() {
@@ -43,20 +41,17 @@ public record Quiz(int right, int of) {
    * @throws IllegalArgumentException if the text is not a quiz result of the current schema
    */
   static Quiz score(String json) {
-    Map<String, @Nullable Object> fields = PythonJson.parseObject(json);
-    if (!(fields.get("schema") instanceof BigDecimal schema)
-        || schema.compareTo(SCHEMA) != 0
-        || !(fields.get("items") instanceof List<?> items)) {
+    ObjectNode fields = JsonObjects.parse(json);
+    JsonNode items = fields.path("items");
+    if (fields.path("schema").intValue(0) != SCHEMA || !items.isArray()) {
       throw new IllegalArgumentException("expected \"schema\": " + SCHEMA + " and \"items\"");
     }
     int right = 0;
     Set<String> answered = new HashSet<>();
-    for (Object item : items.subList(0, Math.min(items.size(), QUESTIONS))) {
-      if (item instanceof Map<?, ?> members
-          && members.get("id") instanceof String id
-          && answered.add(id)
-          && members.get("answer") instanceof String answer
-          && answer.equals(KEY.getProperty(id))) {
+    for (JsonNode item : items.valueStream().limit(QUESTIONS).toList()) {
+      String id = item.path("id").stringValue("");
+      JsonNode answer = item.path("answer");
+      if (answered.add(id) && answer.isString() && answer.asString().equals(KEY.getProperty(id))) {
         right++;
       }
     }

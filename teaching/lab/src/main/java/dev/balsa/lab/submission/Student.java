@@ -1,12 +1,12 @@
 package dev.balsa.lab.submission;
 
+import dev.balsa.lab.mirror.JsonObjects;
 import dev.balsa.server.text.PythonJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The student of a lab.
@@ -68,13 +68,13 @@ public record Student(String srn, String name, String section) {
    * @throws IllegalArgumentException naming the fault
    */
   static Student parse(String json) {
-    Map<String, @Nullable Object> fields = PythonJson.parseObject(json);
+    ObjectNode fields = JsonObjects.parse(json);
     return new Student(text(fields, "srn"), text(fields, "name"), text(fields, "section"));
   }
 
-  private static String text(Map<String, @Nullable Object> fields, String name) {
-    if (fields.get(name) instanceof String text) {
-      return text;
+  private static String text(ObjectNode fields, String name) {
+    if (fields.path(name).isString()) {
+      return fields.get(name).asString();
     }
     throw new IllegalArgumentException("the string \"" + name + "\" is missing");
   }

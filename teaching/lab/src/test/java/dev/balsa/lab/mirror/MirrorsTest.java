@@ -9,7 +9,6 @@ import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
-import dev.balsa.server.text.PythonJson;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -171,7 +170,7 @@ class MirrorsTest {
         if (!text.isEmpty() && !text.endsWith("\n")) {
           faults.add("no line feed: " + text);
         }
-        text.lines().forEach(PythonJson::parseObject);
+        text.lines().forEach(JsonObjects::parse);
       }
     } catch (IOException | IllegalArgumentException broken) {
       faults.add(broken.toString());

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.sun.net.httpserver.HttpServer;
 import dev.balsa.server.client.ClientSettings;
 import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Client ports of a cluster, one of them wrong, one of a member that is down. */
 class ClusterSearchTest {
@@ -117,9 +117,9 @@ class ClusterSearchTest {
         ClusterEvents.Portion portion = events.from(place);
         place = portion.next();
         portion.lines().stream()
-            .map(JsonValue::parse)
-            .filter(line -> line.get("kind").text().equals("facts"))
-            .forEach(line -> told.add(line.get("node").number()));
+            .map(Recording.JSON::readTree)
+            .filter(line -> line.path("kind").asString().equals("facts"))
+            .forEach(line -> told.add(line.path("node").asLong()));
       }
       assertThat(told).containsOnly(1L);
     }
@@ -131,21 +131,21 @@ class ClusterSearchTest {
     ClusterSearch found = ClusterSearch.among(List.of(leader()), ClusterSearchTest::client);
     try (ClusterEvents events =
         ClusterEvents.follow(found.members(), null, ClusterSearchTest::client)) {
-      Map<Long, JsonValue> states = new HashMap<>();
+      Map<Long, JsonNode> states = new HashMap<>();
       for (long place = 0; states.size() < 4; ) {
         ClusterEvents.Portion portion = events.from(place);
         place = portion.next();
         portion.lines().stream()
-            .map(JsonValue::parse)
-            .filter(line -> line.get("kind").text().equals("state"))
-            .forEach(line -> states.put(line.get("node").number(), line));
+            .map(Recording.JSON::readTree)
+            .filter(line -> line.path("kind").asString().equals("state"))
+            .forEach(line -> states.put(line.path("node").asLong(), line));
       }
       assertThat(states.values())
           .extracting(
-              line -> line.get("node").number(),
-              line -> line.get("running").isTrue(),
-              line -> line.get("last").number(),
-              line -> line.get("inferred").isTrue())
+              line -> line.path("node").asLong(),
+              line -> line.path("running").asBoolean(),
+              line -> line.path("last").asLong(),
+              line -> line.path("inferred").asBoolean())
           .containsExactlyInAnyOrder(
               tuple(1L, true, 9L, false),
               tuple(2L, true, 9L, true),

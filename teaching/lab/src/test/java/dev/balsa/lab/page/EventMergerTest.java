@@ -2,12 +2,11 @@ package dev.balsa.lab.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.server.json.JsonValue;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Several streams become one, in the order in which things happened. */
 class EventMergerTest {
@@ -46,7 +45,9 @@ class EventMergerTest {
   }
 
   private static List<String> kinds(List<String> lines) {
-    return lines.stream().map(line -> JsonValue.parse(line).get("kind").text()).toList();
+    return lines.stream()
+        .map(line -> Recording.JSON.readTree(line).path("kind").asString())
+        .toList();
   }
 
   @Test
@@ -55,7 +56,7 @@ class EventMergerTest {
     take(2, -20, "\"kind\":\"role\",\"role\":\"candidate\",\"term\":1");
     assertThat(merger.release(NOW)).as("held back for members that are slow to tell").isEmpty();
     assertThat(merger.release(LATER))
-        .extracting(line -> JsonValue.parse(line).get("role").text())
+        .extracting(line -> Recording.JSON.readTree(line).path("role").asString())
         .containsExactly("candidate", "leader");
   }
 
@@ -64,8 +65,8 @@ class EventMergerTest {
     take(1, 0, "\"kind\":\"commit\",\"index\":5");
     merger.release(LATER);
     take(2, -200, "\"kind\":\"commit\",\"index\":4");
-    JsonValue late = JsonValue.parse(merger.release(LATER).getFirst());
-    assertThat(late.get("nanos").number()).isEqualTo(NOW);
+    JsonNode late = Recording.JSON.readTree(merger.release(LATER).getFirst());
+    assertThat(late.path("nanos").asLong()).isEqualTo(NOW);
   }
 
   @Test
@@ -75,9 +76,9 @@ class EventMergerTest {
     take(1, -3, message("send", ",\"entries\":[]"));
     List<String> lines = merger.release(LATER);
     assertThat(kinds(lines)).containsExactly("send", "lost");
-    assertThat(JsonValue.parse(lines.getFirst()).get("arrives").number())
+    assertThat(Recording.JSON.readTree(lines.getFirst()).path("arrives").asLong())
         .isEqualTo(NOW - 4 * MILLI);
-    assertThat(JsonValue.parse(lines.getLast()).get("why").text()).isEqualTo("unseen");
+    assertThat(Recording.JSON.readTree(lines.getLast()).path("why").asString()).isEqualTo("unseen");
   }
 
   @Test
@@ -107,8 +108,8 @@ class EventMergerTest {
     take(1, -10, message("send", ""));
     // Its wall clock is 3 ms behind, so the message seems to arrive before it was sent.
     take(2, -13, 50_000, message("received", ""));
-    JsonValue sent = JsonValue.parse(merger.release(LATER).getFirst());
-    assertThat(sent.get("arrives").number()).isEqualTo(sent.get("nanos").number());
+    JsonNode sent = Recording.JSON.readTree(merger.release(LATER).getFirst());
+    assertThat(sent.path("arrives").asLong()).isEqualTo(sent.path("nanos").asLong());
     assertThat(merger.shiftNanos(1)).isZero();
     assertThat(merger.shiftNanos(2)).isEqualTo((3 - 50_000) * MILLI);
   }
@@ -120,9 +121,9 @@ class EventMergerTest {
     take(1, -20, "\"kind\":\"commit\",\"index\":9");
     List<String> lines = merger.release(LATER);
     assertThat(kinds(lines)).containsExactly("commit", "dropped", "commit");
-    JsonValue gap = JsonValue.parse(lines.get(1));
-    assertThat(gap.get("count").number()).isEqualTo(40);
-    assertThat(gap.get("since").number()).isEqualTo(NOW - 90 * MILLI);
+    JsonNode gap = Recording.JSON.readTree(lines.get(1));
+    assertThat(gap.path("count").asLong()).isEqualTo(40);
+    assertThat(gap.path("since").asLong()).isEqualTo(NOW - 90 * MILLI);
   }
 
   @Test
@@ -170,7 +171,7 @@ class EventMergerTest {
     assertThat(lines).allMatch(line -> line.length() <= Recording.LINE_BYTES_MAX);
     assertThat(
             lines.stream()
-                .mapToInt(line -> JsonValue.parse(line).get("entries").elements().size())
+                .mapToInt(line -> Recording.JSON.readTree(line).path("entries").size())
                 .sum())
         .isEqualTo(16);
   }
@@ -178,7 +179,7 @@ class EventMergerTest {
   @Test
   void whatNoMemberCanSayComesInItsPlace() {
     take(1, 10, "\"kind\":\"commit\",\"index\":1");
-    merger.tell("stopped", 1, Map.of("why", new JsonValue.Text("killed")), NOW + 1);
+    merger.tell("stopped", 1, Recording.JSON.createObjectNode().put("why", "killed"), NOW + 1);
     assertThat(kinds(merger.release(LATER + 1))).containsExactly("commit", "stopped");
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,11 +13,13 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class FileEventsTest {
   private static final long SECOND = 1_000_000_000;
 
-  private final List<JsonValue> events = new ArrayList<>();
+  private final List<JsonNode> events = new ArrayList<>();
   private FileEvents files;
   private Path file;
   private String content = "";
@@ -31,13 +32,14 @@ class FileEventsTest {
   }
 
   /** Applies an event as the page does, after a round trip through a recording's line. */
-  private void apply(Map<String, JsonValue> fields) {
+  private void apply(ObjectNode fields) {
     List<String> lines =
         new EventLine(0, 0, "file", 1, "", fields).json(Map.of(), new NodeNumbers());
-    JsonValue event = JsonValue.parse(new String(lines.getFirst().getBytes(UTF_8), UTF_8));
-    if (event.get("name").text().equals(file.getFileName().toString())) {
+    JsonNode event = Recording.JSON.readTree(new String(lines.getFirst().getBytes(UTF_8), UTF_8));
+    if (event.path("name").asString().equals(file.getFileName().toString())) {
       events.add(event);
-      content = content.substring(0, (int) event.get("keep").number()) + event.get("text").text();
+      content =
+          content.substring(0, (int) event.path("keep").asLong()) + event.path("text").asString();
     }
   }
 
@@ -50,7 +52,7 @@ class FileEventsTest {
     Files.delete(file);
     files.poll(3);
     assertThat(events)
-        .extracting(event -> event.get("error").text())
+        .extracting(event -> event.path("error").asString())
         .containsExactly("missing", "", "missing");
   }
 
@@ -75,7 +77,7 @@ class FileEventsTest {
     files.poll(2 * SECOND);
     files.poll(FileEvents.REPEAT_NANOS);
     assertThat(events)
-        .extracting(event -> event.get("text").text())
+        .extracting(event -> event.path("text").asString())
         .containsExactly("one\n", "two\n", "one\ntwo\n");
   }
 
@@ -89,6 +91,6 @@ class FileEventsTest {
 
     files.flush(SECOND);
     assertThat(content).hasSize(FileEvents.TAIL_BYTES).endsWith("ab");
-    assertThat(events.getLast().get("tailBytes").number()).isEqualTo(FileEvents.TAIL_BYTES);
+    assertThat(events.getLast().path("tailBytes").asLong()).isEqualTo(FileEvents.TAIL_BYTES);
   }
 }
