@@ -3,7 +3,7 @@ module dev.balsa {
   requires static org.jspecify;
   requires transitive dev.balsa.kv;
   requires transitive dev.balsa.net;
-  requires tools.jackson.core;
+  requires transitive tools.jackson.databind;
 
   exports dev.balsa.backup;
   exports dev.balsa;

@@ -4,6 +4,7 @@ import dev.balsa.codec.JsonCodec;
 import dev.balsa.codec.TextCodec;
 import dev.balsa.core.Bytes;
 import java.util.function.Function;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Turns values into the bytes that are replicated, and back. Replaceable: a structure stores
@@ -32,26 +33,48 @@ public interface Codec<T> {
   T decode(Bytes bytes);
 
   /**
-   * JSON without spaces, strict in both directions: {@link String}, {@link Boolean}, the boxed
-   * numbers, {@link java.math.BigInteger}, {@link java.math.BigDecimal}, {@link java.time.Instant},
-   * {@link java.time.Duration}, {@link java.util.UUID}, enums by name, {@link java.util.List},
-   * {@link java.util.Map} with {@code String} keys, and records of these. A record component of
-   * type {@link java.util.Optional} is left out when empty; every other one must be there. Null
-   * appears nowhere, unknown and doubled names are refused. Maps without an order are written by
-   * the order of their keys.
+   * Returns a codec for compact, deterministic JSON.
    *
-   * <p>A value of a sealed interface is written with the name of its class, which must be a record
-   * or an enum: {@code {"Deposit":{"account":"ann","cents":500}}}.
+   * <p>The supported types are primitives and their wrappers, {@code String}, {@code BigInteger},
+   * {@code BigDecimal}, {@code UUID}, {@code URI}, {@code Currency}, {@code Date}, the {@code
+   * java.time} classes, enums, arrays ({@code byte[]} as Base64), collections, maps with scalar
+   * keys, {@code Optional}, and records, beans and sealed interfaces of these types.
    *
-   * <p>Where a type says no more than {@code Object} (such as the elements of a raw {@code List}),
-   * whole numbers are read as {@link Long} ({@link java.math.BigInteger} if too large) and others
-   * as {@link Double}.
+   * <ul>
+   *   <li>A record is written as its components, and a bean as its non-transient fields. Jackson
+   *       annotations such as {@code @JsonProperty} apply, except those for polymorphic types.
+   *   <li>A value of a sealed interface is wrapped in the simple name of its class: {@code
+   *       {"Deposit":{"account":"ann","cents":500}}}.
+   *   <li>Fields and elements may be null, but the value itself may not. An empty {@code Optional}
+   *       field is omitted.
+   *   <li>Unknown and duplicate properties are rejected. So is a missing record component, unless
+   *       it is an {@code Optional}. A missing bean field keeps its initial value.
+   *   <li>A {@link java.util.SequencedMap} or {@link java.util.SequencedSet} keeps its order. Other
+   *       maps are sorted by key, and other sets by the JSON of their elements.
+   *   <li>Where the declared type is {@code Object}, integers are read as {@code Long} (or {@code
+   *       BigInteger} if necessary) and other numbers as {@code Double}.
+   * </ul>
    *
-   * @throws IllegalArgumentException if the type, or one inside it, is none of these, or is a
-   *     record that reflection may not use
+   * <p>Nesting is limited to 500 levels, a number to 1,000 digits, and a property name to 50,000
+   * characters. {@link #encode} rejects a value that {@link #decode} could not read back.
+   *
+   * @throws IllegalArgumentException if the type, or a type that it contains, is not supported or
+   *     is in a module that does not open its package to {@code dev.balsa}
    */
   static <T> Codec<T> json(Class<T> type) {
     return JsonCodec.of(type);
+  }
+
+  /**
+   * Returns a JSON codec that uses the application's Jackson mapper as it is configured.
+   *
+   * <p>The mapper must write the same value as the same bytes on every member, so it must order any
+   * hash maps and hash sets. It must not enable default typing, because any client of the cluster
+   * may have written its input. {@link #encode} rejects null, and a value that the mapper could not
+   * read back.
+   */
+  static <T> Codec<T> json(JsonMapper mapper, Class<T> type) {
+    return JsonCodec.of(mapper, type);
   }
 
   /** Text as UTF-8, without quotes. Text that is not well-formed is refused in both directions. */

@@ -365,7 +365,7 @@ class MachineTest {
     Cluster cluster = alone();
     assertThatThrownBy(() -> cluster.machine(Nameless<String>::new))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("no JSON for T");
+        .hasMessageContaining("cannot encode T as JSON");
     assertThatThrownBy(() -> cluster.machine(Words::new).machine(Words::new))
         .hasMessageContaining("there are two state machines Words");
   }

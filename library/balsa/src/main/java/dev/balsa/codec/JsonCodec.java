@@ -3,111 +3,135 @@ package dev.balsa.codec;
 import dev.balsa.Codec;
 import dev.balsa.CodecException;
 import dev.balsa.core.Bytes;
-import java.io.ByteArrayOutputStream;
+import java.io.StringWriter;
 import java.lang.reflect.Type;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.exc.StreamConstraintsException;
-import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
 
-/**
- * JSON by the shape of a Java type.
- *
- * <p>Nesting is limited to 500 levels and a number to 1,000 digits, in both cases before memory is
- * spent on more.
- */
+/** Encodes values as JSON with Jackson; see {@link Codec#json(Class)}. Thread-safe. */
 public final class JsonCodec<T> implements Codec<T> {
-  private static final JsonFactory JSON =
-      JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+  private static final int PATH_CHARS_MAX = 200;
+  private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
-  /**
-   * Jackson looks at four bytes for the encoding if there are so many. Shorter texts take a way on
-   * which the compiler of Java 25 now and then leaves out the look at their length.
-   */
-  private static final int ENCODING_BYTES = 4;
+  private final ObjectReader reader;
+  private final ObjectWriter writer;
+  private final UnaryOperator<JsonParser> parsers;
+  private final UnaryOperator<JsonGenerator> generators;
 
-  private final JsonShape shape;
-
-  private JsonCodec(JsonShape shape) {
-    this.shape = shape;
+  private JsonCodec(
+      JsonMapper mapper,
+      JavaType type,
+      UnaryOperator<JsonParser> parsers,
+      UnaryOperator<JsonGenerator> generators) {
+    this.reader = mapper.readerFor(type);
+    this.writer = mapper.writerFor(type);
+    this.parsers = parsers;
+    this.generators = generators;
   }
 
   /**
-   * JSON for a class, or for a type with parameters such as {@code Map<String, Long>}.
+   * Returns a codec for a class, or for a generic type such as {@code Map<String, Long>}.
    *
-   * @param type must be what {@code T} stands for
+   * @param type the type that {@code T} stands for
+   * @throws IllegalArgumentException if the type is not supported
    */
-  public static <T> JsonCodec<T> of(Type type) {
-    return new JsonCodec<>(JsonShapes.of(type));
+  public static <T> Codec<T> of(Type type) {
+    JsonMapper mapper = defaultMapper();
+    Set<Class<?>> declared = DeclaredTypes.of(type, mapper.getTypeFactory());
+    return new JsonCodec<>(
+        mapper,
+        mapper.constructType(type),
+        StrictParser::new,
+        generator -> new StrictGenerator(generator, declared));
+  }
+
+  /** Returns a codec that uses the application's mapper as it is configured. */
+  public static <T> Codec<T> of(JsonMapper mapper, Class<T> type) {
+    return new JsonCodec<>(
+        mapper, mapper.constructType(type), UnaryOperator.identity(), UnaryOperator.identity());
+  }
+
+  private static JsonMapper defaultMapper() {
+    try {
+      return DeterministicMapper.INSTANCE;
+    } catch (LinkageError e) {
+      throw new IllegalStateException(
+          "cannot initialize Jackson 3, probably because jackson-annotations is older than 2.21;"
+              + " with Spring Boot 3.5, upgrade to 3.5.13 or later",
+          e);
+    }
   }
 
   @Override
   public Bytes encode(T value) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(64);
-    try (JsonGenerator generator = JSON.createGenerator(ObjectWriteContext.empty(), out)) {
-      shape.write(generator, value);
-    } catch (JsonMismatch e) {
-      throw new CodecException("cannot write " + e.where() + " as JSON: " + e.what(), e.getCause());
-    } catch (StreamConstraintsException e) {
-      throw new CodecException(
-          "cannot write this as JSON: " + e.getOriginalMessage() + " (does it contain itself?)", e);
+    // Jackson's UTF-8 generator escapes supplementary characters differently between versions.
+    StringWriter out = new StringWriter();
+    try (JsonGenerator generator = generators.apply(writer.createGenerator(out))) {
+      writer.writeValue(generator, value);
     } catch (JacksonException e) {
-      throw new CodecException("cannot write this as JSON: " + e.getOriginalMessage(), e);
+      throw new CodecException(
+          "cannot write " + path(e) + " as JSON: " + e.getOriginalMessage(), e);
     }
-    return Bytes.wrap(out.toByteArray());
+    String json =
+        UNPAIRED_SURROGATE
+            .matcher(out.toString())
+            .replaceAll(
+                unit -> String.format(Locale.ROOT, "\\\\u%04X", unit.group().codePointAt(0)));
+    try {
+      // A stored value that cannot be decoded would fail every reader of its map, list or queue.
+      parse(json);
+    } catch (CodecException e) {
+      throw new CodecException(
+          "cannot write the value, because it could not be read back: " + e.getMessage(), e);
+    }
+    return Bytes.utf8(json);
   }
 
   @Override
   public T decode(Bytes bytes) {
-    Bytes text = bytes.length() < ENCODING_BYTES ? padded(bytes) : bytes;
-    JsonParser parser =
-        JSON.createParser(
-            ObjectReadContext.empty(), text.sharedArray(), text.sharedOffset(), text.length());
-    try (parser) {
-      if (parser.nextToken() == null) {
-        throw new JsonMismatch("expected " + shape.name() + ", found nothing");
+    return parse(TextCodec.UTF_8.decode(bytes));
+  }
+
+  private T parse(String json) {
+    try (JsonParser parser = parsers.apply(reader.createParser(json))) {
+      T value = reader.readValue(parser);
+      if (value == null || json.strip().equals("null")) {
+        throw new CodecException("invalid JSON: the value must not be null");
       }
-      Object value = shape.read(parser);
-      JsonToken after = parser.nextToken();
-      if (after != null) {
-        throw new JsonMismatch("expected the end, found " + JsonShape.found(parser));
-      }
-      return typed(value);
-    } catch (JsonMismatch e) {
-      throw bad(parser.currentTokenLocation(), e.where(), e.what(), e);
+      return value;
     } catch (JacksonException e) {
-      throw bad(e.getLocation(), "", e.getOriginalMessage(), e);
-    } catch (NumberFormatException e) {
-      throw bad(parser.currentTokenLocation(), "", String.valueOf(e.getMessage()), e);
+      TokenStreamLocation at = e.getLocation();
+      String line = at == null ? "" : ", line " + at.getLineNr() + " column " + at.getColumnNr();
+      throw new CodecException(
+          "invalid JSON at " + path(e) + line + ": " + e.getOriginalMessage(), e);
+    } catch (IllegalArgumentException e) {
+      // Jackson does not wrap the errors of top-level numbers.
+      throw new CodecException("invalid JSON: " + e.getMessage(), e);
     }
   }
 
-  private static Bytes padded(Bytes bytes) {
-    byte[] text = Arrays.copyOf(bytes.toArray(), ENCODING_BYTES);
-    Arrays.fill(text, bytes.length(), ENCODING_BYTES, (byte) ' ');
-    return Bytes.wrap(text);
-  }
-
-  @SuppressWarnings("unchecked") // The shape was made from the type, and reads nothing else.
-  private T typed(Object value) {
-    return (T) value;
-  }
-
-  private static CodecException bad(
-      @Nullable TokenStreamLocation location, String where, String what, Throwable cause) {
-    String position =
-        location == null
-            ? ""
-            : ", line " + location.getLineNr() + " column " + location.getColumnNr();
-    return new CodecException(
-        "bad JSON" + (where.isEmpty() ? "" : " at " + where) + position + ": " + what, cause);
+  /** Returns the location of an error as a JSON path, such as {@code $.items[2].count}. */
+  private static String path(JacksonException error) {
+    StringBuilder path = new StringBuilder("$");
+    for (JacksonException.Reference step : error.getPath()) {
+      if (path.length() > PATH_CHARS_MAX) {
+        return path + "...";
+      }
+      path.append(
+          step.getPropertyName() == null
+              ? "[" + step.getIndex() + "]"
+              : "." + step.getPropertyName());
+    }
+    return path.toString();
   }
 }

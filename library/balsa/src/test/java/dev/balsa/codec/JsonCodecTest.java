@@ -3,24 +3,28 @@ package dev.balsa.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.balsa.Codec;
 import dev.balsa.CodecException;
 import dev.balsa.core.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 class JsonCodecTest {
   record Price(BigDecimal amount, String currency) {
@@ -101,53 +105,55 @@ class JsonCodecTest {
     assertThat(codec.decode(codec.encode(value))).isEqualTo(value);
   }
 
+  /** Each case replaces one piece of a valid order. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '~',
-      value = {
-        "{}|\"id\" is missing",
-        "7|bad JSON at $, line 1 column 1: expected an object for Order, found 7",
-        "{\"id\":\"7\"}|bad JSON at $.id, line 1 column 7: expected a whole number of 64 bits, "
-            + "found the string \"7\"",
-        "{\"id\":7.5}|$.id, line 1 column 7: expected a whole number of 64 bits, found 7.5",
-        "{\"id\":9223372036854775808}|expected a whole number of 64 bits, found"
-            + " 9223372036854775808",
-        "{\"id\":null}|$.id, line 1 column 7: expected a whole number of 64 bits, found null",
-        "{\"id\":7,\"id\":7}|Duplicate",
-        "{\"idd\":7}|Order has no \"idd\"; it has [id, items, weights, unit, paid]",
-        "{\"items\":[{\"name\":\"x\",\"tags\":[\"a\",5]}]}|at $.items[0].tags[1], line 1 "
-            + "column 35: expected a string, found 5",
-        "{\"weights\":{\"w\":\"heavy\"}}|at $.weights.w,",
-        "{\"weights\":{\"w\":1e999}}|at $.weights.w, line 1 column 17: the number 1e999 is too"
-            + " large",
-        "{\"unit\":\"WEEKS\"}|expected one of [NANOSECONDS, MICROSECONDS",
-        "{\"paid\":1}|$.paid, line 1 column 9: expected true or false, found 1",
-        "{\"id\":7|Unexpected end-of-input",
-        "{\"id\":07}|bad JSON",
-        "{id:7}|bad JSON",
-        "{\"items\":[{\"price\":{\"amount\":1E+2147483648}}]}|bad JSON, line 1 column 30: ",
-        "{\"items\":[{\"price\":{\"amount\":-1,\"currency\":\"EUR\"}}]}|$.items[0].price, line 1"
-            + " column 49: Price refused its values: java.lang.IllegalArgumentException: a price"
-            + " below zero: -1",
-      })
-  void refusesBadInputAndSaysWhatAndWhere(String json, String message) {
+      textBlock =
+          """
+          "id":7,          | ~~                         | 'id'
+          "id":7           | "id":"7"                   | at $.id, line 1 column 7:
+          "id":7           | "id":7.5                   | at $.id, line 1 column 7:
+          "id":7           | "id":9223372036854775808   | at $.id, line 1
+          "id":7           | "id":null                  | at $.id, line 1 column 7:
+          "id":7           | "id":7,"id":7              | Duplicate
+          "id":7           | "id":7,"idd":7             | "idd"
+          "id":7           | "id":07                    | invalid JSON
+          "id":7           | id:7                       | invalid JSON
+          "name":"tea",    | ~~                         | 'name'
+          "b"              | 5                          | at $.items[0].tags[1], line 1
+          0.25             | "heavy"                    | at $.weights.tea,
+          0.25             | "0.25"                     | at $.weights.tea,
+          0.25             | 1e999                      | the number 1e999 is out of range
+          "DAYS"           | "WEEKS"                    | NANOSECONDS
+          "DAYS"           | 1                          | at $.unit,
+          true             | 1                          | at $.paid,
+          true}            | true                       | end-of-input
+          3.50             | 1E+2147483648              | at $.items[0].price.amount
+          3.50             | -1                         | a price below zero: -1
+          """)
+  void rejectsInvalidInputAndReportsWhere(String valid, String invalid, String message) {
+    String json = text(Order.class, ORDER).replace(valid, invalid);
     assertThatThrownBy(() -> read(Order.class, json))
         .isInstanceOf(CodecException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void refusesWhatFollowsAValueAndNothingAtAll() {
-    assertThatThrownBy(() -> read(Integer.class, "1 2"))
-        .hasMessageContaining("expected the end, found 2");
-    assertThatThrownBy(() -> read(Integer.class, " "))
-        .hasMessageContaining("expected a whole number of 32 bits, found nothing");
+  void rejectsAnythingButOneValueOfTheType() {
+    for (String json : List.of("1 2", " ", "", "null", "128", "-129", "[1]")) {
+      assertThatThrownBy(() -> read(Byte.class, json), json).isInstanceOf(CodecException.class);
+    }
+    for (Class<?> type : List.of(Order.class, Optional.class, Object.class)) {
+      assertThatThrownBy(() -> read(type, "null")).hasMessageContaining("must not be null");
+    }
+    assertThatThrownBy(() -> read(Order.class, "7")).hasMessageContaining("at $, line 1 column 1");
+    assertThatThrownBy(() -> read(BigDecimal.class, "1E+9999999999"))
+        .isInstanceOf(CodecException.class);
     assertThatThrownBy(
             () -> Codec.json(String.class).decode(Bytes.wrap(new byte[] {'"', (byte) 0xff, '"'})))
         .isInstanceOf(CodecException.class);
-    assertThatThrownBy(() -> read(Byte.class, "128"))
-        .hasMessageContaining("whole number of 8 bits");
   }
 
   @Test
@@ -156,22 +162,39 @@ class JsonCodecTest {
         .isInstanceOf(CodecException.class);
   }
 
+  static class Node {
+    Set<Node> next = new HashSet<>();
+  }
+
+  static final class Leaf extends Node {}
+
   @Test
-  void refusesToWriteWhatItCouldNotRead() {
-    assertThatThrownBy(() -> text(Double.class, Double.NaN))
+  void rejectsValuesThatItCouldNotReadBack() {
+    assertNotWritten(Double.class, Double.NaN, "NaN");
+    assertNotWritten(List.class, List.of(Double.NaN), "NaN");
+    assertNotWritten(String.class, null, "must not be null");
+    assertNotWritten(Optional.class, Optional.empty(), "must not be null");
+    assertNotWritten(List.class, List.of(new Thread()), "java.lang.Thread");
+    assertNotWritten(List.class, List.of(1, ORDER), "$[1] as JSON: " + Order.class.getName());
+    assertNotWritten(Set.class, Set.of(1, ORDER), "Order is not a declared type");
+    assertNotWritten(Map.class, Map.of(1, 2), "Integer is not a declared type");
+    assertNotWritten(Node.class, new Leaf(), "Leaf is not a declared type");
+  }
+
+  @Test
+  void rejectsValuesThatContainThemselves() {
+    List<Object> list = new ArrayList<>();
+    list.add(list);
+    assertNotWritten(List.class, list, "nesting depth");
+    Node node = new Node();
+    node.next.add(node);
+    assertNotWritten(Node.class, node, "Infinite recursion");
+  }
+
+  private static <T> void assertNotWritten(Class<T> type, T value, String message) {
+    assertThatThrownBy(() -> text(type, value))
         .isInstanceOf(CodecException.class)
-        .hasMessageContaining("NaN is no number that JSON can say");
-    assertThatThrownBy(() -> text(List.class, Arrays.asList(1, null)))
-        .hasMessageContaining("cannot write $[1] as JSON: expected a value, found null");
-    assertThatThrownBy(() -> text(List.class, List.of(new Object[] {new Thread()})))
-        .hasMessageContaining("found java.lang.Thread");
-    assertThatThrownBy(() -> text(Map.class, Map.of(1, 2)))
-        .hasMessageContaining("keys of a map must be strings");
-    List<Object> endless = new ArrayList<>();
-    endless.add(endless);
-    assertThatThrownBy(() -> text(List.class, endless))
-        .isInstanceOf(CodecException.class)
-        .hasMessageContaining("does it contain itself?");
+        .hasMessageContaining(message);
   }
 
   /** What cannot be read stays in the way of every reader of the same list or map. */
@@ -276,12 +299,12 @@ class JsonCodecTest {
       delimiter = '|',
       quoteCharacter = '~',
       value = {
-        "{\"Square\":{}}|: Shape has no \"Square\"; it has [Circle, Group," + " Special, Ball]",
-        "{}|expected an object with one of [Circle, Group, Special, Ball], found an empty one",
-        "7|expected an object with one of [Circle, Group, Special, Ball], found 7",
-        "{\"Ball\":{},\"Circle\":{}}|expected the end after \"Ball\", found \"Circle\"",
-        "{\"Group\":{\"shapes\":[{\"Circle\":{\"radius\":\"x\"}}]}}|at"
-            + " $.Group.shapes[0].Circle.radius",
+        "{\"Square\":{}}|[Ball, Circle, Group, Special]",
+        "{\"java.lang.Thread\":{}}|[Ball, Circle, Group, Special]",
+        "{}|at $,",
+        "7|at $,",
+        "{\"Ball\":{},\"Circle\":{}}|at $,",
+        "{\"Group\":{\"shapes\":[{\"Circle\":{\"radius\":\"x\"}}]}}|at $.shapes[0].radius",
       })
   void aWrongValueOfASealedInterfaceIsRefused(String json, String message) {
     assertThatThrownBy(() -> read(Shape.class, json))
@@ -307,24 +330,11 @@ class JsonCodecTest {
   void aSealedInterfaceWhoseClassesCannotBeToldApartIsRefused() {
     assertThatThrownBy(() -> Codec.json(Twice.class))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("it has two classes of one name")
+        .hasMessageContaining("have the same name")
         .hasMessageContaining("One$Same and ");
     assertThatThrownBy(() -> Codec.json(Open.class))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("no JSON for " + Anyone.class.getName());
-  }
-
-  /** Map.of and HashMap have another order in each process, and members compare bytes. */
-  @Test
-  void aMapWithoutAnOrderIsWrittenByTheOrderOfItsKeys() {
-    Map<String, Object> ordered = new LinkedHashMap<>();
-    for (String key : List.of("d", "a", "c", "b")) {
-      ordered.put(key, 1);
-    }
-    assertThat(text(Map.class, Map.copyOf(ordered))).isEqualTo("{\"a\":1,\"b\":1,\"c\":1,\"d\":1}");
-    String asItIs = "{\"d\":1,\"a\":1,\"c\":1,\"b\":1}";
-    assertThat(text(Map.class, ordered)).isEqualTo(asItIs);
-    assertThat(text(Map.class, read(Map.class, asItIs))).isEqualTo(asItIs);
+        .hasMessageContaining("cannot encode " + Anyone.class.getName());
   }
 
   @Test
@@ -336,21 +346,44 @@ class JsonCodecTest {
     roundTrip(UUID.class, new UUID(1, 2));
     assertThatThrownBy(() -> read(Instant.class, "\"noon\""))
         .isInstanceOf(CodecException.class)
-        .hasMessageContaining("expected a time such as \"2026-01-31T12:00:00Z\", found the string");
+        .hasMessageContaining("noon");
   }
 
-  record Keyed(Map<Integer, String> map) {}
+  record Keyed(Map<Price, String> map) {}
 
   record Odd(List<Thread> threads) {}
 
   @Test
-  void refusesTypesItDoesNotKnowWhenTheCodecIsMade() {
-    assertThatThrownBy(() -> Codec.json(Thread.class))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("no JSON for java.lang.Thread");
-    assertThatThrownBy(() -> Codec.json(Keyed.class))
-        .hasMessageContaining("keys of a map must be String");
+  void rejectsUnsupportedTypesWhenTheCodecIsCreated() {
+    for (Class<?> type : List.of(Thread.class, Class.class, InetAddress.class, Bytes.class)) {
+      assertThatThrownBy(() -> Codec.json(type))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("cannot encode " + type.getName());
+    }
+    assertThatThrownBy(() -> Codec.json(Keyed.class)).hasMessageContaining("a map key must be");
     assertThatThrownBy(() -> Codec.json(Odd.class))
-        .hasMessageContaining("no JSON for java.lang.Thread");
+        .hasMessageContaining("cannot encode java.lang.Thread");
+  }
+
+  record Envelope(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object content) {}
+
+  @Test
+  void inputNeverSelectsAClassByItsName() {
+    assertThat(read(Envelope.class, "{\"content\":{\"@class\":\"java.lang.Thread\"}}").content())
+        .isEqualTo(Map.of("@class", "java.lang.Thread"));
+  }
+
+  record User(String firstName) {}
+
+  @Test
+  void usesTheMapperOfTheApplication() {
+    JsonMapper mapper =
+        JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
+    Codec<User> codec = Codec.json(mapper, User.class);
+    assertThat(codec.encode(new User("Ann")).utf8()).isEqualTo("{\"first_name\":\"Ann\"}");
+    assertThat(codec.decode(Bytes.utf8("{\"first_name\":\"Ann\",\"age\":7}")))
+        .isEqualTo(new User("Ann"));
+    assertThatThrownBy(() -> codec.decode(Bytes.utf8("{"))).isInstanceOf(CodecException.class);
+    assertThatThrownBy(() -> codec.encode(null)).isInstanceOf(CodecException.class);
   }
 }

@@ -1,0 +1,53 @@
+package dev.balsa.codec;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.jsontype.NamedType;
+
+/**
+ * Makes Jackson write a value of a sealed interface as {@code {"SimpleName":value}}. No other type
+ * is polymorphic, whatever its annotations, so input can select only a permitted class.
+ */
+public class SealedTypes extends JacksonAnnotationIntrospector {
+  private static final long serialVersionUID = 1;
+
+  private static final JsonTypeInfo.Value BY_NAME =
+      JsonTypeInfo.Value.construct(
+          JsonTypeInfo.Id.NAME, JsonTypeInfo.As.WRAPPER_OBJECT, null, null, false, true);
+
+  @Override
+  public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
+      MapperConfig<?> config, Annotated annotated) {
+    return annotated instanceof AnnotatedClass && isSealedInterface(annotated.getRawType())
+        ? BY_NAME
+        : null;
+  }
+
+  @Override
+  public List<NamedType> findSubtypes(MapperConfig<?> config, Annotated annotated) {
+    return annotated instanceof AnnotatedClass && isSealedInterface(annotated.getRawType())
+        ? permitted(annotated.getRawType()).stream()
+            .map(type -> new NamedType(type, type.getSimpleName()))
+            .toList()
+        : List.of();
+  }
+
+  static boolean isSealedInterface(Class<?> type) {
+    return type.isInterface() && type.isSealed();
+  }
+
+  /** Returns the classes that a sealed interface permits, directly or through sealed interfaces. */
+  static List<Class<?>> permitted(Class<?> type) {
+    List<Class<?>> classes = new ArrayList<>();
+    for (Class<?> each : type.getPermittedSubclasses()) {
+      classes.addAll(isSealedInterface(each) ? permitted(each) : List.of(each));
+    }
+    return classes;
+  }
+}
