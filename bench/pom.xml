@@ -19,7 +19,19 @@
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-server</artifactId>
+      <artifactId>balsa</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-etcd-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-faults</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Other Raft libraries, for bin/bench peers. The build does not know this folder; this pom knows the build. It has no parent:
-  each library gets the versions that it names itself, not those of Balsa.
+  Other Raft libraries, for bin/bench peers. This POM includes the main build, but not the reverse. It has no parent, so
+  each library gets its own dependency versions instead of Balsa's.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -28,10 +28,10 @@
       <artifactId>balsa-bench</artifactId>
       <version>${project.version}</version>
       <exclusions>
-        <!-- It brings Netty and protobuf, and the peers have their own. -->
+        <!-- They bring Netty and protobuf, and the other libraries need their own versions. -->
         <exclusion>
           <groupId>dev.balsa</groupId>
-          <artifactId>balsa-server</artifactId>
+          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -39,6 +39,17 @@
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-node</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-faults</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

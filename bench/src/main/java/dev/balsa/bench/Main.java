@@ -1,15 +1,21 @@
 package dev.balsa.bench;
 
 import dev.balsa.bench.etcd.EtcdBench;
+import dev.balsa.bench.framework.Benchmark;
+import dev.balsa.bench.groups.GroupsBench;
+import dev.balsa.bench.library.LibraryBench;
+import dev.balsa.bench.library.PathBench;
+import dev.balsa.bench.library.PeersBench;
 import dev.balsa.bench.memory.MemoryBench;
 import dev.balsa.bench.recipes.RecipesBench;
-import picocli.CommandLine;
+import dev.balsa.bench.snapshot.SnapshotBench;
+import dev.balsa.bench.store.StoreBench;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** The entry point of {@code bin/bench}. */
 @Command(
     name = "bin/bench",
-    mixinStandardHelpOptions = true,
     description = "Runs one of Balsa's benchmarks. docs/performance.md explains the results.",
     synopsisSubcommandLabel = "NAME",
     commandListHeading = "Benchmarks:%n",
@@ -26,16 +32,19 @@ import picocli.CommandLine.Command;
       EtcdBench.class
     })
 public final class Main {
-  private Main() {}
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help and exit.")
+  private boolean help;
+
+  Main() {}
 
   /** Runs the named benchmark and exits. */
   public static void main(String[] args) {
-    System.exit(
-        new CommandLine(new Main())
-            .setExecutionExceptionHandler((thrown, command, _) -> {
-              command.getErr().println("bench: " + thrown.getMessage());
-              return thrown instanceof IllegalArgumentException ? 2 : 1;
-            })
-            .execute(args));
+    // One line per log record of the members that run in this process.
+    System.getProperties()
+        .putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tT.%1$tL %4$s %5$s%n");
+    System.exit(Benchmark.commandLine(new Main()).execute(args));
   }
 }

@@ -1,4 +1,4 @@
-/** Benchmarks of the hot paths and of whole clusters. Nothing depends on them. */
+/** The entry point of the benchmarks. Nothing depends on this module. */
 @NullMarked
 package dev.balsa.bench;
 

@@ -1,40 +1,39 @@
 package dev.balsa.bench.etcd;
 
-import dev.balsa.bench.PeersTable;
-import dev.balsa.bench.etcd.AimTable.Server;
-import dev.balsa.bench.memory.LoadClient;
-import dev.balsa.core.Bytes;
+import dev.balsa.bench.etcd.Comparison.Server;
+import dev.balsa.bench.framework.Benchmark;
+import dev.balsa.bench.framework.Measurement;
+import dev.balsa.bench.framework.ProcessUsage;
+import dev.balsa.bench.framework.Samples;
 import dev.balsa.core.Check;
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.MemberCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** Runs etcd and Balsa in turns under the same load. */
+/** Runs etcd and Balsa alternately under the same load. */
 @Command(
     name = "etcd",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Compares 'balsa etcd' with etcd: calls, watches, failover, restart.",
-      "The two run in turns as real processes, and both sync each write. Three rounds take a"
-          + " quarter of an hour and 12 GB of memory. Nothing else should run on the machine."
-          + " docs/performance.md says how to read the table."
+      "Compares 'balsa etcd' with etcd: requests, watches, failover and restart.",
+      "The two alternate as real processes, and both sync every write. Three rounds take 15 minutes"
+          + " and 12 GB of memory. Nothing else should run on the machine."
     })
-public final class EtcdBench implements Callable<Integer> {
-  private static final int KILLS = 3;
+public final class EtcdBench extends Benchmark {
+  private static final int FAILOVERS = 3;
+  private static final List<String> FLAGS =
+      List.of("--quota-backend-bytes=-1", "--log-level=error");
 
-  /** The heap of the member that is filled: its quota must hold a million keys. */
+  /** Makes the quota, which follows the heap size, large enough for a million keys. */
   private static final String FULL_MEMBER_HEAP = "-Xmx2200m";
 
   private enum Part {
@@ -43,19 +42,17 @@ public final class EtcdBench implements Callable<Integer> {
     RESTART
   }
 
-  @Spec private CommandSpec spec;
-
   @Option(
       names = "--etcd",
       paramLabel = "PROGRAM",
-      description = "etcd (default: ${DEFAULT-VALUE}).")
+      description = "The etcd executable (default: ${DEFAULT-VALUE}).")
   private String etcd = "etcd";
 
   @Option(
       names = "--balsa",
       paramLabel = "PROGRAM",
       description = "Balsa's launcher (default: ${DEFAULT-VALUE}).")
-  private String balsa = System.getProperty("balsa.checkout", ".") + "/balsa";
+  private String balsa = CHECKOUT.resolve("balsa").toString();
 
   @Option(
       names = "--parts",
@@ -68,163 +65,152 @@ public final class EtcdBench implements Callable<Integer> {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How often each runs (default: ${DEFAULT-VALUE}).")
+      description = "Repetitions (default: ${DEFAULT-VALUE}).")
   private int rounds = 3;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "Measured seconds of each load (default: ${DEFAULT-VALUE}).")
+      description = "Length of each measurement (default: ${DEFAULT-VALUE}).")
   private int seconds = 4;
 
   @Option(
       names = "--warm-up",
       paramLabel = "N",
       description =
-          "Seconds of load on a new cluster that do not count (default: ${DEFAULT-VALUE}).")
+          "Seconds of load on a new cluster before measuring (default: ${DEFAULT-VALUE}).")
   private int warmUpSeconds = 30;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Keys of the member that restarts (default: ${DEFAULT-VALUE}).")
+      description = "Keys in the member that restarts (default: ${DEFAULT-VALUE}).")
   private int keys = 1_000_000;
 
-  @Option(
-      names = "--dir",
-      description = "Folder on the disk that counts (default: ${DEFAULT-VALUE}).")
-  private Path folder = Path.of(".");
-
-  @Option(names = "--json", description = "One JSON object for each row instead of the table.")
-  private boolean json;
-
-  private final AimTable table = new AimTable();
+  /** Defaults to the working directory, because the temporary one may be in memory. */
+  public EtcdBench() {
+    super(Path.of("."));
+  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected boolean run(Path directory) throws IOException, InterruptedException {
     Check.range("--rounds", rounds, 1, 100);
     Check.range("--seconds", seconds, 1, 30);
     Check.range("--warm-up", warmUpSeconds, 1, 120);
     Check.range("--keys", keys, 1, 1_000_000);
-    // The clients share the processors with the servers, and cost least on one thread.
+    // The clients share the CPUs with the servers, and use the least CPU time on a single thread.
     System.setProperty("io.netty.eventLoopThreads", "1");
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-    List<Server> order = List.of(Server.values());
+    Comparison comparison = new Comparison();
+    List<Server> servers = List.of(Server.values());
     for (int round = 1; round <= rounds; round++) {
       for (Part part : parts) {
-        for (Server server : order) {
-          spec.commandLine()
-              .getErr()
-              .printf("round %d of %d: %s of %s%n", round, rounds, part, server);
-          measure(part, server);
+        for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
+          progress("round %d of %d: %s of %s".formatted(round, rounds, part, server));
+          for (var result : measure(part, server, directory.resolve("cluster")).entrySet()) {
+            Metric metric = result.getKey();
+            if (Double.isNaN(result.getValue()) || result.getValue() == 0) {
+              throw new IOException(
+                  "no result for '" + metric.title + "'; increase --seconds, and run on Linux");
+            }
+            comparison.add(server, round, metric, result.getValue());
+            progress(
+                String.format(
+                    Locale.ROOT, "  %-4s %,10.0f  %s", metric, result.getValue(), metric.title));
+          }
         }
       }
-      order = order.reversed();
     }
-    table.lines(json).forEach(spec.commandLine().getOut()::println);
-    return 0;
+    print(comparison.rows());
+    return true;
   }
 
-  private void measure(Part part, Server server) throws IOException, InterruptedException {
-    ProcessBuilder program =
-        server == Server.ETCD ? new ProcessBuilder(etcd) : new ProcessBuilder(balsa, "etcd");
-    if (part == Part.RESTART) {
-      program
-          .environment()
-          .merge("BALSA_JAVA_OPTS", FULL_MEMBER_HEAP, (own, heap) -> heap + " " + own);
-    }
-    try (ServerProcesses cluster =
-        new ServerProcesses(program, part == Part.RESTART ? 1 : 3, folder)) {
-      switch (part) {
-        case CALLS -> calls(cluster, server);
-        case FAILOVER -> failover(cluster, server);
-        case RESTART -> restart(cluster, server);
-      }
-    } catch (CompletionException failed) {
-      throw new IOException("a call to " + server + " failed: " + failed.getCause(), failed);
+  private Map<Metric, Double> measure(Part part, Server server, Path data)
+      throws IOException, InterruptedException {
+    MemberCommand command =
+        MemberCommand.etcd(
+            server == Server.ETCD ? List.of(etcd) : List.of(balsa, "etcd"),
+            FLAGS,
+            (process, _) -> {
+              if (part == Part.RESTART) {
+                process
+                    .environment()
+                    .merge(
+                        "BALSA_JAVA_OPTS", FULL_MEMBER_HEAP, (given, heap) -> heap + " " + given);
+              }
+            });
+    try (LocalCluster cluster = LocalCluster.start(part == Part.RESTART ? 1 : 3, command, data)) {
+      return switch (part) {
+        case CALLS -> calls(cluster);
+        case FAILOVER -> failover(cluster);
+        case RESTART -> restart(cluster);
+      };
+    } finally {
+      delete(data);
     }
   }
 
-  private void warmUp(ServerProcesses cluster) throws IOException, InterruptedException {
-    // Six measurements, each with half its time before it.
-    Duration time = Duration.ofSeconds(warmUpSeconds).dividedBy(9);
-    KvCalls.fill(cluster.connect(cluster.awaitLeader()), KvCalls.KEYS);
-    new WatchLoad().run(cluster, 1, time);
-    new CallLoad(cluster, client -> KvCalls.get(client, true)).run(64, time);
+  private void warmUp(LocalCluster cluster) throws IOException, InterruptedException {
+    // Six loads, each of which takes one and a half times this duration.
+    Duration duration = Duration.ofSeconds(warmUpSeconds).dividedBy(9);
+    KvLoad.fill(cluster, KvLoad.KEYS);
+    WatchLoad.measure(cluster, 1, duration);
+    KvLoad.measure(cluster, 64, KvLoad.get(true), duration);
     for (int clients : List.of(256, 64, 4, 16)) {
-      new CallLoad(cluster, client -> KvCalls.mixed(client, 50)).run(clients, time);
+      KvLoad.measure(cluster, clients, KvLoad.mixed(50), duration);
     }
   }
 
-  private void calls(ServerProcesses cluster, Server server)
-      throws IOException, InterruptedException {
+  private Map<Metric, Double> calls(LocalCluster cluster) throws IOException, InterruptedException {
     warmUp(cluster);
-    Duration time = Duration.ofSeconds(seconds);
-    Function<LoadClient, CompletableFuture<?>> put = client -> KvCalls.put(client, KvCalls.VALUE);
-    note(
-        server,
-        Aim.S8,
-        new CallLoad(cluster, client -> KvCalls.get(client, true)).run(64, time).perSecond());
-    CallLoad.Result reads =
-        new CallLoad(cluster, client -> KvCalls.get(client, false)).run(64, time);
-    note(server, Aim.S7, reads.perSecond());
-    note(server, Aim.S10, reads.cpuMicros());
-    note(
-        server,
-        Aim.S9,
-        new CallLoad(cluster, client -> KvCalls.mixed(client, 95)).run(64, time).perSecond());
-    note(server, Aim.S4, new CallLoad(cluster, put).run(1, time).p50Micros());
-    CallLoad.Result puts = new CallLoad(cluster, put).run(64, time);
-    note(server, Aim.S1, puts.perSecond());
-    note(server, Aim.S5, puts.p99Micros());
-    note(server, Aim.S6, puts.cpuMicros());
-    note(server, Aim.S2, new CallLoad(cluster, put).run(256, time).perSecond());
-    note(server, Aim.S14, new WatchLoad().run(cluster, 16, time).perSecond());
-    note(server, Aim.S15, new WatchLoad().run(cluster, 1, time).p99Micros());
-    Bytes large = LoadClient.value(1024);
-    note(
-        server,
-        Aim.S3,
-        new CallLoad(cluster, client -> KvCalls.put(client, large)).run(64, time).perSecond());
+    Duration duration = Duration.ofSeconds(seconds);
+    KvLoad.Request put = KvLoad.put(KvLoad.VALUE);
+    Map<Metric, Double> results = new LinkedHashMap<>();
+    results.put(Metric.S8, KvLoad.measure(cluster, 64, KvLoad.get(true), duration).perSecond());
+    Measurement reads = KvLoad.measure(cluster, 64, KvLoad.get(false), duration);
+    results.put(Metric.S7, reads.perSecond());
+    results.put(Metric.S10, reads.cpuMicros());
+    results.put(Metric.S9, KvLoad.measure(cluster, 64, KvLoad.mixed(95), duration).perSecond());
+    results.put(Metric.S4, KvLoad.measure(cluster, 1, put, duration).micros(50));
+    Measurement puts = KvLoad.measure(cluster, 64, put, duration);
+    results.put(Metric.S1, puts.perSecond());
+    results.put(Metric.S5, puts.micros(99));
+    results.put(Metric.S6, puts.cpuMicros());
+    results.put(Metric.S2, KvLoad.measure(cluster, 256, put, duration).perSecond());
+    results.put(Metric.S14, WatchLoad.measure(cluster, 16, duration).perSecond());
+    results.put(Metric.S15, WatchLoad.measure(cluster, 1, duration).micros(99));
+    KvLoad.Request largePut = KvLoad.put(KvRequests.value(1024));
+    results.put(Metric.S3, KvLoad.measure(cluster, 64, largePut, duration).perSecond());
+    return results;
   }
 
-  private void failover(ServerProcesses cluster, Server server)
+  private static Map<Metric, Double> failover(LocalCluster cluster)
       throws IOException, InterruptedException {
-    List<LeaderKill.Result> kills = new ArrayList<>();
-    for (int i = 0; i < KILLS; i++) {
-      kills.add(new LeaderKill(cluster).run());
+    Samples first = new Samples();
+    Samples all = new Samples();
+    for (int i = 0; i < FAILOVERS; i++) {
+      Failover.Result result = Failover.measure(cluster);
+      first.add(i, result.firstMillis());
+      all.add(i, result.allMillis());
     }
-    note(
-        server,
-        Aim.S11,
-        PeersTable.median(kills.stream().mapToDouble(kill -> (double) kill.firstMillis())));
-    note(
-        server,
-        Aim.S11B,
-        PeersTable.median(kills.stream().mapToDouble(kill -> (double) kill.allMillis())));
+    return new TreeMap<>(Map.of(Metric.S11, first.median(), Metric.S11B, all.median()));
   }
 
-  private void restart(ServerProcesses cluster, Server server)
+  private Map<Metric, Double> restart(LocalCluster cluster)
       throws IOException, InterruptedException {
-    KvCalls.fill(cluster.connect(cluster.awaitLeader()), keys);
-    cluster.disconnect();
-    note(server, Aim.S13, cluster.peakMebibytes(0));
-    cluster.kill(0);
+    KvLoad.fill(cluster, keys);
+    double peak = ProcessUsage.peakMebibytes(cluster.process(1).process().toHandle());
+    cluster.kill(1);
     long start = System.nanoTime();
-    cluster.start(0);
+    cluster.start(1);
     cluster.awaitLeader();
-    note(server, Aim.S12, (System.nanoTime() - start) / 1e6);
-    long found = cluster.connect(0).count("1");
-    if (found != keys) {
-      throw new IOException(server + " has " + found + " of " + keys + " keys after its restart");
+    double millis = (System.nanoTime() - start) / 1e6;
+    try (Connections connections = new Connections(cluster)) {
+      long found = KvRequests.count(connections.open(1), "1");
+      if (found != keys) {
+        throw new IOException(
+            "the member has " + found + " of " + keys + " keys after its restart");
+      }
     }
-  }
-
-  private void note(Server server, Aim aim, double value) {
-    table.add(server, aim, value);
-    spec.commandLine().getErr().printf(Locale.ROOT, "  %-4s %,10.0f  %s%n", aim, value, aim.title);
+    return new TreeMap<>(Map.of(Metric.S12, millis, Metric.S13, peak));
   }
 }

@@ -1,87 +1,88 @@
 package dev.balsa.bench.etcd;
 
-import dev.balsa.bench.memory.LoadClient;
-import dev.balsa.core.Bytes;
+import com.google.protobuf.ByteString;
+import dev.balsa.bench.framework.LoadGenerator;
+import dev.balsa.bench.framework.Measurement;
+import dev.balsa.etcd.client.AsyncStream;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.server.client.AsyncGrpcClient;
-import dev.balsa.server.rpc.Protos;
+import dev.balsa.faults.LocalCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Recorder;
 
 /**
- * Writers of one key and 100 watchers of it, each with its own stream, on all members. A value
- * carries the time of its put.
+ * Writers of one key, and 100 watchers of it that each have a stream and are spread over all
+ * members. Each value holds the time of its put.
  */
 final class WatchLoad {
   private static final int WATCHERS = 100;
   private static final int CONNECTIONS = 12;
-  private static final Bytes KEY = Bytes.utf8("watchkey");
+  private static final String KEY = "watchkey";
 
   private final Recorder eventNanos = new Recorder(3);
-  private final Semaphore created = new Semaphore(0);
-  private final Semaphore events = new Semaphore(0);
+  private final LongAdder created = new LongAdder();
+  private final LongAdder events = new LongAdder();
 
-  /** Measures the events, and fails unless each watcher gets one for each put. */
-  CallLoad.Result run(ServerProcesses cluster, int writers, Duration time)
+  private WatchLoad() {}
+
+  /** Measures the events. Throws unless every watcher receives one for each put. */
+  static Measurement measure(LocalCluster cluster, int writers, Duration duration)
       throws IOException, InterruptedException {
-    List<LoadClient> connections =
-        IntStream.range(0, CONNECTIONS).mapToObj(i -> cluster.connect(i % cluster.size())).toList();
-    // A watcher on a member that is behind would see the puts of the measurement before.
-    cluster.awaitLeader();
+    WatchLoad watchers = new WatchLoad();
+    // Waiting also keeps watchers on a lagging member from seeing the previous measurement's puts.
+    long leader = cluster.awaitLeader();
+    try (Connections connections = new Connections(cluster)) {
+      watchers.watch(
+          IntStream.range(0, CONNECTIONS)
+              .mapToObj(i -> connections.open(i % cluster.size() + 1))
+              .toList());
+      cluster.await("all watchers are created", () -> watchers.created.sum() == WATCHERS);
+      try (LoadGenerator puts = KvLoad.start(connections, leader, writers, WatchLoad::put)) {
+        Thread.sleep(duration.dividedBy(2));
+        Measurement measured = Measurement.take(watchers.eventNanos, duration, List.of());
+        puts.requireSuccess();
+        cluster.await(
+            "every watcher has received every put",
+            () -> watchers.events.sum() == puts.succeeded() * WATCHERS);
+        return measured;
+      }
+    }
+  }
+
+  private void watch(List<EtcdClient> clients) {
     WatchRequest.Builder create = WatchRequest.newBuilder();
-    create.getCreateRequestBuilder().setKey(Protos.bytes(KEY));
+    create.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8(KEY));
     for (int i = 0; i < WATCHERS; i++) {
-      AsyncGrpcClient.OpenCall stream =
-          connections
-              .get(i % CONNECTIONS)
-              .grpc()
-              .open("Watch/Watch", WatchResponse.getDefaultInstance(), this::receive);
+      AsyncStream<WatchRequest> stream =
+          clients.get(i % clients.size()).streamAsync(Rpc.WATCH, this::receive);
       stream.request(Integer.MAX_VALUE);
       stream.send(create.build());
     }
-    await(created, WATCHERS, "watchers");
-    CallLoad puts = new CallLoad(cluster, WatchLoad::put);
-    CallLoad.Result result = puts.run(writers, time, eventNanos);
-    await(events, Math.toIntExact(puts.calls() * WATCHERS), "events");
-    cluster.disconnect();
-    return result;
   }
 
-  private static CompletableFuture<?> put(LoadClient client) {
-    return KvCalls.put(
-        client,
-        KEY,
-        Bytes.wrap(
-            ByteBuffer.allocate(KvCalls.VALUE.length()).putLong(0, System.nanoTime()).array()),
-        null);
+  private static CompletableFuture<?> put(EtcdClient client) {
+    ByteBuffer value = ByteBuffer.allocate(KvLoad.VALUE.size()).putLong(0, System.nanoTime());
+    return client.callAsync(Rpc.PUT, KvRequests.put(KEY, ByteString.copyFrom(value)).build(), null);
   }
 
   private void receive(WatchResponse response) {
     long now = System.nanoTime();
     if (response.getCreated()) {
-      created.release();
+      created.increment();
     }
     response
         .getEventsList()
         .forEach(event ->
             eventNanos.recordValue(
                 now - event.getKv().getValue().asReadOnlyByteBuffer().getLong()));
-    events.release(response.getEventsCount());
-  }
-
-  private static void await(Semaphore seen, int count, String what)
-      throws IOException, InterruptedException {
-    if (!seen.tryAcquire(count, 1, TimeUnit.MINUTES)) {
-      throw new IOException(
-          "only " + seen.availablePermits() + " of " + count + " " + what + " came");
-    }
+    events.add(response.getEventsCount());
   }
 }

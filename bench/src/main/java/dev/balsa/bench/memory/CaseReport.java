@@ -1,79 +1,69 @@
 package dev.balsa.bench.memory;
 
-import dev.balsa.core.json.JsonWriter;
+import dev.balsa.bench.framework.ResultTable;
+import dev.balsa.bench.framework.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The figures of one case, each with its bound, and the verdict. */
+/** The results of one case, each with its bound, and the verdict. */
 final class CaseReport {
-  private record Row(String figure, long value, String bound, boolean passed) {}
-
   private final String name;
   private final List<Row> rows = new ArrayList<>();
+  private boolean passed = true;
   private String error = "";
 
   CaseReport(String name) {
     this.name = name;
   }
 
-  /** A figure without a bound: a size of the case, or a time that depends on the machine. */
+  /** Adds a value without a bound: a size of the case, or a time that depends on the machine. */
   void note(String figure, long value) {
-    rows.add(new Row(figure, value, "", true));
+    add(figure, value, "", true);
   }
 
-  void atMost(String figure, long value, long most) {
-    rows.add(
-        new Row(figure, value, String.format(Locale.ROOT, "at most %,d", most), value <= most));
+  void atMost(String figure, long value, long max) {
+    add(figure, value, String.format(Locale.ROOT, "at most %,d", max), value <= max);
   }
 
   void exactly(String figure, long value, long expected) {
+    add(figure, value, String.format(Locale.ROOT, "exactly %,d", expected), value == expected);
+  }
+
+  private void add(String figure, long value, String bound, boolean withinBound) {
+    passed &= withinBound;
     rows.add(
-        new Row(
-            figure, value, String.format(Locale.ROOT, "exactly %,d", expected), value == expected));
+        new Row()
+            .add("figure", "figure", figure)
+            .add("value", "value", value)
+            .add("bound", "bound", bound)
+            .add("passed", "passed", withinBound));
   }
 
   void fail(String reason) {
+    passed = false;
     error = reason;
   }
 
   boolean passed() {
-    return error.isEmpty() && rows.stream().allMatch(Row::passed);
+    return passed;
   }
 
   String table() {
-    StringBuilder table =
-        new StringBuilder(name + (passed() ? ": passed\n" : ": FAILED " + error + "\n"));
-    for (Row row : rows) {
-      String line =
-          String.format(
-              Locale.ROOT,
-              "  %-48s %,10d  %s%s",
-              row.figure,
-              row.value,
-              row.bound,
-              row.passed ? "" : "  FAILED");
-      table.append(line.stripTrailing()).append('\n');
-    }
-    return table.toString();
+    return name
+        + (passed ? ": passed" : ": FAILED " + error)
+        + "\n\n"
+        + ResultTable.markdown(rows)
+        + "\n";
   }
 
   String json() {
-    List<String> figures = rows.stream().map(CaseReport::json).toList();
-    return new JsonWriter()
-        .text("case", name)
-        .truth("passed", passed())
-        .text("error", error)
-        .array("figures", figures)
-        .end();
-  }
-
-  private static String json(Row row) {
-    return new JsonWriter()
-        .text("figure", row.figure)
-        .number("value", row.value)
-        .text("bound", row.bound)
-        .truth("passed", row.passed)
-        .end();
+    Row row =
+        new Row()
+            .addJson("case", name)
+            .addJson("passed", passed)
+            .addJson("error", error)
+            .addJson("figures", rows.stream().map(Row::values).toList());
+    return ResultTable.json(List.of(row));
   }
 }

@@ -1,9 +1,13 @@
 package dev.balsa.bench.memory;
 
+import dev.balsa.bench.etcd.KvRequests;
+import dev.balsa.etcd.client.AsyncStream;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.server.client.AsyncGrpcClient;
+import dev.balsa.faults.LocalCluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,11 +16,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class CountingWatch {
   private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
   private final AtomicLong events = new AtomicLong();
-  private final AsyncGrpcClient.OpenCall stream;
+  private final AsyncStream<WatchRequest> stream;
   private long revision;
 
-  CountingWatch(LoadClient client, String prefix, long startRevision) {
-    RangeRequest.Builder keys = LoadClient.prefix(prefix);
+  CountingWatch(EtcdClient client, String prefix, long startRevision) {
+    RangeRequest.Builder keys = KvRequests.prefix(prefix);
     WatchRequest.Builder request = WatchRequest.newBuilder();
     request
         .getCreateRequestBuilder()
@@ -24,14 +28,14 @@ final class CountingWatch {
         .setRangeEnd(keys.getRangeEnd())
         .setStartRevision(startRevision)
         .setPrevKv(true);
-    stream = client.grpc().open("Watch/Watch", WatchResponse.getDefaultInstance(), this::receive);
+    stream = client.streamAsync(Rpc.WATCH, this::receive);
     stream.request(1);
     stream.send(request.build());
   }
 
   CompletableFuture<?> created() {
-    return CompletableFuture.anyOf(created, stream.end())
-        .orTimeout(LoadClient.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    return CompletableFuture.anyOf(created, stream.completion())
+        .orTimeout(LocalCluster.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   void read() {
@@ -40,8 +44,8 @@ final class CountingWatch {
 
   /** The events so far. Throws if the stream has failed, or has broken the order of revisions. */
   long events() {
-    if (stream.end().isDone()) {
-      stream.end().join();
+    if (stream.completion().isDone()) {
+      stream.completion().join();
     }
     return events.get();
   }

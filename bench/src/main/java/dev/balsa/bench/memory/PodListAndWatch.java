@@ -1,9 +1,11 @@
 package dev.balsa.bench.memory;
 
-import dev.balsa.core.Bytes;
+import com.google.protobuf.ByteString;
+import dev.balsa.bench.etcd.KvRequests;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
-import dev.balsa.server.rpc.Protos;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,44 +15,46 @@ import java.util.concurrent.CompletableFuture;
  */
 record PodListAndWatch(int pods) implements Workload {
   private static final String PREFIX = "/registry/pods/";
-  private static final Bytes POD = LoadClient.value(4096);
+  private static final ByteString POD = KvRequests.value(4096);
 
   @Override
   public long quotaBytes() {
-    return (16 << 20) + 2 * (POD.length() + 512L) * pods;
+    return (16 << 20) + 2 * (POD.size() + 512L) * pods;
   }
 
   @Override
-  public void run(MeasuredMember member, CaseReport report) throws IOException {
-    LoadClient writer = member.connect();
+  public void run(MemberMonitor member, CaseReport report)
+      throws IOException, InterruptedException {
+    EtcdClient writer = member.connect();
     Runnable writeAll =
         () ->
-            writer.putAll(
-                pods, 20, i -> LoadClient.put(PREFIX + "namespace-" + i % 500 + "/pod-" + i, POD));
+            KvRequests.putAll(
+                writer,
+                pods,
+                20,
+                i -> KvRequests.put(PREFIX + "namespace-" + i % 500 + "/pod-" + i, POD));
     writeAll.run();
 
-    LoadClient client = member.connect();
+    EtcdClient client = member.connect();
     long start = System.nanoTime();
-    RangeRequest.Builder request = LoadClient.prefix(PREFIX).setLimit(500);
-    RangeResponse page = client.range(request);
+    RangeRequest.Builder request = KvRequests.prefix(PREFIX).setLimit(500);
+    RangeResponse page = client.call(Rpc.RANGE, request.build());
     request.setRevision(page.getHeader().getRevision());
     CompletableFuture<Void> updates =
         CompletableFuture.runAsync(writeAll, Thread.ofPlatform().daemon()::start);
     long listed = page.getKvsCount();
     while (page.getMore()) {
-      page =
-          client.range(
-              request.setKey(
-                  page.getKvsList().getLast().getKey().concat(Protos.bytes(Bytes.utf8("\0")))));
+      request.setKey(page.getKvsList().getLast().getKey().concat(ByteString.copyFromUtf8("\0")));
+      page = client.call(Rpc.RANGE, request.build());
       listed += page.getKvsList().stream().filter(pod -> pod.getVersion() == 1).count();
     }
     report.exactly("pods listed as they were at the first page", listed, pods);
-    report.note("time of the list, ms", LoadClient.millisSince(start));
+    report.note("time of the list, ms", MemberMonitor.millisSince(start));
 
     CountingWatch watch = new CountingWatch(client, PREFIX, request.getRevision() + 1);
     watch.read();
     updates.join();
-    member.await("the events", () -> watch.events() >= pods);
+    member.await("all events arrive", () -> watch.events() >= pods);
     report.exactly("updates that the watcher received", watch.events(), pods);
     member.reportHeap(report);
   }

@@ -1,11 +1,13 @@
 package dev.balsa.bench.memory;
 
-import dev.balsa.core.Bytes;
+import com.google.protobuf.ByteString;
+import dev.balsa.bench.etcd.KvRequests;
+import dev.balsa.bench.framework.LoadGenerator;
+import dev.balsa.etcd.client.AsyncStream;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.LeaseGrantRequest;
-import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
-import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
-import dev.balsa.server.client.AsyncGrpcClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -24,7 +26,7 @@ final class RenewedLeases implements Workload {
   private static final int GRANTS_OUTSTANDING = 128;
 
   private final int leases;
-  private final AtomicLong answered = new AtomicLong();
+  private final AtomicLong renewed = new AtomicLong();
   private final AtomicLong expired = new AtomicLong();
 
   /** The leases from 1 up to this id exist. */
@@ -43,64 +45,66 @@ final class RenewedLeases implements Workload {
   }
 
   @Override
-  public void run(MeasuredMember member, CaseReport report) throws IOException {
-    LoadClient client = member.connect();
-    List<AsyncGrpcClient.OpenCall> streams = Stream.generate(() -> open(member)).limit(10).toList();
+  public void run(MemberMonitor member, CaseReport report)
+      throws IOException, InterruptedException {
+    EtcdClient client = member.connect();
+    List<AsyncStream<LeaseKeepAliveRequest>> streams =
+        Stream.generate(() -> open(member)).limit(10).toList();
     report.note("leases of 10 s", leases);
     try (ScheduledExecutorService renewer = Executors.newSingleThreadScheduledExecutor()) {
       long start = System.nanoTime();
       var _ =
           renewer.scheduleWithFixedDelay(() -> renew(streams, start), 0, 10, TimeUnit.MILLISECONDS);
-      LoadClient.pipeline(
+      LoadGenerator.sendAll(
           leases,
           GRANTS_OUTSTANDING,
           i -> {
             granted = i + 1 - GRANTS_OUTSTANDING;
-            return client
-                .grpc()
-                .call(
-                    "Lease/LeaseGrant",
-                    LeaseGrantRequest.newBuilder().setID(i + 1L).setTTL(TTL_SECONDS),
-                    LeaseGrantResponse.getDefaultInstance());
+            return client.callAsync(
+                Rpc.LEASE_GRANT,
+                LeaseGrantRequest.newBuilder().setID(i + 1L).setTTL(TTL_SECONDS).build());
           });
       granted = leases;
-      client.putAll(leases, 100, i -> LoadClient.put("l/" + i, Bytes.EMPTY).setLease(i + 1L));
+      KvRequests.putAll(
+          client, leases, 100, i -> KvRequests.put("l/" + i, ByteString.EMPTY).setLease(i + 1L));
       measure(member, report);
       report.exactly("renewals that found no lease", expired.get(), 0);
-      report.exactly("keys that are still there", client.count("l/"), leases);
+      report.exactly("keys that are still there", KvRequests.count(client, "l/"), leases);
     }
     long stopped = System.nanoTime();
     member.reportHeap(report);
-    member.await("the end of all leases", () -> client.count("l/") == 0);
+    member.await("all leases expire", () -> KvRequests.count(client, "l/") == 0);
     report.atMost(
         "from the last renewal until no key is left, ms",
-        LoadClient.millisSince(stopped),
+        MemberMonitor.millisSince(stopped),
         2000 * TTL_SECONDS);
   }
 
-  private void measure(MeasuredMember member, CaseReport report) {
-    long warm = answered.get() + 2L * leases;
-    member.await("the first renewals", () -> answered.get() >= warm);
+  private void measure(MemberMonitor member, CaseReport report)
+      throws IOException, InterruptedException {
+    long warm = renewed.get() + 2L * leases;
+    member.await("the first renewals complete", () -> renewed.get() >= warm);
     long start = System.nanoTime();
-    long cpuBefore = member.cpuMillis();
-    long before = answered.get();
-    member.await("the renewals", () -> answered.get() - before >= (long) MEASURED_ROUNDS * leases);
-    long millis = LoadClient.millisSince(start);
-    report.note("renewals a second", (answered.get() - before) * 1000 / millis);
+    double cpuBefore = member.cpuSeconds();
+    long before = renewed.get();
+    member.await(
+        "the measured renewals complete",
+        () -> renewed.get() - before >= (long) MEASURED_ROUNDS * leases);
+    long millis = MemberMonitor.millisSince(start);
+    report.note("renewals a second", (renewed.get() - before) * 1000 / millis);
     report.note(
-        "CPU of the member, percent of a core", (member.cpuMillis() - cpuBefore) * 100 / millis);
+        "CPU of the member, percent of a core",
+        Math.round((member.cpuSeconds() - cpuBefore) * 100_000 / millis));
   }
 
-  private AsyncGrpcClient.OpenCall open(MeasuredMember member) {
-    AsyncGrpcClient.OpenCall stream =
+  private AsyncStream<LeaseKeepAliveRequest> open(MemberMonitor member) {
+    AsyncStream<LeaseKeepAliveRequest> stream =
         member
             .connect()
-            .grpc()
-            .open(
-                "Lease/LeaseKeepAlive",
-                LeaseKeepAliveResponse.getDefaultInstance(),
+            .streamAsync(
+                Rpc.LEASE_KEEP_ALIVE,
                 response -> {
-                  answered.incrementAndGet();
+                  renewed.incrementAndGet();
                   if (response.getTTL() <= 0) {
                     expired.incrementAndGet();
                   }
@@ -109,8 +113,8 @@ final class RenewedLeases implements Workload {
     return stream;
   }
 
-  private void renew(List<AsyncGrpcClient.OpenCall> streams, long startNanos) {
-    for (long due = LoadClient.millisSince(startNanos) * leases / ROUND_MILLIS;
+  private void renew(List<AsyncStream<LeaseKeepAliveRequest>> streams, long startNanos) {
+    for (long due = MemberMonitor.millisSince(startNanos) * leases / ROUND_MILLIS;
         position < due;
         position++) {
       int id = (int) (position % leases) + 1;

@@ -1,6 +1,9 @@
 package dev.balsa.bench.memory;
 
-import dev.balsa.core.Bytes;
+import com.google.protobuf.ByteString;
+import dev.balsa.bench.etcd.KvRequests;
+import dev.balsa.bench.framework.LoadGenerator;
+import dev.balsa.etcd.client.EtcdClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +16,7 @@ import java.util.stream.Stream;
  */
 record SlowWatchers(int watchers) implements Workload {
   private static final int PUTS_PER_WATCHER = 5;
-  private static final Bytes VALUE = LoadClient.value(2048);
+  private static final ByteString VALUE = KvRequests.value(2048);
 
   @Override
   public long quotaBytes() {
@@ -21,11 +24,12 @@ record SlowWatchers(int watchers) implements Workload {
   }
 
   @Override
-  public void run(MeasuredMember member, CaseReport report) throws IOException {
-    List<LoadClient> clients = Stream.generate(member::connect).limit(10).toList();
+  public void run(MemberMonitor member, CaseReport report)
+      throws IOException, InterruptedException {
+    List<EtcdClient> clients = Stream.generate(member::connect).limit(10).toList();
     int readers = watchers - watchers / 100;
     List<CountingWatch> all = new ArrayList<>();
-    LoadClient.pipeline(
+    LoadGenerator.sendAll(
         watchers,
         64,
         i -> {
@@ -39,18 +43,19 @@ record SlowWatchers(int watchers) implements Workload {
     report.note("watchers that do not read", watchers - readers);
 
     int puts = readers * PUTS_PER_WATCHER;
-    member.connect().putAll(puts, 10, i -> LoadClient.put("w/" + i % readers + "/" + i, VALUE));
+    KvRequests.putAll(
+        member.connect(), puts, 10, i -> KvRequests.put("w/" + i % readers + "/" + i, VALUE));
     LongSupplier received = () -> all.stream().mapToLong(CountingWatch::events).sum();
-    member.await("the events", () -> received.getAsLong() >= puts);
+    member.await("all events arrive", () -> received.getAsLong() >= puts);
     report.note(
         "events that they have not read, MiB",
-        ((long) puts * VALUE.length() * (watchers - readers)) >> 20);
+        ((long) puts * VALUE.size() * (watchers - readers)) >> 20);
     report.exactly("events that the others received", received.getAsLong(), puts);
     member.reportHeap(report);
 
     CountingWatch late = all.getLast();
     late.read();
-    member.await("the events of a slow watcher", () -> late.events() >= puts);
+    member.await("the slow watcher receives all events", () -> late.events() >= puts);
     report.exactly("events of a slow watcher that reads at last", late.events(), puts);
   }
 }

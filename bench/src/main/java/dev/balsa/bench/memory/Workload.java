@@ -8,5 +8,5 @@ interface Workload {
   long quotaBytes();
 
   /** Loads a new member and reports the figures. An exception fails the case. */
-  void run(MeasuredMember member, CaseReport report) throws IOException;
+  void run(MemberMonitor member, CaseReport report) throws IOException, InterruptedException;
 }

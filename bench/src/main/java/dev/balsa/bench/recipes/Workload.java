@@ -237,7 +237,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
 
   /** Spreads the listeners over the maps of the clients. */
   private static Operation listening(Client client, String suffix) throws InterruptedException {
-    for (int i = Integer.parseInt(client.name); i < LISTENERS; i += RecipeCluster.THREADS) {
+    for (int i = Integer.parseInt(client.name); i < LISTENERS; i += RecipeRunner.THREADS) {
       client.open.add(client.balsa.map(client.name + suffix, Integer.class).listen(change -> {}));
     }
     return PUT.of(client);

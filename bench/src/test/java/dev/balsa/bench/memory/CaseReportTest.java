@@ -12,7 +12,9 @@ class CaseReportTest {
     report.atMost("heap", 5, 5);
     assertThat(report.passed()).isTrue();
     report.atMost("peak", 6, 5);
-    assertThat(report.table()).startsWith("case: FAILED").endsWith("6  at most 5  FAILED\n");
+    assertThat(report.table())
+        .startsWith("case: FAILED")
+        .endsWith("| peak   |     6 | at most 5 | no     |\n");
   }
 
   @Test
@@ -23,7 +25,7 @@ class CaseReportTest {
 
   @Test
   void anErrorFailsTheCase() {
-    report.fail("the member ended");
-    assertThat(report.json()).contains("\"passed\":false,\"error\":\"the member ended\"");
+    report.fail("the member exited");
+    assertThat(report.json()).contains("\"passed\":false,\"error\":\"the member exited\"");
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * <p>The ports are below the ephemeral range, so no outgoing connection takes them. Listening on a
  * block's first port claims the block against other clusters and against the tests' {@code Ports}.
  */
-final class PortBlock implements AutoCloseable {
+public final class PortBlock implements AutoCloseable {
   private static final int FIRST_BLOCK = 12_000;
   private static final int FIRST_EPHEMERAL = 32_768;
   private static final int SIZE = 100;
@@ -27,7 +27,8 @@ final class PortBlock implements AutoCloseable {
     this.last = claim.getLocalPort();
   }
 
-  static PortBlock claim() throws IOException {
+  /** Claims the first block that is not in use. */
+  public static PortBlock claim() throws IOException {
     for (int first = FIRST_BLOCK; first + SIZE <= FIRST_EPHEMERAL; first += SIZE) {
       try {
         return new PortBlock(listen(first));
@@ -51,7 +52,8 @@ final class PortBlock implements AutoCloseable {
     return members;
   }
 
-  private int next() throws IOException {
+  /** Returns the next unused port of this block. */
+  public int next() throws IOException {
     while (++last < claim.getLocalPort() + SIZE) {
       try (ServerSocket probe = listen(last)) {
         return probe.getLocalPort();

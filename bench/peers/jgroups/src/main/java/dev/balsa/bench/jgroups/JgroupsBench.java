@@ -1,23 +1,21 @@
 package dev.balsa.bench.jgroups;
 
-import dev.balsa.bench.ClusterBench;
-import dev.balsa.bench.LibraryCluster;
+import dev.balsa.bench.framework.InProcessCluster;
+import dev.balsa.bench.library.ClusterBench;
+import dev.balsa.bench.library.LibraryMember;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 
 /** Measures JGroups-raft. */
-@Command(
-    name = "jgroups",
-    mixinStandardHelpOptions = true,
-    description = "Measures JGroups-raft as 'bin/bench library' measures Balsa.")
+@Command(name = "jgroups", description = "Measures JGroups-raft as 'bin/bench library' measures Balsa.")
 public final class JgroupsBench extends ClusterBench {
-  /** Measures in this process. */
-  public static void main(String[] arguments) {
-    run(new JgroupsBench(), arguments);
+  /** Runs the benchmark and exits, even if the library leaves threads running. */
+  public static void main(String[] args) {
+    System.exit(commandLine(new JgroupsBench()).execute(args));
   }
 
   @Override
-  protected LibraryCluster start(Path data, int count) throws Exception {
-    return JgroupsCluster.start(data, count);
+  protected InProcessCluster.Starter<LibraryMember> starter(Path directory) {
+    return JgroupsMember::start;
   }
 }

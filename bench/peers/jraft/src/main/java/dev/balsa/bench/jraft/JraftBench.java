@@ -1,23 +1,21 @@
 package dev.balsa.bench.jraft;
 
-import dev.balsa.bench.ClusterBench;
-import dev.balsa.bench.LibraryCluster;
+import dev.balsa.bench.framework.InProcessCluster;
+import dev.balsa.bench.library.ClusterBench;
+import dev.balsa.bench.library.LibraryMember;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 
 /** Measures SOFAJRaft. */
-@Command(
-    name = "jraft",
-    mixinStandardHelpOptions = true,
-    description = "Measures SOFAJRaft as 'bin/bench library' measures Balsa.")
+@Command(name = "jraft", description = "Measures SOFAJRaft as 'bin/bench library' measures Balsa.")
 public final class JraftBench extends ClusterBench {
-  /** Measures in this process. */
-  public static void main(String[] arguments) {
-    run(new JraftBench(), arguments);
+  /** Runs the benchmark and exits, even if the library leaves threads running. */
+  public static void main(String[] args) {
+    System.exit(commandLine(new JraftBench()).execute(args));
   }
 
   @Override
-  protected LibraryCluster start(Path data, int count) throws Exception {
-    return JraftCluster.start(data, count);
+  protected InProcessCluster.Starter<LibraryMember> starter(Path directory) {
+    return JraftMember::start;
   }
 }

@@ -1,0 +1,35 @@
+package dev.balsa.bench.etcd;
+
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.faults.LocalCluster;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Opens clients that each have their own connection, and closes them together. Not thread-safe. */
+public final class Connections implements AutoCloseable {
+  private static final ClientSettings SETTINGS =
+      ClientSettings.DEFAULT
+          .withRequestTimeout(LocalCluster.TIMEOUT)
+          .withConnectTimeout(LocalCluster.TIMEOUT)
+          .withoutRetryAfter();
+
+  private final LocalCluster cluster;
+  private final List<EtcdClient> clients = new ArrayList<>();
+
+  /** Creates an empty set of connections. */
+  public Connections(LocalCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns a new client of one member. It never resends a request. */
+  public EtcdClient open(long member) {
+    clients.add(new EtcdClient(cluster.member(member).clientAddress(), SETTINGS));
+    return clients.getLast();
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(EtcdClient::close);
+  }
+}

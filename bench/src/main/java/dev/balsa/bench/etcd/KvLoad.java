@@ -1,0 +1,113 @@
+package dev.balsa.bench.etcd;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.bench.framework.LoadGenerator;
+import dev.balsa.bench.framework.Measurement;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.faults.LocalCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Clients of the leader that each keep one request outstanding, on random keys. */
+final class KvLoad {
+  static final int KEYS = 10_000;
+  static final ByteString VALUE = KvRequests.value(256);
+
+  private static final int MAX_CONNECTIONS = 16;
+  private static final List<ByteString> KEY_BYTES =
+      IntStream.range(0, KEYS).mapToObj(number -> ByteString.copyFromUtf8(key(number))).toList();
+
+  /** Sends one request without a deadline, which saves a timer on both sides. */
+  @FunctionalInterface
+  interface Request {
+    /** Returns a future that also fails if the response is wrong. */
+    CompletableFuture<?> send(EtcdClient client);
+  }
+
+  private KvLoad() {}
+
+  /** Returns a key of eight digits that starts with 1. */
+  static String key(int number) {
+    return Integer.toString(10_000_000 + number);
+  }
+
+  static void fill(LocalCluster cluster, int keys) throws IOException, InterruptedException {
+    try (Connections connections = new Connections(cluster)) {
+      KvRequests.putAll(
+          connections.open(cluster.awaitLeader()), keys, 100, i -> KvRequests.put(key(i), VALUE));
+    }
+  }
+
+  static Request put(ByteString value) {
+    return client ->
+        client
+            .callAsync(
+                Rpc.PUT, PutRequest.newBuilder().setKey(randomKey()).setValue(value).build(), null)
+            .thenAccept(response -> check(response.getHeader().getRevision() > 1, response));
+  }
+
+  static Request get(boolean serializable) {
+    return client ->
+        client
+            .callAsync(
+                Rpc.RANGE,
+                RangeRequest.newBuilder().setKey(randomKey()).setSerializable(serializable).build(),
+                null)
+            .thenAccept(response -> check(!response.getKvs(0).getValue().isEmpty(), response));
+  }
+
+  static Request mixed(int readPercent) {
+    Request get = get(false);
+    Request put = put(VALUE);
+    return client ->
+        (ThreadLocalRandom.current().nextInt(100) < readPercent ? get : put).send(client);
+  }
+
+  /** Measures the requests, after a warm-up of half the duration. Throws if one fails. */
+  static Measurement measure(LocalCluster cluster, int clients, Request request, Duration duration)
+      throws IOException, InterruptedException {
+    try (Connections connections = new Connections(cluster);
+        LoadGenerator load = start(connections, cluster.awaitLeader(), clients, request)) {
+      Thread.sleep(duration.dividedBy(2));
+      Measurement measured = load.measure(duration, processes(cluster));
+      load.requireSuccess();
+      return measured;
+    }
+  }
+
+  static LoadGenerator start(Connections connections, long leader, int clients, Request request) {
+    List<EtcdClient> pool =
+        Stream.generate(() -> connections.open(leader))
+            .limit(Math.min(clients, MAX_CONNECTIONS))
+            .toList();
+    return LoadGenerator.closedLoop(
+        clients, client -> request.send(pool.get(client % pool.size())));
+  }
+
+  private static List<ProcessHandle> processes(LocalCluster cluster) throws IOException {
+    List<ProcessHandle> processes = new ArrayList<>();
+    for (long id : cluster.ids()) {
+      processes.add(cluster.process(id).process().toHandle());
+    }
+    return processes;
+  }
+
+  private static ByteString randomKey() {
+    return KEY_BYTES.get(ThreadLocalRandom.current().nextInt(KEYS));
+  }
+
+  private static void check(boolean correct, Object response) {
+    if (!correct) {
+      throw new IllegalStateException("wrong response: " + response);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.balsa.bench.etcd;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.bench.framework.LoadGenerator;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.TxnRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+import java.util.function.IntFunction;
+
+/** Builds and sends the KV requests with which benchmarks fill and check a store. */
+public final class KvRequests {
+  private KvRequests() {}
+
+  /** Returns an incompressible value. */
+  public static ByteString value(int bytes) {
+    byte[] value = new byte[bytes];
+    new Random(bytes).nextBytes(value);
+    return ByteString.copyFrom(value);
+  }
+
+  /** Returns a request that writes a key. */
+  public static PutRequest.Builder put(String key, ByteString value) {
+    return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value);
+  }
+
+  /** Returns a request that reads all keys with a nonempty ASCII prefix. */
+  public static RangeRequest.Builder prefix(String prefix) {
+    byte[] end = prefix.getBytes(StandardCharsets.US_ASCII);
+    end[end.length - 1]++;
+    return RangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(prefix))
+        .setRangeEnd(ByteString.copyFrom(end));
+  }
+
+  /** Counts the keys with a prefix. */
+  public static long count(EtcdClient client, String prefix) {
+    return client.call(Rpc.RANGE, prefix(prefix).setCountOnly(true).build()).getCount();
+  }
+
+  /**
+   * Sends the puts numbered 0 to {@code count - 1}, in transactions of {@code batch} puts.
+   *
+   * @throws CompletionException if a transaction fails
+   */
+  public static void putAll(
+      EtcdClient client, int count, int batch, IntFunction<PutRequest.Builder> put) {
+    LoadGenerator.sendAll(
+        Math.ceilDiv(count, batch),
+        8,
+        number -> {
+          TxnRequest.Builder txn = TxnRequest.newBuilder();
+          for (int i = number * batch; i < Math.min(count, (number + 1) * batch); i++) {
+            txn.addSuccessBuilder().setRequestPut(put.apply(i));
+          }
+          return client.callAsync(Rpc.TXN, txn.build());
+        });
+  }
+}

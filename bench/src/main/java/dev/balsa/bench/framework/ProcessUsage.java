@@ -1,0 +1,32 @@
+package dev.balsa.bench.framework;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Reads how much CPU time and memory processes have used. */
+public final class ProcessUsage {
+  private ProcessUsage() {}
+
+  /** Returns the total user and system time in seconds, or NaN if a process has exited. */
+  public static double cpuSeconds(List<ProcessHandle> processes) {
+    return processes.stream()
+        .mapToDouble(process ->
+            process.info().totalCpuDuration().map(time -> time.toNanos() / 1e9).orElse(Double.NaN))
+        .sum();
+  }
+
+  /** Returns the peak resident memory in MiB, or NaN on systems other than Linux. */
+  public static double peakMebibytes(ProcessHandle process) throws IOException {
+    Path status = Path.of("/proc/" + process.pid() + "/status");
+    if (!Files.exists(status)) {
+      return Double.NaN;
+    }
+    return Files.readAllLines(status).stream()
+        .filter(line -> line.startsWith("VmHWM:"))
+        .mapToDouble(line -> Double.parseDouble(line.replaceAll("\\D", "")) / 1024)
+        .findFirst()
+        .orElse(Double.NaN);
+  }
+}

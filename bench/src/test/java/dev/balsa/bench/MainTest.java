@@ -1,0 +1,93 @@
+package dev.balsa.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.bench.framework.Benchmark;
+import dev.balsa.testing.LintTest;
+import dev.balsa.testing.Sources;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
+
+class MainTest {
+  private static final Pattern COMMAND =
+      Pattern.compile("(?m)(?:^|`)bin/bench ((?:[a-z]|--)[^`#\\n]*)");
+
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+  @TempDir Path directory;
+
+  private int run(String command) {
+    List<String> args = new ArrayList<>(List.of(command.split(" ", -1)));
+    args.addAll(List.of("--json", "--dir=" + directory));
+    return Benchmark.commandLine(new Main())
+        .setOut(new PrintWriter(out))
+        .setErr(new PrintWriter(err))
+        .execute(args.toArray(String[]::new));
+  }
+
+  /**
+   * Runs the benchmarks that need no build of the program. Those that reject failed writes get a
+   * single member, so that no pause can cause a leader change.
+   */
+  @SystemTest
+  @ParameterizedTest
+  @CsvSource({
+    "library --members=1 --outstanding=4 --seconds=0.1 --warm-up=0, writesPerSecond",
+    "store --keys=1000, oldReadMicros",
+    "groups --groups=1 --settle=0 --seconds=1, idleFramesPerSecond",
+  })
+  void aBenchmarkRunsAtItsSmallestSize(String command, String key) {
+    assertThat(run(command)).as("%s", err).isZero();
+    assertThat(new JsonMapper().readTree(out.toString()).path(key).isNumber())
+        .as("%s", out)
+        .isTrue();
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @SystemTest
+  @Test
+  void theSnapshotBenchmarkExitsWithItsVerdict() {
+    int code = run("snapshot --members=1 --keys=1000 --seconds=0.2 --warm-up=0 --every=4096");
+    assertThat(out.toString())
+        .as("%s", err)
+        .contains("\"restartSeconds\"", "\"good\":" + (code == 0));
+  }
+
+  @Test
+  void anOptionOutOfRangeIsAUsageError() {
+    assertThat(run("library --members=10")).isEqualTo(2);
+    assertThat(err.toString()).hasLineCount(1).contains("--members");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @LintTest
+  @Test
+  void theCommandsInTheDocumentationParse() throws IOException {
+    List<String> commands = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Sources.root().resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        COMMAND
+            .matcher(Files.readString(page))
+            .results()
+            .forEach(match -> commands.add(match.group(1).strip()));
+      }
+    }
+    assertThat(commands)
+        .hasSizeGreaterThan(10)
+        .allSatisfy(
+            command -> Benchmark.commandLine(new Main()).parseArgs(command.split(" +", -1)));
+  }
+}

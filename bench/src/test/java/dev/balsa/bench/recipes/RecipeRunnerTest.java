@@ -1,0 +1,26 @@
+package dev.balsa.bench.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.MemberSettings;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SystemTest
+class RecipeRunnerTest {
+  @Test
+  void everyWorkloadRunsToItsEnd(@TempDir Path directory) throws Exception {
+    MemberSettings settings =
+        MemberSettings.STANDARD
+            .with(MemberSettings.STANDARD.node().withTimeouts(120_000, 120_000))
+            .withLeaseSeconds(600);
+    try (var cluster = RecipeRunner.startCluster(directory, settings)) {
+      RecipeRunner runner = new RecipeRunner(cluster.members());
+      for (Workload workload : Workload.ALL) {
+        assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
+      }
+    }
+  }
+}
