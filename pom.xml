@@ -47,7 +47,6 @@
     <module>testing/simulator</module>
     <module>testing/testkit</module>
     <module>testing/faults</module>
-    <module>testing/launcher</module>
     <module>testing/architecture</module>
     <module>testing/style</module>
     <module>teaching/lab</module>

@@ -58,6 +58,11 @@
       <artifactId>bcrypt</artifactId>
       <version>${version.bcrypt}</version>
     </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-faults</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

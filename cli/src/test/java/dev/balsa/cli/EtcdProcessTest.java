@@ -2,6 +2,7 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.faults.Launch;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,14 +20,14 @@ class EtcdProcessTest {
   @Test
   void itSaysWhenItServesAndEndsOnSigterm(@TempDir Path folder) throws Exception {
     List<Integer> ports = Ports.reserve(3);
-    List<String> command = new ArrayList<>(SpawnedMember.java(folder));
-    command.addAll(
-        List.of(
-            "etcd",
-            "--log-level",
-            "error",
-            "--listen-peer-urls",
-            "http://127.0.0.1:" + ports.get(0)));
+    List<String> command =
+        Launch.java(Main.class)
+            .with(
+                "etcd",
+                "--log-level",
+                "error",
+                "--listen-peer-urls",
+                "http://127.0.0.1:" + ports.get(0));
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder
         .environment()

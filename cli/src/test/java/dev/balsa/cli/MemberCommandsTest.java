@@ -7,6 +7,7 @@ import dev.balsa.cli.member.InProcessMember;
 import dev.balsa.cli.member.MemberRun;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.HardState;
+import dev.balsa.faults.Launch;
 import dev.balsa.node.RaftNode;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
@@ -226,7 +227,7 @@ class MemberCommandsTest {
       assertThat(late.err()).contains("it goes on: 'balsa members' shows it");
       assertThat(group.run("explain").out()).contains("Member 4 has not answered this leader");
 
-      List<String> line = new ArrayList<>(SpawnedMember.java(folder));
+      List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
       line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));
       line.add(group.client(1) + "," + group.client(2) + "," + group.client(3));
       line.add("--timeout=" + Await.TIMEOUT.toSeconds());

@@ -2,23 +2,21 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.server.client.ClientSettings;
-import dev.balsa.server.client.GatewayClient;
+import com.google.protobuf.ByteString;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.faults.Launch;
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.MemberCommand;
 import dev.balsa.testing.Await;
-import dev.balsa.testing.Ports;
 import dev.balsa.testing.RateLimitingProxy;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,81 +30,49 @@ class SlowLinkTest {
   private static final long MAX_SENT_BYTES = MISSED_BYTES * 13 / 10;
 
   @TempDir Path directory;
-  private final List<Integer> peerPorts = Ports.reserve(3);
-  private final List<Integer> clientPorts = Ports.reserve(3);
-  private final List<Process> processes = new ArrayList<>();
-
-  @AfterEach
-  void killMembers() throws InterruptedException {
-    for (Process process : processes) {
-      process.destroyForcibly().waitFor();
-    }
-  }
 
   @Test
   void aFollowerCatchesUpWithoutBeingSentItsEntriesTwice() throws Exception {
-    try (var link = new RateLimitingProxy(peerPorts.get(2), LINK_BYTES_PER_SECOND)) {
-      List<String> java = new ArrayList<>(SpawnedMember.java(directory));
-      java.replaceAll(option -> option.startsWith("-Xmx") ? "-Xmx384m" : option);
-      List<Integer> advertised = List.of(peerPorts.get(0), peerPorts.get(1), link.port());
-      start(java, advertised, 0);
-      start(java, advertised, 1);
-      Await.until("two members serve", () -> isReady(0) && isReady(1));
-      write();
+    MemberCommand command =
+        MemberCommand.etcd(
+            Launch.java(Main.class, "-Xmx384m").with("etcd"), "--election-timeout=3000");
+    try (LocalCluster direct = LocalCluster.create(3, command, directory);
+        var link = new RateLimitingProxy(direct.member(3).peerPort(), LINK_BYTES_PER_SECOND);
+        LocalCluster cluster =
+            LocalCluster.of(
+                List.of(
+                    direct.member(1),
+                    direct.member(2),
+                    direct.member(3).withAdvertisedPort(link.port())),
+                command)) {
+      cluster.start(1);
+      cluster.start(2);
+      write(cluster.client(cluster.awaitLeader()));
 
-      start(java, advertised, 2);
+      cluster.start(3);
       // A member is ready after its first linearizable read, which needs all committed entries.
-      Await.until("it has caught up", () -> isReady(2) || link.forwardedBytes() > MAX_SENT_BYTES);
+      Await.until(
+          "it has caught up", () -> isReady(cluster) || link.forwardedBytes() > MAX_SENT_BYTES);
+
       System.out.println("sent " + link.forwardedBytes() + " bytes for " + MISSED_BYTES);
       assertThat(link.forwardedBytes()).isBetween(MISSED_BYTES, MAX_SENT_BYTES);
     }
   }
 
-  private void write() {
-    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPorts.get(0));
-    var settings = new ClientSettings(60_000, (int) Await.TIMEOUT.toMillis(), 1 << 20, true);
-    try (var client = new GatewayClient(List.of(address), settings)) {
-      Random random = new Random(1);
-      for (int i = 0; i < VALUES; i++) {
-        byte[] value = new byte[VALUE_BYTES];
-        random.nextBytes(value);
-        client.put(PutRequest.of(Bytes.utf8("key " + i), Bytes.wrap(value)));
-      }
+  private static void write(EtcdClient client) {
+    Random random = new Random(1);
+    for (int i = 0; i < VALUES; i++) {
+      byte[] value = new byte[VALUE_BYTES];
+      random.nextBytes(value);
+      ByteString key = ByteString.copyFromUtf8("key " + i);
+      client.call(
+          Rpc.PUT,
+          PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value)).build());
     }
   }
 
-  private void start(List<String> java, List<Integer> advertised, int member) throws IOException {
-    List<String> command = new ArrayList<>(java);
-    command.addAll(
-        List.of(
-            "etcd",
-            "--name=m" + member,
-            "--election-timeout=3000",
-            "--listen-client-urls=" + url(clientPorts.get(member)),
-            "--advertise-client-urls=" + url(clientPorts.get(member)),
-            "--listen-peer-urls=" + url(peerPorts.get(member)),
-            "--initial-advertise-peer-urls=" + url(advertised.get(member)),
-            "--initial-cluster=m0=%s,m1=%s,m2=%s"
-                .formatted(advertised.stream().map(SlowLinkTest::url).toArray())));
-    processes.add(
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log(member).toFile())
-            .start());
-  }
-
-  private boolean isReady(int member) throws IOException {
-    String log = Files.readString(log(member));
-    assertThat(processes.get(member).isAlive()).as(log).isTrue();
-    return log.contains("ready to serve client requests");
-  }
-
-  private Path log(int member) {
-    return directory.resolve("m" + member + ".log");
-  }
-
-  private static String url(int port) {
-    return "http://127.0.0.1:" + port;
+  private static boolean isReady(LocalCluster cluster) throws IOException {
+    cluster.requireAlive();
+    return Files.readString(cluster.member(3).output()).contains("ready to serve client requests");
   }
 }

@@ -3,13 +3,17 @@ package dev.balsa.server.comparison;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.MemberCommand;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Effort;
+import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,11 +57,21 @@ final class EtcdComparisonTest {
     });
   }
 
+  private static MemberCommand etcdCommand() {
+    String named = System.getProperty("balsa.etcd");
+    return MemberCommand.etcd(
+        List.of(named != null ? named : Prerequisites.program("etcd").toString()),
+        "--bcrypt-cost=4",
+        "--unsafe-no-fsync",
+        "--heartbeat-interval=20",
+        "--election-timeout=200");
+  }
+
   private void compare(BiConsumer<Comparison, RandomRequests> workload) throws Exception {
     ServerSettings settings = TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false));
-    try (EtcdProcess etcd = new EtcdProcess(directory);
+    try (LocalCluster etcd = LocalCluster.start(1, etcdCommand(), directory);
         RunningMember balsa = new RunningMember(directory.resolve("balsa"), settings);
-        Comparison servers = new Comparison(etcd.address, balsa.address())) {
+        Comparison servers = new Comparison(etcd.member(1).clientAddress(), balsa.address())) {
       System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
       workload.accept(servers, new RandomRequests(SEED, servers));
       int answers = servers.outcomes().values().stream().mapToInt(count -> count).sum();

@@ -1,4 +1,4 @@
-package dev.balsa.launcher;
+package dev.balsa.cli.launcher;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;

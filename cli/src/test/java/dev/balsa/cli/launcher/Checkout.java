@@ -1,4 +1,4 @@
-package dev.balsa.launcher;
+package dev.balsa.cli.launcher;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

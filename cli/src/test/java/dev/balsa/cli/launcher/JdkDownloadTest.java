@@ -1,13 +1,13 @@
-package dev.balsa.launcher;
+package dev.balsa.cli.launcher;
 
-import static dev.balsa.launcher.JdkSandbox.FIND;
-import static dev.balsa.launcher.JdkSandbox.VERSION;
-import static dev.balsa.launcher.JdkSandbox.list;
-import static dev.balsa.launcher.JdkSandbox.sha256;
+import static dev.balsa.cli.launcher.JdkSandbox.FIND;
+import static dev.balsa.cli.launcher.JdkSandbox.VERSION;
+import static dev.balsa.cli.launcher.JdkSandbox.list;
+import static dev.balsa.cli.launcher.JdkSandbox.sha256;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.launcher.JdkSandbox.Result;
-import dev.balsa.launcher.JdkSandbox.Run;
+import dev.balsa.cli.launcher.JdkSandbox.Result;
+import dev.balsa.cli.launcher.JdkSandbox.Run;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;

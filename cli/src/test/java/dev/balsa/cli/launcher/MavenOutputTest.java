@@ -1,4 +1,4 @@
-package dev.balsa.launcher;
+package dev.balsa.cli.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
