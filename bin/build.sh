@@ -4,7 +4,7 @@
 #   bin/build.sh program          balsa.jar and its AOT cache
 #   bin/build.sh page             page/index.html, page/challenges.jar
 #   bin/build.sh bench            bench/bench.jar, for bin/bench
-#   bin/build.sh etcd COLLECTOR   etcd/balsa.aot, the server's AOT cache; a cache is valid for only one garbage collector
+#   bin/build.sh server           server/balsa.aot, the server's AOT cache; a cache is valid for only one garbage collector
 #
 # Progress goes to standard error. Exit codes: 1 the build failed, 2 no JDK was found.
 set -euf
@@ -15,8 +15,8 @@ case ${1:-} in
   program) name=Balsa directory=$output ;;
   page) name='the page' directory=$output/page ;;
   bench) name='the benchmarks' directory=$output/bench ;;
-  etcd) name="the server's cache" directory=$output/etcd ;;
-  *) echo 'Usage: bin/build.sh program | page | bench | etcd COLLECTOR' >&2 && exit 2 ;;
+  server) name="the server's cache" directory=$output/server ;;
+  *) echo 'Usage: bin/build.sh program | page | bench | server' >&2 && exit 2 ;;
 esac
 log=$directory/build.log
 
@@ -151,7 +151,7 @@ case $1 in
     ;;
   page) maven teaching/page 'index.html challenges.jar' ;;
   bench) maven bench bench.jar ;;
-  etcd) record_cache "$2" -cp "$output/balsa.jar" dev.balsa.cli.etcd.TrainingRun ;;
+  server) record_cache "@$root/bin/server.options" -cp "$output/balsa.jar" dev.balsa.cli.TrainingRun ;;
 esac
 echo "$checksum" >"$directory/built-from"
 message "Built $name in $(($(date +%s) - started)) s."

@@ -12,14 +12,13 @@ import dev.balsa.cli.client.SetCommand;
 import dev.balsa.cli.client.SnapshotCommand;
 import dev.balsa.cli.client.StatusCommand;
 import dev.balsa.cli.client.TransferCommand;
-import dev.balsa.cli.etcd.EtcdCommand;
 import dev.balsa.cli.files.CertCommand;
 import dev.balsa.cli.files.LogCommand;
 import dev.balsa.cli.files.RecoverCommand;
-import dev.balsa.cli.member.AsyncOutputStream;
-import dev.balsa.cli.member.NodeCommand;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
+import dev.balsa.cli.server.AsyncOutputStream;
+import dev.balsa.cli.server.ServerCommand;
 import dev.balsa.cli.simulate.CheckHistoryCommand;
 import dev.balsa.cli.simulate.SimulateCommand;
 import dev.balsa.lab.faults.CheckFaultsCommand;
@@ -89,8 +88,8 @@ public final class Main implements Runnable {
   /** Runs the command line and exits with its {@link ExitCode}. */
   public static void main(String[] args) {
     if (args.length > 0
-        && (args[0].equals("node")
-            || (args[0].equals("etcd") && !List.of(args).contains("--version")))) {
+        && List.of("node", "etcd").contains(args[0])
+        && !List.of(args).contains("--version")) {
       AsyncOutputStream.install();
     }
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
@@ -141,8 +140,8 @@ public final class Main implements Runnable {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
     commands.put("lab", Later::lab);
     commands.put("page", Later::page);
-    commands.put("node", NodeCommand::new);
-    commands.put("etcd", EtcdCommand::spec);
+    commands.put("node", () -> ServerCommand.spec("node"));
+    commands.put("etcd", () -> ServerCommand.spec("etcd"));
     commands.put("get", GetCommand::new);
     commands.put("set", SetCommand::new);
     commands.put("del", DelCommand::new);

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "With a lab's directory it shows the nodes that run there and their files, and with a"
           + " recording it replays a run. With --endpoints it shows a running cluster. None of"
           + " these changes anything. To see a cluster's messages, start its members with"
-          + " --enable-events (balsa node) or --balsa-enable-events (balsa etcd)."
+          + " --enable-events."
     },
     footer = {
       "",
@@ -159,8 +159,7 @@ final class PageCommand implements Callable<Integer> {
       }
     }
     out.println(
-        "Messages appear only for members on this machine that run with"
-            + " --enable-events (balsa node) or --balsa-enable-events (balsa etcd).");
+        "Messages appear only for members on this machine that run with" + " --enable-events.");
     ClusterEvents events = ClusterEvents.follow(found.members(), kept, endpoints::impatientClient);
     String cluster = found.clusters().values().iterator().next();
     found.silent().keySet().forEach(port -> events.await(port, cluster));

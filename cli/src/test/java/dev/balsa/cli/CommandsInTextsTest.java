@@ -125,12 +125,13 @@ class CommandsInTextsTest {
     assertThat(check(page, "./balsa get --local greeting", true, wrong)).isOne();
     assertThat(check(page, "$ balsa gte greeting", false, wrong)).isOne();
     assertThat(check(page, "balsa set greeting", false, wrong)).isOne();
-    assertThat(wrong).hasSize(3);
+    assertThat(check(page, "balsa node --id 1 --wittness", false, wrong)).isOne();
+    assertThat(wrong).hasSize(4);
     assertThat(check(page, "balsa set", true, wrong)).isOne();
     assertThat(check(page, "balsa lab … --base-port 18000", true, wrong)).isOne();
     assertThat(check(page, "balsa get KEY # reads it", false, wrong)).isOne();
     assertThat(check(page, "cat balsa.txt", false, wrong)).isZero();
-    assertThat(wrong).hasSize(3);
+    assertThat(wrong).hasSize(4);
   }
 
   /**
@@ -161,6 +162,7 @@ class CommandsInTextsTest {
     }
     try {
       commandLine.parseArgs(words.toArray(String[]::new));
+      requireKnownServerFlags(words);
     } catch (MissingParameterException missing) {
       if (!partial) {
         wrong.add(page.getFileName() + ": " + line.strip() + ": " + missing.getMessage());
@@ -169,6 +171,19 @@ class CommandsInTextsTest {
       wrong.add(page.getFileName() + ": " + line.strip() + ": " + e.getMessage());
     }
     return 1;
+  }
+
+  /** The server parses its own flags, so picocli accepts anything for it. */
+  private void requireKnownServerFlags(List<String> words) {
+    if (Set.of("node", "etcd").contains(words.getFirst())) {
+      CommandLine server = commandLine.getSubcommands().get(words.getFirst());
+      for (String word : words) {
+        String name = word.split("=", 2)[0];
+        if (name.startsWith("--") && server.getCommandSpec().findOption(name) == null) {
+          throw new ParameterException(server, "unknown flag " + name);
+        }
+      }
+    }
   }
 
   /** What a reader might put in the place of a word: a number suits most options. */

@@ -1,21 +1,19 @@
 package dev.balsa.cli;
 
-import dev.balsa.cli.member.InProcessMember;
-import dev.balsa.cli.member.MemberArguments;
-import dev.balsa.server.process.MemberProcess;
+import dev.balsa.cli.server.InProcessMember;
+import dev.balsa.server.Server;
 import dev.balsa.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
 
 /** A cluster of one, with its client port, in this process. */
 public final class Fixture implements AutoCloseable {
   public final Path directory;
   public final List<Integer> ports;
-  private final MemberProcess process;
+  private final Server process;
 
-  private Fixture(Path directory, List<Integer> ports, MemberProcess process) {
+  private Fixture(Path directory, List<Integer> ports, Server process) {
     this.directory = directory;
     this.ports = ports;
     this.process = process;
@@ -26,13 +24,6 @@ public final class Fixture implements AutoCloseable {
     List<String> options = new ArrayList<>(options(directory, ports));
     options.addAll(List.of(more));
     return new Fixture(directory, ports, InProcessMember.start(options));
-  }
-
-  /** What the command line makes of options. */
-  public static MemberArguments arguments(List<String> options) {
-    MemberArguments arguments = new MemberArguments();
-    new CommandLine(arguments).parseArgs(options.toArray(String[]::new));
-    return arguments;
   }
 
   public static List<String> options(Path directory, List<Integer> ports) {

@@ -112,6 +112,8 @@ class MainTest {
         "node",
         "node --node 1 --id 1",
         "node --node x",
+        "node --size 5",
+        "node --data-dir d",
         "node --id 1 --members 1=a:1",
         "node --id 2 --members 1=127.0.0.1:1 --client 127.0.0.1:2 --data-dir d",
         "node --id 1 --members 1=127.0.0.1 --client 127.0.0.1:2 --data-dir d",

@@ -3,15 +3,14 @@ package dev.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.balsa.cli.member.InProcessMember;
-import dev.balsa.cli.member.MemberRun;
 import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.server.InProcessMember;
 import dev.balsa.core.HardState;
 import dev.balsa.faults.Launch;
 import dev.balsa.node.RaftNode;
+import dev.balsa.server.Server;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
-import dev.balsa.server.process.MemberProcess;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -36,7 +35,7 @@ class MemberCommandsTest {
   /** Members with their client ports, in this process. */
   private final class Group implements AutoCloseable {
     private final List<Integer> ports = Ports.reserve(2 * SIZE);
-    private final Map<Long, MemberProcess> running = new TreeMap<>();
+    private final Map<Long, Server> running = new TreeMap<>();
 
     /** With options for the last one. */
     Group(String... ofTheLast) {
@@ -45,7 +44,7 @@ class MemberCommandsTest {
       }
     }
 
-    MemberProcess start(long id, int size, String... more) {
+    Server start(long id, int size, String... more) {
       List<String> members = new ArrayList<>();
       for (long each = 1; each <= size; each++) {
         members.add(each + "=" + peer(each));
@@ -62,7 +61,7 @@ class MemberCommandsTest {
                   "--data-dir",
                   folder.resolve("member" + id).toString()));
       options.addAll(List.of(more));
-      MemberProcess process = InProcessMember.start(options);
+      Server process = InProcessMember.start(options);
       running.put(id, process);
       return process;
     }
@@ -86,7 +85,7 @@ class MemberCommandsTest {
 
     @Override
     public void close() {
-      running.values().forEach(MemberProcess::close);
+      running.values().forEach(Server::close);
     }
   }
 
@@ -94,7 +93,7 @@ class MemberCommandsTest {
   void aMemberJoinsLeadsAndLeaves() throws Exception {
     try (Group group = new Group()) {
       assertThat(group.run("set", "k", "v").code()).isZero();
-      MemberProcess fourth = group.start(4, SIZE, "--join");
+      Server fourth = group.start(4, SIZE, "--join");
       Run added = group.run("member add 4 " + group.peer(4));
       assertThat(added.code()).as(added.err()).isZero();
       assertThat(added.out()).containsPattern("4 +voter +" + group.peer(4));
@@ -116,9 +115,9 @@ class MemberCommandsTest {
 
       Run removed = group.run("member remove 4");
       assertThat(removed.code()).as(removed.err()).isZero();
-      Throwable end = catchThrowable(() -> MemberRun.await(fourth));
-      assertThat(Failure.of(end).code()).isEqualTo(ExitCode.REMOVED);
-      assertThat(Failure.of(end).text()).contains("Member 4 was removed from the cluster");
+      Failure end = failure(fourth);
+      assertThat(end.code()).isEqualTo(ExitCode.REMOVED);
+      assertThat(end.text()).contains("Member 4 was removed from the cluster");
       group.running.remove(4L);
       assertThat(group.run("set", "k", "w").code()).isZero();
     }
@@ -128,18 +127,16 @@ class MemberCommandsTest {
   void aRemovedNumberReturnsWithANewDirectory() throws Exception {
     try (Group group = new Group()) {
       assertThat(group.run("set", "k", "v").code()).isZero();
-      MemberProcess third = group.running.get(3L);
+      Server third = group.running.get(3L);
       group.run("transfer", "1"); // refused if it leads already
       Run removed = group.run("member remove 3");
       assertThat(removed.code()).as(removed.err()).isZero();
-      assertThat(Failure.of(catchThrowable(() -> MemberRun.await(third))).code())
-          .isEqualTo(ExitCode.REMOVED);
+      assertThat(failure(third).code()).isEqualTo(ExitCode.REMOVED);
       group.running.remove(3L);
       Files.move(folder.resolve("member3"), folder.resolve("former"));
 
-      MemberProcess blank = group.start(3, SIZE - 1, "--rejoin");
-      assertThat(Failure.of(catchThrowable(() -> MemberRun.await(blank))).code())
-          .isEqualTo(ExitCode.RETIRED);
+      Server blank = group.start(3, SIZE - 1, "--rejoin");
+      assertThat(failure(blank).code()).isEqualTo(ExitCode.RETIRED);
       group.start(3, SIZE - 1, "--rejoin");
       Run added = group.run("member add 3 " + group.peer(3));
       assertThat(added.code()).as(added.err()).isZero();
@@ -263,6 +260,13 @@ class MemberCommandsTest {
       assertThat(group.run("member remove 9").err()).contains("member 9 has no place");
       assertThat(group.run("transfer", "9").err()).contains("member 9 is not another voter");
       assertThat(group.run("member remove x").code()).isEqualTo(2);
+    }
+  }
+
+  /** Waits until a member stops, and returns what its command would report. */
+  private static Failure failure(Server server) {
+    try (server) {
+      return Failure.of(catchThrowable(server::await));
     }
   }
 }

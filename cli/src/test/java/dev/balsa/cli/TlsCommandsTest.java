@@ -2,9 +2,9 @@ package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.cli.member.InProcessMember;
+import dev.balsa.cli.server.InProcessMember;
+import dev.balsa.server.Server;
 import dev.balsa.server.process.ExitCode;
-import dev.balsa.server.process.MemberProcess;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -55,7 +55,7 @@ class TlsCommandsTest {
     assertThat(made.out()).contains("balsa://tls%20test/member/1");
     List<Integer> ports = Ports.reserve(2);
     String endpoint = "127.0.0.1:" + ports.get(1);
-    try (MemberProcess process = InProcessMember.start(secured(ports))) {
+    try (Server process = InProcessMember.start(secured(ports))) {
       assertThat(process).isNotNull();
       String[] tls = {
         "--endpoints",
@@ -117,7 +117,7 @@ class TlsCommandsTest {
     assertThat(peers.code()).as(peers.err()).isEqualTo(9);
     assertThat(peers.err())
         .contains(
-            "will not listen for the other members on 0.0.0.0:0",
+            "Will not listen for the other members on 0.0.0.0:0",
             "balsa faq a-port-would-be-open-to-strangers");
     List<String> open = new ArrayList<>(options);
     open.set(open.indexOf("--client") + 1, "0.0.0.0:1");
@@ -131,9 +131,11 @@ class TlsCommandsTest {
   void optionsOfTlsGoTogether() throws IOException {
     List<String> options = Fixture.options(folder.resolve("data"), Ports.reserve(2));
     assertThat(node(options, "--peer-cert-file", "a").err())
-        .contains("--peer-cert-file, --peer-key-file and --peer-trusted-ca-file go together");
+        .contains("TLS needs --peer-cert-file and --peer-key-file");
+    assertThat(node(options, "--peer-cert-file", "a", "--peer-key-file", "b").err())
+        .contains("--peer-cert-file needs --peer-trusted-ca-file");
     assertThat(node(options, "--cert-file", "a").err())
-        .contains("--cert-file and --key-file go together");
+        .contains("TLS needs --cert-file and --key-file");
     assertThat(node(options, "--client-cert-auth").err())
         .contains("--client-cert-auth needs --trusted-ca-file");
     assertThat(

@@ -3,7 +3,7 @@ package dev.balsa.cli.backup;
 import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.backup.NewCluster;
-import dev.balsa.cli.etcd.InitialCluster;
+import dev.balsa.cli.server.InitialCluster;
 import dev.balsa.log.backup.NewMember;
 import java.io.IOException;
 import java.nio.file.Path;

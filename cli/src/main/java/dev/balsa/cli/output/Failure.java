@@ -6,10 +6,10 @@ import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.DamagedBackupException;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.tls.CertificateFilesException;
-import dev.balsa.node.RemovedException;
 import dev.balsa.node.RequestException;
 import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.process.MemberStoppedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -79,7 +79,7 @@ public final class Failure extends RuntimeException {
       case RequestException.NotDone nothing ->
           make(ExitCode.UNAVAILABLE, nothing, sentence(nothing));
       case RequestException.Unknown unknown -> make(ExitCode.UNKNOWN, unknown, sentence(unknown));
-      case RemovedException removed -> make(ExitCode.REMOVED, removed, sentence(removed));
+      case MemberStoppedException stopped -> stopped(stopped.member(), stopped.reason());
       case InsecureListenException insecure ->
           make(ExitCode.INSECURE, insecure, sentence(insecure));
       case IllegalArgumentException wrong -> make(ExitCode.USAGE, wrong, sentence(wrong));
@@ -110,7 +110,7 @@ public final class Failure extends RuntimeException {
     return make(
         code,
         cause,
-        code == ExitCode.DIVERGED
+        code == ExitCode.DIVERGED || code == ExitCode.REMOVED
             ? sentence(cause)
             : "Member " + member + " could not go on and has stopped: " + cause.getMessage());
   }

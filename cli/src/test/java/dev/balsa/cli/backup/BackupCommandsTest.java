@@ -8,7 +8,7 @@ import dev.balsa.Machine;
 import dev.balsa.backup.Backups;
 import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
-import dev.balsa.cli.member.InProcessMember;
+import dev.balsa.cli.server.InProcessMember;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Ports;

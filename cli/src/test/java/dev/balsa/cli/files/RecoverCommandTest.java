@@ -3,10 +3,10 @@ package dev.balsa.cli.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.Run;
-import dev.balsa.cli.member.InProcessMember;
+import dev.balsa.cli.server.InProcessMember;
+import dev.balsa.server.Server;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
-import dev.balsa.server.process.MemberProcess;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Files;
@@ -35,8 +35,7 @@ class RecoverCommandTest {
     return Run.of(line.toArray(String[]::new));
   }
 
-  private MemberProcess start(
-      long id, String members, List<Integer> ports, Path data, String... more) {
+  private Server start(long id, String members, List<Integer> ports, Path data, String... more) {
     List<String> options =
         new ArrayList<>(
             List.of(
@@ -64,8 +63,8 @@ class RecoverCommandTest {
     Path data = folder.resolve("2");
     String address = "127.0.0.1:" + ports.get(1);
     String client = "127.0.0.1:" + ports.get(5);
-    try (MemberProcess _ = start(1, all, ports, folder.resolve("1"));
-        MemberProcess _ = start(2, all, ports, data)) {
+    try (Server _ = start(1, all, ports, folder.resolve("1"));
+        Server _ = start(2, all, ports, data)) {
       assertThat(Run.client("set", "k", "kept", "--endpoints", client).code()).isZero();
       assertThat(recover(data, address).code()).isEqualTo(ExitCode.SECOND_COPY.number());
     }
@@ -84,10 +83,10 @@ class RecoverCommandTest {
     assertThat(done.code()).as(done.err()).isZero();
     assertThat(recover(data, address).code()).isEqualTo(ExitCode.WRONG_IDENTITY.number());
     String alone = "2=" + address;
-    try (MemberProcess _ = start(2, alone, ports, data, "--cluster", "balsa-2")) {
+    try (Server _ = start(2, alone, ports, data, "--cluster", "balsa-2")) {
       assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("kept\n");
       String newcomer = "127.0.0.1:" + ports.get(3);
-      try (MemberProcess _ =
+      try (Server _ =
           start(
               4,
               alone + ",4=" + newcomer,
@@ -117,9 +116,9 @@ class RecoverCommandTest {
     Path copy = Files.createDirectory(folder.resolve("copy"));
     String first = "127.0.0.1:" + ports.get(4);
     String client = "127.0.0.1:" + ports.get(5);
-    try (MemberProcess _ = start(1, all, ports, folder.resolve("1"));
-        MemberProcess _ = start(3, all, ports, folder.resolve("3"))) {
-      try (MemberProcess _ = start(2, all, ports, data)) {
+    try (Server _ = start(1, all, ports, folder.resolve("1"));
+        Server _ = start(3, all, ports, folder.resolve("3"))) {
+      try (Server _ = start(2, all, ports, data)) {
         assertThat(Run.client("set", "k", "before", "--endpoints", first).code()).isZero();
         assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
       }
@@ -129,7 +128,7 @@ class RecoverCommandTest {
         }
       }
       assertThat(Run.client("set", "k", "after", "--endpoints", first).code()).isZero();
-      try (MemberProcess _ = start(2, all, ports, data)) {
+      try (Server _ = start(2, all, ports, data)) {
         assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("after\n");
       }
     }
@@ -137,7 +136,7 @@ class RecoverCommandTest {
     Run done = recover(copy, null, "--as", "balsa-2", "--yes");
     assertThat(done.code()).as(done.err()).isZero();
     String alone = "2=127.0.0.1:" + ports.get(1);
-    try (MemberProcess _ = start(2, alone, ports, copy, "--cluster", "balsa-2")) {
+    try (Server _ = start(2, alone, ports, copy, "--cluster", "balsa-2")) {
       assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
     }
   }
@@ -169,12 +168,12 @@ class RecoverCommandTest {
     Path second = folder.resolve("2");
     Path third = folder.resolve("3");
     String clients = "127.0.0.1:" + ports.get(5) + ",127.0.0.1:" + ports.get(6);
-    try (MemberProcess _ = start(2, all, ports, second);
-        MemberProcess _ = start(3, all, ports, third)) {
+    try (Server _ = start(2, all, ports, second);
+        Server _ = start(3, all, ports, third)) {
       assertThat(Run.client("set", "k", "kept", "--endpoints", clients).code()).isZero();
       assertThat(Run.client("status", "--endpoints", clients).code()).isZero();
     }
-    try (MemberProcess _ = start(3, all, ports, third)) {
+    try (Server _ = start(3, all, ports, third)) {
       Run alive = recover(second, null, "--as", "two-2", "--yes");
       assertThat(alive.code()).as(alive.out()).isEqualTo(1);
       assertThat(alive.err()).contains("still has a majority", "127.0.0.1:" + ports.get(2));
@@ -186,10 +185,8 @@ class RecoverCommandTest {
     Run other =
         Run.of("recover", "--id", "3", "--data-dir", third.toString(), "--as", "two-2", "--yes");
     assertThat(other.code()).as(other.err()).isZero();
-    try (MemberProcess _ =
-            start(2, "2=127.0.0.1:" + ports.get(1), ports, second, "--cluster", "two-2");
-        MemberProcess _ =
-            start(3, "3=127.0.0.1:" + ports.get(2), ports, third, "--cluster", "two-2")) {
+    try (Server _ = start(2, "2=127.0.0.1:" + ports.get(1), ports, second, "--cluster", "two-2");
+        Server _ = start(3, "3=127.0.0.1:" + ports.get(2), ports, third, "--cluster", "two-2")) {
       for (String client : List.of("127.0.0.1:" + ports.get(5), "127.0.0.1:" + ports.get(6))) {
         assertThat(Run.client("set", "k", "again", "--endpoints", client).code()).isZero();
       }

@@ -3,6 +3,7 @@ package dev.balsa.cli.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,8 +171,41 @@ class LauncherTest {
     assertThat(checkout.run(folder, balsa, "status"))
         .contains("<-XX:AOTCache=" + output.resolve("balsa.aot") + ">");
     assertThat(checkout.run(folder, balsa, "etcd"))
-        .contains("<-XX:AOTCache=" + output.resolve("etcd/balsa.aot") + ">");
+        .contains("<-XX:AOTCache=" + output.resolve("server/balsa.aot") + ">");
     assertThat(checkout.mavenCalls()).hasSize(1);
+  }
+
+  @Test
+  void bothNamesOfTheServerAndThePackagesUseTheSameJvmOptions() throws Exception {
+    checkout.becomeRelease();
+    Path root = checkout.root.toRealPath();
+    Checkout.write(root.resolve("lib/server/balsa.aot"), "cache");
+    String balsa = root.resolve("balsa").toString();
+    List<String> etcd = checkout.run(folder, balsa, "etcd", "--id=1");
+    assertThat(etcd).contains("<@" + root.resolve("bin/server.options") + ">");
+    assertThat(checkout.run(folder, balsa, "node", "--id=1"))
+        .isEqualTo(etcd.stream().map(word -> word.replace("<etcd>", "<node>")).toList());
+    assertThat(checkout.run(folder, balsa, "node", "--node", "1"))
+        .contains("<-XX:+UseSerialGC>")
+        .noneMatch(word -> word.contains("server.options"));
+
+    // The image has no shell, so it can neither run the launcher nor a command when memory runs
+    // out.
+    List<String> withoutShell =
+        etcd.subList(1, etcd.indexOf("<etcd>")).stream()
+            .filter(word -> !word.contains("OnOutOfMemoryError"))
+            .map(word -> word.replace(root.toString(), "/usr/lib/balsa").replaceAll("[<>]", "\""))
+            .toList();
+    Path packaging = Sources.root().resolve("packaging");
+    assertThat(packaging.resolve("image/config.json"))
+        .content()
+        .containsIgnoringWhitespaces("/bin/java\"," + String.join(",", withoutShell) + "]");
+    assertThat(packaging.resolve("kubernetes/members.yaml"))
+        .content()
+        .doesNotContain("command:", "-XX");
+    assertThat(packaging.resolve("debian/balsa@.service"))
+        .content()
+        .contains("ExecStart=/usr/bin/balsa node ");
   }
 
   @Test

@@ -66,7 +66,8 @@ public final class BalsaServer implements AutoCloseable {
   private final GrpcServer grpc;
   private volatile boolean requiresCertificates;
 
-  private BalsaServer(ServedMember member, ServerSettings settings, LongSupplier nanoClock) {
+  /** Creates the services; no port is open until {@link #listen} is called. */
+  BalsaServer(ServedMember member, ServerSettings settings, LongSupplier nanoClock) {
     long id = member.identity().memberId();
     this.member = member;
     this.settings = settings;

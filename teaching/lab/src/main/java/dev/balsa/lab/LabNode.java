@@ -12,13 +12,12 @@ import dev.balsa.lab.process.PortOwner;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.net.Security;
+import dev.balsa.server.Server;
+import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
-import dev.balsa.server.events.EventHub;
 import dev.balsa.server.process.ExitCode;
-import dev.balsa.server.process.MemberProcess;
-import dev.balsa.server.text.CommandText;
+import dev.balsa.server.process.MemberStoppedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -26,11 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
@@ -40,10 +35,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node of the lab in the foreground: a member, its client port, its readable files, its console
- * log, its demo client.
+ * The lab's preset for a server: addresses and directories follow from the node number, and the
+ * node also keeps its readable files, console log and transcript, and runs the demo client.
  */
-public final class LabNode implements AutoCloseable {
+public final class LabNode implements Server.Lifecycle {
   /** The one command on stdin: the nodes to be cut off from, none to mend all links. */
   private static final Pattern CUT = Pattern.compile("cut ([\\d,]*)");
 
@@ -56,56 +51,45 @@ public final class LabNode implements AutoCloseable {
   private final LabNodeArguments arguments;
   private final Layout layout;
   private final long node;
-  private final List<AutoCloseable> open = new ArrayList<>();
-  private @Nullable Balsa balsa;
-  private CompletableFuture<@Nullable Void> termination = new CompletableFuture<>();
-  private boolean closed;
+  private final Assignment assignment;
+  private final NodeMirrors mirrors;
+  private volatile @Nullable Balsa balsa;
+  private @Nullable DemoClient demo;
+  private @Nullable StandbyRecorder recorder;
 
   private LabNode(LabNodeArguments arguments, Layout layout) {
     this.arguments = arguments;
     this.layout = layout;
     this.node = arguments.node;
+    this.assignment = arguments.assignment();
+    this.mirrors =
+        new NodeMirrors(
+            layout,
+            node,
+            ConsoleWording.named(arguments.edition),
+            assignment,
+            arguments.oneStepSeconds);
   }
 
   /**
-   * Runs a node until it is interrupted or fails. Prints to stdout that it runs and, when
-   * interrupted, that it stops; errors go to stderr.
+   * Runs a node until it is interrupted or fails. Prints one line to standard output when it starts
+   * and one when it is interrupted; errors go to standard error.
    *
-   * @return the exit code, if the node could not start or failed; Ctrl-C ends the process by itself
-   *     with 130
+   * @return the exit code if the node cannot start or fails; after Ctrl-C the JVM exits with 130
    */
-  public static int run(LabNodeArguments arguments) {
-    // The console shows what an assignment asks for; the mirrors tell of leaders.
+  public static int run(LabNodeArguments arguments, MemberSettings member, ServerSettings server) {
+    // The console shows what an assignment asks for; the mirrors report the leaders.
     MEMBER_LINES.setLevel(Level.WARNING);
-    Layout layout;
+    LabNode labNode;
     try {
-      layout = checked(arguments);
+      labNode = new LabNode(arguments, checked(arguments));
+      Files.createDirectories(labNode.layout.hidden("."));
     } catch (IllegalArgumentException wrong) {
-      System.err.println(wrong.getMessage());
-      return ExitCode.USAGE.number();
-    }
-    LabNode labNode = new LabNode(arguments, layout);
-    Thread hook = new Thread(labNode::lastLine, "shutdown");
-    try {
-      Files.createDirectories(layout.hidden("."));
+      return fail(wrong.getMessage(), ExitCode.USAGE);
     } catch (IOException unusable) {
-      return said("The folder cannot be used: " + unusable, ExitCode.USAGE);
+      return fail("The folder cannot be used: " + unusable, ExitCode.USAGE);
     }
-    try {
-      labNode.start();
-      Runtime.getRuntime().addShutdownHook(hook);
-      labNode.sayHello();
-      return labNode.await();
-    } catch (BalsaStartException refused) {
-      labNode.close();
-      return labNode.explain(refused);
-    } catch (IOException | UncheckedIOException failed) {
-      labNode.close();
-      return labNode.explain(failed.getMessage());
-    } catch (InterruptedException interrupted) {
-      labNode.close();
-      return ExitCode.INTERRUPTED.number();
-    }
+    return labNode.run(labNode.config(member, server));
   }
 
   private static Layout checked(LabNodeArguments arguments) {
@@ -120,7 +104,6 @@ public final class LabNode implements AutoCloseable {
               + layout.size()
               + ". Usage: balsa node --node 1");
     }
-    arguments.assignment();
     double pause = arguments.pauseSeconds;
     if (!(pause >= 0 && pause <= 600)) {
       throw new IllegalArgumentException(
@@ -131,68 +114,94 @@ public final class LabNode implements AutoCloseable {
       throw new IllegalArgumentException(
           "--one-step is " + step + "; it must be from 0 to " + ONE_STEP_SECONDS_MAX + " seconds.");
     }
-    ConsoleWording.named(arguments.edition);
     return layout;
   }
 
-  private void start() throws IOException {
-    ConsoleWording wording = ConsoleWording.named(arguments.edition);
-    Assignment assignment = arguments.assignment();
-    NodeMirrors mirrors =
-        new NodeMirrors(layout, node, wording, assignment, arguments.oneStepSeconds);
-    // Closed from the last to the first: nothing is answered unseen, and nothing is said of leaders
-    // while the member stops.
-    open.add(mirrors);
-    EventHub events = new EventHub(node, CommandText::summary);
-    Cluster cluster = arguments.rejoin ? layout.cluster().rejoining() : layout.cluster();
-    MemberProcess process =
-        MemberProcess.start(
-            cluster
-                .directory(layout.store(node))
-                .settings(
-                    // A node that the lab stops plays one that died: its files stay as they were.
-                    MemberSettings.STANDARD
-                        .with(arguments.snapshots)
-                        .with(MemberSettings.STANDARD.node().withHandOver(0)))
-                .observing(mirrors),
-            node,
-            events,
-            layout.client(node),
-            ServerSettings.STANDARD.with(ServiceSettings.Events.UNGATED),
-            new Security.LoopbackOnly());
-    Balsa member = process.member();
-    balsa = member;
-    open.add(process);
-    open.add(mirrors::quiet);
+  private ServerConfig config(MemberSettings member, ServerSettings server) {
+    Cluster cluster =
+        (arguments.rejoin ? layout.cluster().rejoining() : layout.cluster())
+            .directory(layout.store(node))
+            // A node that the lab stops plays one that crashed, so it does not transfer leadership.
+            .settings(member.with(member.node().withHandOver(0)))
+            .observing(mirrors);
+    return ServerConfig.of(
+        cluster, node, layout.client(node), server.with(ServiceSettings.Events.UNGATED));
+  }
+
+  private int run(ServerConfig config) {
+    try (mirrors) {
+      Server.run(config, this);
+      return ExitCode.DONE.number();
+    } catch (BalsaStartException rejected) {
+      return fail(explain(rejected), ExitCode.of(rejected.kind()));
+    } catch (MemberStoppedException stopped) {
+      return fail(
+          "Node " + node + " has stopped: " + stopped.getMessage(),
+          ExitCode.stopped(stopped.reason()));
+    } catch (IOException | UncheckedIOException failed) {
+      return fail("Node " + node + " cannot run: " + failed.getMessage(), ExitCode.FAILED);
+    } catch (InterruptedException interrupted) {
+      return ExitCode.INTERRUPTED.number();
+    }
+  }
+
+  @Override
+  public synchronized void started(Server server) throws IOException {
+    boolean isFirstStart = balsa == null;
+    balsa = server.member();
     new ProcessRegistry(layout.folder()).enter(node);
-    open.add(() -> new ProcessRegistry(layout.folder()).leave(node));
     if (!arguments.withoutDemo) {
-      long pauseMillis = Math.round(arguments.pauseSeconds * 1_000);
-      open.add(
+      demo =
           DemoClient.start(
-              member,
-              pauseMillis,
+              server.member(),
+              Math.round(arguments.pauseSeconds * 1_000),
               assignment.variable(),
               assignment.first(),
               assignment.second(),
-              () -> written(mirrors, assignment.variable())));
+              this::written);
     }
-    termination = member.terminated();
-    if (arguments.supervised) {
+    if (!arguments.supervised) {
+      recorder = new StandbyRecorder(layout, node, assignment.variable());
+    } else if (isFirstStart) {
       Thread.ofPlatform().name("supervision").daemon().start(this::obey);
-    } else {
-      // Closed last, so that the recording has the final content of this node's files.
-      open.addFirst(new StandbyRecorder(layout, node, assignment.variable()));
+    }
+    sayHello();
+  }
+
+  @Override
+  public synchronized void stopping(boolean exiting) {
+    close(demo);
+    close(() -> new ProcessRegistry(layout.folder()).leave(node));
+    mirrors.quiet();
+  }
+
+  @Override
+  public synchronized void stopped(boolean exiting) {
+    close(mirrors);
+    // Closed last, so that the recording has the final content of this node's files.
+    close(recorder);
+    if (exiting) {
+      System.out.println("Node " + node + " stops.");
+    }
+  }
+
+  private void close(@Nullable AutoCloseable part) {
+    try {
+      if (part != null) {
+        part.close();
+      }
+    } catch (Exception failed) {
+      System.err.println("Node " + node + " while stopping: " + failed);
     }
   }
 
   /**
    * The demo client's write is applied here; the message for people waits until the files show it.
    */
-  private void written(NodeMirrors mirrors, String variable) {
+  private void written() {
     try {
       mirrors.mirrors().flush(SHOWN_MILLIS);
-      mirrors.console().done(variable);
+      mirrors.console().done(assignment.variable());
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     }
@@ -215,47 +224,20 @@ public final class LabNode implements AutoCloseable {
     System.out.flush();
   }
 
-  /** Waits until the node fails or is stopped from within. */
-  private int await() throws InterruptedException {
-    int exitCode = ExitCode.DONE.number();
-    try {
-      termination.get();
-    } catch (ExecutionException failed) {
-      Throwable cause = failed.getCause();
-      if (cause instanceof BalsaStartException retired) {
-        close();
-        return explain(retired);
-      }
-      exitCode =
-          said(
-              "Node " + node + " has stopped: " + (cause == null ? failed : cause.getMessage()),
-              ExitCode.stopped(cause == null ? failed : cause));
-    }
-    close();
-    return exitCode;
+  private String explain(BalsaStartException rejected) {
+    String message = String.valueOf(rejected.getMessage());
+    return switch (rejected.kind()) {
+      case DIRECTORY_LOCKED -> "Node " + node + " runs already" + runningPid() + ": " + message;
+      case ADDRESS_BUSY ->
+          PortOwner.free(layout.peerPort(node))
+              ? PortOwner.sentence(layout.clientPort(node))
+                  + " Stop that program or choose another --base-port."
+              : PortOwner.sentence(layout.peerPort(node)) + " " + message;
+      default -> message;
+    };
   }
 
-  private int explain(BalsaStartException refused) {
-    String message = refused.getMessage();
-    String text =
-        switch (refused.kind()) {
-          case DIRECTORY_LOCKED -> "Node " + node + " runs already" + runningPid() + ": " + message;
-          case ADDRESS_BUSY -> PortOwner.sentence(layout.peerPort(node)) + " " + message;
-          default -> message;
-        };
-    return said(text, ExitCode.of(refused.kind()));
-  }
-
-  private int explain(@Nullable String failure) {
-    int port = layout.clientPort(node);
-    return PortOwner.free(port)
-        ? said("Node " + node + " cannot run: " + failure, ExitCode.FAILED)
-        : said(
-            PortOwner.sentence(port) + " Stop that program or choose another --base-port.",
-            ExitCode.ADDRESS_BUSY);
-  }
-
-  private static int said(@Nullable String text, ExitCode exitCode) {
+  private static int fail(@Nullable String text, ExitCode exitCode) {
     System.err.println(text);
     return exitCode.number();
   }
@@ -302,38 +284,5 @@ public final class LabNode implements AutoCloseable {
     if (member != null) {
       member.transport().cutOff(members);
     }
-  }
-
-  private void lastLine() {
-    // The main thread, which ends the program's output, waits for this lock in close().
-    synchronized (this) {
-      if (stop()) {
-        System.out.println("Node " + node + " stops.");
-      }
-    }
-    System.out.close();
-    System.err.close();
-  }
-
-  /** Stops all parts in reverse order of their start. Idempotent. */
-  @Override
-  public void close() {
-    stop();
-  }
-
-  /** As {@link #close}; answers whether there was something to stop. */
-  private synchronized boolean stop() {
-    if (closed) {
-      return false;
-    }
-    closed = true;
-    for (AutoCloseable part : open.reversed()) {
-      try {
-        part.close();
-      } catch (Exception failed) {
-        System.err.println("Node " + node + " while stopping: " + failed);
-      }
-    }
-    return true;
   }
 }

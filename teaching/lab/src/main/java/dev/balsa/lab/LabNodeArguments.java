@@ -4,7 +4,6 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.node.SnapshotLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,9 +106,6 @@ public final class LabNodeArguments {
           "If this node's data is corrupt, missing or outdated, move it aside"
               + " and rejoin the cluster as a new member with the same number.")
   public boolean rejoin;
-
-  /** When snapshots are taken. */
-  public SnapshotLimits snapshots = SnapshotLimits.STANDARD;
 
   @Option(
       names = "--supervised",

@@ -2,6 +2,7 @@ package dev.balsa.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.MemberSettings;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
@@ -11,6 +12,7 @@ import dev.balsa.lab.load.Reply;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
@@ -33,6 +35,10 @@ class LabNodeTest {
   private static final Set<Integer> SPARE_BLOCKS = new HashSet<>();
 
   @TempDir private Path folder;
+
+  private static int run(LabNodeArguments arguments) {
+    return LabNode.run(arguments, MemberSettings.STANDARD, ServerSettings.STANDARD);
+  }
 
   private Layout layout() {
     return freeLayout(folder, 1);
@@ -123,13 +129,13 @@ class LabNodeTest {
     LabNodeArguments arguments = new LabNodeArguments();
     arguments.folder = folder.resolve("lab");
     arguments.node = 4;
-    assertThat(LabNode.run(arguments)).isEqualTo(ExitCode.USAGE.number());
+    assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
     arguments.node = 1;
     arguments.edition = "1999";
-    assertThat(LabNode.run(arguments)).isEqualTo(ExitCode.USAGE.number());
+    assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
     arguments.edition = "standard";
     arguments.pauseSeconds = Double.NaN;
-    assertThat(LabNode.run(arguments)).isEqualTo(ExitCode.USAGE.number());
+    assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
     assertThat(folder).isEmptyDirectory();
   }
 
@@ -144,8 +150,8 @@ class LabNodeTest {
     arguments.folder = folder;
     Files.createDirectories(layout.store(1).getParent());
     Files.createFile(layout.store(1));
-    assertThat(LabNode.run(arguments)).isEqualTo(ExitCode.USAGE.number());
+    assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
     arguments.folder = Files.createFile(folder.resolve("a-file"));
-    assertThat(LabNode.run(arguments)).isEqualTo(ExitCode.USAGE.number());
+    assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
   }
 }

@@ -1,20 +1,37 @@
 package dev.balsa.lab;
 
+import dev.balsa.MemberSettings;
+import dev.balsa.node.SnapshotLimits;
+import dev.balsa.server.config.ServerSettings;
 import java.util.Arrays;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** Runs one node in a process of its own, as the command line does. */
+/** Runs one node in its own process. Of the server's flags, it knows those that scripts use. */
 final class NodeMain {
+  @Mixin private LabNodeArguments arguments = new LabNodeArguments();
+
+  @Option(names = "--snapshot-every")
+  private long everyBytes = SnapshotLimits.STANDARD.everyBytes();
+
+  @Option(names = "--snapshot-kept")
+  private long keptBytes = SnapshotLimits.STANDARD.keptBytes();
+
   private NodeMain() {}
 
   public static void main(String[] words) {
-    LabNodeArguments arguments = new LabNodeArguments();
-    SnapshotArguments snapshots = new SnapshotArguments();
-    String[] options = Arrays.copyOfRange(words, 1, words.length);
-    CommandLine line = new CommandLine(arguments);
-    line.addMixin("snapshots", snapshots);
-    line.parseArgs(options);
-    arguments.snapshots = snapshots.limits();
-    System.exit(LabNode.run(arguments));
+    NodeMain main = new NodeMain();
+    new CommandLine(main)
+        .registerConverter(long.class, NodeMain::number)
+        .parseArgs(Arrays.copyOfRange(words, 1, words.length));
+    SnapshotLimits snapshots = SnapshotLimits.STANDARD.withLog(main.everyBytes, main.keptBytes);
+    System.exit(
+        LabNode.run(
+            main.arguments, MemberSettings.STANDARD.with(snapshots), ServerSettings.STANDARD));
+  }
+
+  private static long number(String text) {
+    return Long.parseLong(text.replace("KiB", "")) << (text.endsWith("KiB") ? 10 : 0);
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.MemberSettings;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.LabNode;
@@ -13,6 +14,7 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.LabNodes;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
 import dev.balsa.testing.Ports;
@@ -70,7 +72,7 @@ final class RealNodesTest {
       arguments.pauseSeconds = 0;
       arguments.first = "first";
       arguments.second = "second";
-      System.exit(LabNode.run(arguments));
+      System.exit(LabNode.run(arguments, MemberSettings.STANDARD, ServerSettings.STANDARD));
     }
   }
 

@@ -39,9 +39,7 @@ import java.util.concurrent.Semaphore;
 public final class AdminService {
   private static final ApiError EVENTS_DISABLED =
       ApiError.of(
-          ApiError.NOT_FOUND,
-          "balsa: /events is disabled; start 'balsa node' with --enable-events,"
-              + " or 'balsa etcd' with --balsa-enable-events");
+          ApiError.NOT_FOUND, "balsa: /events is disabled; start the member with --enable-events");
 
   private final ServedMember member;
   private final ServerSettings settings;

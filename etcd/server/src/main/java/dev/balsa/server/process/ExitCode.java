@@ -5,6 +5,7 @@ import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.DivergedException;
+import dev.balsa.node.RemovedException;
 import java.io.UncheckedIOException;
 
 /**
@@ -87,6 +88,7 @@ public enum ExitCode {
     }
     return switch (cause) {
       case DivergedException other -> DIVERGED;
+      case RemovedException removed -> REMOVED;
       case UncheckedIOException io when io.getCause() instanceof DamagedLogException -> DAMAGED;
       case CapacityExceededException inSnapshot -> USAGE;
       case IllegalStateException inLog when inLog.getCause() instanceof CapacityExceededException ->

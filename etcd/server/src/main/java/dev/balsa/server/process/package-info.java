@@ -1,4 +1,4 @@
-/** A member and its client port as one process, and how such a process ends. */
+/** How a server's process exits. */
 @NullMarked
 package dev.balsa.server.process;
 

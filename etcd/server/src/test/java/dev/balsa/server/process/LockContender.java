@@ -3,6 +3,9 @@ package dev.balsa.server.process;
 import dev.balsa.Balsa;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LockLostException;
+import dev.balsa.server.Server;
+import dev.balsa.server.ServerConfig;
+import dev.balsa.server.config.ServerSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,11 +24,12 @@ final class LockContender {
         Balsa.cluster("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003")
             .directory(Path.of("member-" + id));
     var clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2377 + 2 * id);
-    try (var process = MemberProcess.start(cluster, id, clients)) {
-      Balsa balsa = process.member();
+    try (var server =
+        Server.start(ServerConfig.of(cluster, id, clients, ServerSettings.STANDARD))) {
+      Balsa balsa = server.member();
       if (args.length == 1) {
         balsa.election("scheduler", "java-" + id);
-        process.await();
+        server.await();
       }
       for (int round = 0; round < Integer.parseInt(args[1]); round++) {
         runLocked(balsa, new ProcessBuilder(List.of(args).subList(2, args.length)).inheritIO());

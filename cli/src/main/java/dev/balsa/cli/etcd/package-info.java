@@ -1,5 +1,0 @@
-/** The command that runs a member with etcd's flags. */
-@NullMarked
-package dev.balsa.cli.etcd;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The command that runs a member. */
-@NullMarked
-package dev.balsa.cli.member;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,151 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.Cluster;
+import dev.balsa.Member;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.core.Configuration;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.Security;
+import dev.balsa.server.cluster.ClusterDescription;
+import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The other members, as a process without data asks them at its first start.
+ *
+ * @param others their peer URLs
+ * @param own the peer URLs of this process
+ */
+record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security security) {
+  /** How often a new member asks; a follower may lag, or be starting itself. */
+  private static final int JOIN_ATTEMPTS = 6;
+
+  private static final int JOIN_MILLIS = 5_000;
+
+  /** A new cluster should not wait long for members that are not there yet. */
+  private static final int LOOK_MILLIS = 2_000;
+
+  private static final int RETRY_MILLIS = 500;
+
+  /** Finds the member that was added for this process. */
+  MemberIdentity join() throws InterruptedException {
+    if (others.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--initial-cluster-state existing needs the other members in --initial-cluster");
+    }
+    for (int attempt = 1; ; attempt++) {
+      Map<MemberUrl, String> silent = new ConcurrentHashMap<>();
+      ClusterDescription cluster = newest(JOIN_MILLIS, silent);
+      long id = cluster == null ? 0 : cluster.memberAt(own);
+      if (cluster != null && id != 0 && !cluster.started().contains(id)) {
+        return identity(cluster, id, !cluster.isInitialVoter(id));
+      }
+      if (attempt < JOIN_ATTEMPTS) {
+        Thread.sleep(RETRY_MILLIS);
+      } else if (cluster == null) {
+        throw new Failure(
+            ExitCode.UNAVAILABLE,
+            "This member cannot join, since no other one answers: "
+                + silent
+                + ". Check --initial-cluster. Members of etcd and of Balsa cannot share a cluster.");
+      } else {
+        throw id != 0
+            ? lostData(id)
+            : new Failure(
+                ExitCode.OTHER_MEMBERS,
+                "The cluster has no member at "
+                    + own.getFirst()
+                    + ". Add it first: etcdctl member add NAME --peer-urls "
+                    + own.getFirst());
+      }
+    }
+  }
+
+  /** Returns the member that has run at this process's URLs before, or null if none is known. */
+  @Nullable MemberIdentity formerIdentity() {
+    ClusterDescription cluster = newest(JOIN_MILLIS, new ConcurrentHashMap<>());
+    long id = cluster == null ? 0 : cluster.memberAt(own);
+    return cluster != null && cluster.started().contains(id) ? identity(cluster, id, true) : null;
+  }
+
+  /**
+   * Refuses to begin a cluster again in which this member has run. The handshake would keep the
+   * member out as well, but the process would wait for ever.
+   */
+  void refuseSecondBeginning(long clusterId) {
+    ClusterDescription cluster = newest(LOOK_MILLIS, new ConcurrentHashMap<>());
+    if (cluster == null) {
+      return;
+    }
+    long id = cluster.memberAt(own);
+    if (cluster.started().contains(id)) {
+      throw lostData(id);
+    }
+    if (cluster.clusterId() != clusterId || id == 0 || id > others.size() + 1) {
+      throw new Failure(
+          ExitCode.OTHER_MEMBERS,
+          "The other members run already, with another list of members or another "
+              + "token. To join them, use 'etcdctl member add' and --initial-cluster-state "
+              + "existing. In a new cluster all members need the same --initial-cluster and "
+              + "--initial-cluster-token.");
+    }
+  }
+
+  private static Failure lostData(long id) {
+    String hex = Long.toHexString(id);
+    return new Failure(
+        ExitCode.RETIRED,
+        "Member "
+            + hex
+            + " has already been bootstrapped, and this data directory is empty. Check "
+            + "--data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl member remove "
+            + hex
+            + "' and 'etcdctl member add', and start it with --initial-cluster-state existing.");
+  }
+
+  private static MemberIdentity identity(ClusterDescription cluster, long id, boolean joins) {
+    Configuration now = cluster.members();
+    List<Member> members =
+        Stream.concat(
+                Stream.of(id),
+                now.voters().stream().filter(each -> MemberId.number(each) != MemberId.number(id)))
+            .limit(Configuration.VOTERS_MAX)
+            .map(each -> Member.of(MemberId.number(each), now.address(each)))
+            .toList();
+    return new MemberIdentity(
+        Cluster.nameOf(cluster.clusterId()), MemberId.number(id), members, joins);
+  }
+
+  /**
+   * Asks all at once.
+   *
+   * @param silent gets the reason for each member that does not answer
+   */
+  private @Nullable ClusterDescription newest(int timeoutMillis, Map<MemberUrl, String> silent) {
+    List<ClusterDescription> answers = new CopyOnWriteArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (MemberUrl peer : others) {
+        threads.execute(() -> {
+          try {
+            answers.add(ClusterDescription.ask(peer, security, timeoutMillis));
+          } catch (IOException | IllegalArgumentException e) {
+            silent.put(peer, String.valueOf(e.getMessage()));
+          }
+        });
+      }
+    }
+    return answers.stream()
+        .max(Comparator.comparingLong(ClusterDescription::appliedIndex))
+        .orElse(null);
+  }
+}

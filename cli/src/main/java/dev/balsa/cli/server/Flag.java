@@ -1,0 +1,278 @@
+package dev.balsa.cli.server;
+
+import static dev.balsa.cli.server.Flag.Section.GENERAL;
+import static dev.balsa.cli.server.Flag.Section.MONITORING;
+import static dev.balsa.cli.server.Flag.Section.NAMED;
+import static dev.balsa.cli.server.Flag.Section.NUMBERED;
+import static dev.balsa.cli.server.Flag.Section.PORTS;
+import static dev.balsa.cli.server.Flag.Section.SECURITY;
+import static dev.balsa.cli.server.Flag.Section.TUNING;
+
+import dev.balsa.Cluster;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The flags of the server. The defaults here are etcd's; {@link Default} has those that differ with
+ * {@code --id}, and {@link UnusedFlags} has etcd's flags that have no effect.
+ */
+enum Flag {
+  NAME(NAMED, "NAME", "default", "The name of this member."),
+  INITIAL_CLUSTER(
+      NAMED, "NAME=URL,...", "", "All members at the first start (default: only this one)."),
+  INITIAL_ADVERTISE_PEER_URLS(
+      NAMED, "URLS", "http://localhost:2380", "The URLs at which peers reach this member."),
+  INITIAL_CLUSTER_TOKEN(
+      NAMED, "TEXT", "etcd-cluster", "Distinguishes clusters with the same URLs."),
+  INITIAL_CLUSTER_STATE(NAMED, "STATE", "new", "new, or existing after 'etcdctl member add'."),
+  FORCE_NEW_CLUSTER(
+      NAMED, "", "", "Make this the only member, after a majority is permanently lost."),
+
+  ID(NUMBERED, "ID", "", "The number of this member."),
+  MEMBERS(
+      NUMBERED,
+      "ID=HOST:PORT,...",
+      "",
+      "All members and their peer addresses, the same on each member. Only the first start "
+          + "decides who votes; after that, use 'balsa member'."),
+  CLUSTER(
+      NUMBERED,
+      "NAME",
+      Cluster.NAME_STANDARD,
+      "The unique name of the cluster, the same on each member."),
+  JOIN(
+      NUMBERED,
+      "",
+      "",
+      "Wait until 'balsa member add' adds this member. --members lists the current members and "
+          + "this one."),
+  CLIENT(
+      NUMBERED,
+      "HOST:PORT",
+      "",
+      "Short for --listen-client-urls; uses TLS if a client TLS flag is set."),
+  LISTEN(
+      NUMBERED,
+      "HOST:PORT",
+      "",
+      "Short for --listen-peer-urls; uses TLS if a peer TLS flag is set (default: this member's"
+          + " address in --members)."),
+
+  DATA_DIR(GENERAL, "DIR", "", "The data directory (default: NAME.etcd; required with --id)."),
+  CONFIG_FILE(GENERAL, "FILE", "", "A YAML or JSON file that replaces all flags and variables."),
+  REJOIN(
+      GENERAL,
+      "",
+      "",
+      "If this member's data is corrupt, missing or outdated, move it aside and rejoin the "
+          + "cluster as its replacement."),
+  WITNESS(
+      GENERAL,
+      "",
+      "",
+      "Vote and keep the log, but keep no state and serve no clients. Two full members and a "
+          + "witness survive the loss of any one."),
+  VERSION(GENERAL, "", "", "Print the versions and exit."),
+
+  LISTEN_CLIENT_URLS(PORTS, "URLS", "http://localhost:2379", "URLs to listen on for clients."),
+  LISTEN_CLIENT_HTTP_URLS(
+      PORTS, "URLS", "", "Additional URLs that serve only HTTP: health, metrics and the gateway."),
+  LISTEN_METRICS_URLS(
+      PORTS, "URLS", "", "Additional URLs that serve only /metrics and health checks."),
+  LISTEN_PEER_URLS(PORTS, "URLS", "http://localhost:2380", "URLs to listen on for peers."),
+  ADVERTISE_CLIENT_URLS(
+      PORTS,
+      "URLS",
+      "",
+      "The client URLs in etcd's member list (default: those it listens on; none with --id)."),
+  CORS(PORTS, "ORIGINS", "", "Origins that may send requests from a browser; * for all."),
+  HOST_WHITELIST(
+      PORTS,
+      "HOSTS",
+      "",
+      "Host names that plaintext HTTP clients may use, in addition to localhost and IP "
+          + "addresses; * for all."),
+  ENABLE_GRPC_GATEWAY(PORTS, "", "true", "Also serve the API as JSON."),
+  ENABLE_EVENTS(
+      PORTS, "", "", "Serve /events, which shows log entries, to this machine; for 'balsa page'."),
+
+  UNSAFE_WITHOUT_TLS(
+      SECURITY,
+      "",
+      "true",
+      "Allow plaintext ports that other machines can reach, which trust every connection."),
+  CERT_FILE(
+      SECURITY,
+      "FILE",
+      "",
+      "The certificate presented to clients (PEM); reloaded when it changes."),
+  KEY_FILE(SECURITY, "FILE", "", "The key of that certificate."),
+  TRUSTED_CA_FILE(
+      SECURITY, "FILE", "", "CA for verifying client certificates; clients must present one."),
+  CLIENT_CERT_AUTH(
+      SECURITY,
+      "",
+      "",
+      "Require client certificates. Unless --id is set, the common name is the user."),
+  CLIENT_CRL_FILE(SECURITY, "FILE", "", "The revocation list for client certificates."),
+  CLIENT_CERT_ALLOWED_HOSTNAME(
+      SECURITY, "HOSTS", "", "A client certificate must name one of these hosts."),
+  AUTO_TLS(SECURITY, "", "", "Present a generated certificate to clients."),
+  PEER_CERT_FILE(
+      SECURITY, "FILE", "", "The certificate presented to peers (PEM); reloaded when it changes."),
+  PEER_KEY_FILE(SECURITY, "FILE", "", "The key of that certificate."),
+  PEER_TRUSTED_CA_FILE(
+      SECURITY, "FILE", "", "CA for verifying peer certificates; peers must present one."),
+  PEER_CLIENT_CERT_AUTH(SECURITY, "", "", "Require peer certificates."),
+  PEER_CRL_FILE(SECURITY, "FILE", "", "The revocation list for peer certificates."),
+  PEER_CERT_ALLOWED_CN(
+      SECURITY, "NAMES", "", "A peer certificate must have one of these common names."),
+  PEER_CERT_ALLOWED_HOSTNAME(
+      SECURITY, "HOSTS", "", "A peer certificate must name one of these hosts."),
+  PEER_AUTO_TLS(
+      SECURITY,
+      "",
+      "",
+      "Encrypt peer traffic with generated certificates, without authentication."),
+  SELF_SIGNED_CERT_VALIDITY(SECURITY, "YEARS", "1", "How long generated certificates are valid."),
+  CIPHER_SUITES(SECURITY, "NAMES", "", "The cipher suites for TLS 1.2."),
+  TLS_MIN_VERSION(SECURITY, "VERSION", "TLS1.2", "TLS1.2 or TLS1.3."),
+  TLS_MAX_VERSION(SECURITY, "VERSION", "TLS1.3", "TLS1.2 or TLS1.3."),
+  AUTH_TOKEN(
+      SECURITY,
+      "KIND",
+      "simple",
+      "simple, or jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=5m."),
+  AUTH_TOKEN_TTL(SECURITY, "SECONDS", "300", "How long an unused simple token stays valid."),
+  BCRYPT_COST(SECURITY, "N", "10", "The cost of password hashes."),
+
+  HEARTBEAT_INTERVAL(TUNING, "MILLIS", "100", "Time between heartbeats."),
+  ELECTION_TIMEOUT(TUNING, "MILLIS", "1000", "Minimum time without a leader before an election."),
+  MAX_LEARNERS(TUNING, "N", "1", "Maximum number of learners that etcd's clients may add."),
+  QUOTA_BACKEND_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small heap. The "
+          + "smallest quota of all members applies."),
+  AUTO_COMPACTION_MODE(TUNING, "MODE", "periodic", "periodic or revision."),
+  AUTO_COMPACTION_RETENTION(
+      TUNING,
+      "AMOUNT",
+      "0",
+      "History to keep: a duration, hours or revisions; 0 for all. With --id, history is "
+          + "limited unless this flag is set."),
+  KEEP_HISTORY(TUNING, "", "", "At the quota, reject writes instead of compacting old revisions."),
+  SNAPSHOT_EVERY(
+      TUNING,
+      "BYTES",
+      "64MiB",
+      "Take a snapshot and compact the log after this many bytes of commands."),
+  SNAPSHOT_KEPT(
+      TUNING, "BYTES", "16MiB", "Log to keep after a snapshot, for members that lag slightly."),
+  SNAPSHOT_FREE_MIN(
+      TUNING,
+      "BYTES",
+      "512MiB",
+      "With less free disk space, keep no such log and take snapshots sooner; 0 to disable."),
+  SNAPSHOT_RATE(
+      TUNING, "BYTES", "64MiB", "Maximum bytes per second for sending snapshots to peers."),
+  SNAPSHOT_WRITE_RATE(TUNING, "BYTES", "32MiB", "Maximum bytes per second for writing snapshots."),
+  SCRUB_RATE(
+      TUNING,
+      "BYTES",
+      "1MiB",
+      "Maximum bytes per second for checking the disk for corruption; 0 to disable."),
+  SCRUB_EVERY(TUNING, "SECONDS", "3600", "Minimum time between the starts of two such checks."),
+  CLIENT_RATE(
+      TUNING,
+      "N",
+      "0",
+      "Requests per second for one client, which is a certificate or an address; 0 for no "
+          + "limit."),
+  CLIENT_BURST(
+      TUNING, "N", "", "Maximum requests of one client in a burst (default: twice the rate)."),
+  CLIENT_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Bytes per second for one client, and twice that in a burst; 0 for no limit."),
+  MAX_TXN_OPS(TUNING, "N", "128", "Maximum number of operations in a transaction."),
+  MAX_REQUEST_BYTES(
+      TUNING, "BYTES", "1572864", "Maximum size of a write, the same on each member."),
+  MAX_CONCURRENT_STREAMS(
+      TUNING, "N", "4294967295", "Maximum number of concurrent calls on one connection."),
+  GRPC_KEEPALIVE_MIN_TIME(TUNING, "TIME", "5s", "Minimum time between the pings of a client."),
+  GRPC_KEEPALIVE_INTERVAL(TUNING, "TIME", "2h", "Idle time after which the server pings a client."),
+  GRPC_KEEPALIVE_TIMEOUT(
+      TUNING, "TIME", "20s", "How long the server waits for the response to a ping."),
+  WATCH_PROGRESS_NOTIFY_INTERVAL(
+      TUNING, "TIME", "10m", "Time between progress notifications on idle watches."),
+
+  METRICS(MONITORING, "DETAIL", "basic", "basic, or extensive to include call durations."),
+  LOG_LEVEL(MONITORING, "LEVEL", "info", "debug, info, warn or error."),
+  LOG_OUTPUTS(MONITORING, "PLACES", "default", "stderr, stdout or files."),
+  LOG_FORMAT(
+      MONITORING,
+      "FORMAT",
+      "",
+      "json or console (default: console on a terminal, otherwise json).");
+
+  /** A group of flags in the help. */
+  enum Section {
+    NAMED("Identify the member by name, as in etcd"),
+    NUMBERED("Identify the member by number"),
+    GENERAL("General"),
+    PORTS("Ports"),
+    SECURITY("TLS and authentication"),
+    TUNING("Timing, storage and limits"),
+    MONITORING("Logging and metrics");
+
+    final String heading;
+
+    Section(String heading) {
+      this.heading = heading;
+    }
+  }
+
+  final Section section;
+
+  /** The placeholder for the value in the help; empty for a boolean flag. */
+  final String label;
+
+  final String defaultValue;
+  final String help;
+
+  Flag(Section section, String label, String defaultValue, String help) {
+    this.section = section;
+    this.label = label;
+    this.defaultValue = defaultValue;
+    this.help = help;
+  }
+
+  /** Returns the flag with a name such as {@code data-dir}, or null if there is none. */
+  static @Nullable Flag named(String name) {
+    // Many flags were experimental in earlier releases of etcd, and two of Balsa's had a prefix.
+    String key =
+        name.equals("log-output") ? "log-outputs" : name.replaceFirst("^(experimental|balsa)-", "");
+    for (Flag flag : values()) {
+      if (flag.key().equals(key)) {
+        return flag;
+      }
+    }
+    return null;
+  }
+
+  private String key() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  boolean isBoolean() {
+    return label.isEmpty();
+  }
+
+  @Override
+  public String toString() {
+    return "--" + key();
+  }
+}

@@ -1,0 +1,175 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.MemberSettings;
+import dev.balsa.core.Configuration;
+import dev.balsa.kv.AutoCompaction;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.node.ScrubLimits;
+import dev.balsa.node.SnapshotLimits;
+import dev.balsa.server.config.GrpcSettings;
+import dev.balsa.server.config.RateLimits;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.ServiceSettings;
+import dev.balsa.server.config.WatchSettings;
+import java.time.Duration;
+import java.util.Set;
+
+/** Converts flags to the settings of the member and of its client ports. */
+final class FlagSettings {
+  private static final int REQUEST_BYTES_MAX = 32 << 20;
+  private static final long SIZE_BYTES_MAX = 1L << 50;
+
+  private FlagSettings() {}
+
+  static MemberSettings member(Flags flags) {
+    int election = electionMillis(flags);
+    int heartbeat = flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / 3);
+    MemberSettings base = MemberSettings.STANDARD.withCommandBytes(requestBytes(flags));
+    StoreLimits store = base.store();
+    boolean unlimitedHistory =
+        Default.UNLIMITED_HISTORY.of(flags)
+            || flags.has(Flag.AUTO_COMPACTION_RETENTION)
+            || flags.isOn(Flag.KEEP_HISTORY);
+    return base.with(base.consensus().withTimes(election, heartbeat))
+        .with(
+            base.node()
+                .withTimeouts(requestMillis(flags), base.node().timeouts().closeTimeoutMillis()))
+        .with(unlimitedHistory ? autoCompaction(flags) : base.compaction())
+        .with(snapshots(flags))
+        .with(scrub(flags))
+        .with(
+            new StoreLimits(
+                Default.KEY_BYTES_MAX.of(flags),
+                store.commandBytesMax(),
+                store.commandBytesMax(),
+                flags.integer(Flag.MAX_TXN_OPS, 1, 10_000),
+                store.txnDepthMax(),
+                quotaBytes(flags, Runtime.getRuntime().maxMemory()),
+                store.answerBytesMax(),
+                store.visitedKeysMax(),
+                unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax()));
+  }
+
+  private static SnapshotLimits snapshots(Flags flags) {
+    SnapshotLimits.Space space = SnapshotLimits.STANDARD.space();
+    return SnapshotLimits.STANDARD
+        .withLog(size(flags, Flag.SNAPSHOT_EVERY), size(flags, Flag.SNAPSHOT_KEPT))
+        .withFree(size(flags, Flag.SNAPSHOT_FREE_MIN), space.scarceBytes(), space.freeCheckMillis())
+        .withSendBytesPerSecond(size(flags, Flag.SNAPSHOT_RATE))
+        .withWriteBytesPerSecond(size(flags, Flag.SNAPSHOT_WRITE_RATE));
+  }
+
+  private static ScrubLimits scrub(Flags flags) {
+    String text = flags.text(Flag.SCRUB_EVERY);
+    double seconds = text.matches("\\d+\\.?\\d*|\\.\\d+") ? Double.parseDouble(text) : 0;
+    if (seconds < 0.1 || seconds > 2_000_000) {
+      throw flags.wrong(Flag.SCRUB_EVERY, "from 0.1 to 2000000 seconds");
+    }
+    return new ScrubLimits(size(flags, Flag.SCRUB_RATE), (int) Math.round(seconds * 1000));
+  }
+
+  /** The settings check the exact range. */
+  private static long size(Flags flags, Flag flag) {
+    return flags.bytes(flag, 0, SIZE_BYTES_MAX);
+  }
+
+  private static AutoCompaction autoCompaction(Flags flags) {
+    Flag retention = Flag.AUTO_COMPACTION_RETENTION;
+    AutoCompaction compaction;
+    if (flags.oneOf(Flag.AUTO_COMPACTION_MODE, "periodic", "revision").equals("revision")) {
+      long revisions = flags.number(retention, 0, Long.MAX_VALUE);
+      compaction = revisions == 0 ? AutoCompaction.OFF : AutoCompaction.revisions(revisions);
+    } else {
+      Duration time =
+          flags.text(retention).matches("\\d+")
+              ? Duration.ofHours(flags.number(retention, 0, 1_000_000))
+              : flags.duration(retention);
+      compaction = time.isZero() ? AutoCompaction.OFF : AutoCompaction.periodic(time);
+    }
+    return flags.isOn(Flag.KEEP_HISTORY) ? compaction.keepingHistoryAtQuota() : compaction;
+  }
+
+  private static int electionMillis(Flags flags) {
+    return flags.integer(Flag.ELECTION_TIMEOUT, 10, 50_000);
+  }
+
+  /** As in etcd, a request outlasts an election. */
+  private static int requestMillis(Flags flags) {
+    return Default.REQUEST_BASE_MILLIS.of(flags) + 2 * electionMillis(flags);
+  }
+
+  private static int requestBytes(Flags flags) {
+    return (int)
+        flags.bytes(Flag.MAX_REQUEST_BYTES, StoreLimits.COMMAND_BYTES_LEAST, REQUEST_BYTES_MAX);
+  }
+
+  /** A negative quota, which is none in etcd, is the largest one that fits. */
+  static long quotaBytes(Flags flags, long heapBytes) {
+    long asked = flags.bytes(Flag.QUOTA_BACKEND_BYTES, -1, SIZE_BYTES_MAX);
+    long most = MemberSettings.quotaBytesMax(heapBytes);
+    if (asked > most) {
+      throw new IllegalArgumentException(
+          ("%s is %d (%,d MiB). Balsa keeps the store in memory, and its heap of %,d MiB"
+                  + " has room for %d (%,d MiB); lower the quota, or give the member more memory")
+              .formatted(
+                  Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
+    }
+    if (asked == 0) {
+      return Default.LARGEST_QUOTA.of(flags)
+          ? Math.min(StoreLimits.STANDARD.storeBytesMax(), most)
+          : MemberSettings.STANDARD.store().storeBytesMax();
+    }
+    return asked < 0 ? most : asked;
+  }
+
+  static ServerSettings server(Flags flags) {
+    return ServerSettings.STANDARD
+        .with(rates(flags))
+        .withRoomFor(requestBytes(flags), requestMillis(flags))
+        .with(services(flags))
+        .with(grpc(flags));
+  }
+
+  private static RateLimits rates(Flags flags) {
+    int requests = flags.integer(Flag.CLIENT_RATE, 0, Integer.MAX_VALUE);
+    int burst =
+        flags.has(Flag.CLIENT_BURST)
+            ? flags.integer(Flag.CLIENT_BURST, 1, RateLimits.REQUESTS_BURST_MOST)
+            : Math.clamp(2L * requests, 1, RateLimits.REQUESTS_BURST_MOST);
+    long bytes = size(flags, Flag.CLIENT_BYTES);
+    return RateLimits.STANDARD
+        .withRequests(requests, burst)
+        .withBytes(bytes, Math.clamp(2 * bytes, 1, RateLimits.BYTES_BURST_MOST));
+  }
+
+  /** As in etcd, 0 means the standard interval, and the least one is 100 ms. */
+  private static WatchSettings watches(Flags flags) {
+    WatchSettings standard = ServerSettings.STANDARD.services().watches();
+    long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
+    return millis == 0 ? standard : standard.withProgressIntervalMillis(Math.max(100, millis));
+  }
+
+  private static GrpcSettings grpc(Flags flags) {
+    return new GrpcSettings(
+        (int)
+            Math.min(flags.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xffffffffL), Integer.MAX_VALUE),
+        flags.duration(Flag.GRPC_KEEPALIVE_MIN_TIME).toMillis(),
+        flags.duration(Flag.GRPC_KEEPALIVE_INTERVAL).toMillis(),
+        flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis(),
+        GrpcSettings.STANDARD.callsMax());
+  }
+
+  private static ServiceSettings services(Flags flags) {
+    return new ServiceSettings(
+        flags.integer(Flag.MAX_LEARNERS, 0, Configuration.LEARNERS_MAX),
+        flags.isOn(Flag.ENABLE_GRPC_GATEWAY),
+        Set.copyOf(flags.list(Flag.CORS)),
+        flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"),
+        watches(flags),
+        AuthFlags.settings(flags),
+        Set.copyOf(flags.list(Flag.HOST_WHITELIST)),
+        flags.isOn(Flag.ENABLE_EVENTS)
+            ? ServiceSettings.Events.ENABLED
+            : ServiceSettings.Events.DISABLED);
+  }
+}

@@ -1,0 +1,174 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.BalsaStartException;
+import dev.balsa.Cluster;
+import dev.balsa.Member;
+import dev.balsa.QuorumRecovery;
+import dev.balsa.backup.NewCluster;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.log.directory.DirectoryLook;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.log.directory.StoredMember;
+import dev.balsa.member.MemberAssembly;
+import dev.balsa.net.Security;
+import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the member and its cluster. A numbered member takes both from its flags. For a named
+ * member the flags decide at the first start, and the data directory at all later ones.
+ *
+ * @param members the addresses to begin with; those in the log come before them
+ * @param joins whether the member was added to a cluster that existed
+ */
+record MemberIdentity(String clusterName, long number, List<Member> members, boolean joins) {
+  static MemberIdentity of(Flags flags, Security security)
+      throws IOException, InterruptedException {
+    if (flags.isNumbered()) {
+      return new MemberIdentity(
+          flags.text(Flag.CLUSTER), flags.id(), flags.members(), flags.isOn(Flag.JOIN));
+    }
+    StoredMember stored = stored(flags);
+    if (stored == null) {
+      if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
+        ServerLog.warn(
+            Flag.FORCE_NEW_CLUSTER
+                + " finds no data in "
+                + flags.dataDirectory()
+                + ", so this member starts empty");
+      }
+      return first(flags, security);
+    }
+    String name = Cluster.nameOf(stored.identity().clusterId());
+    long number = MemberId.number(stored.identity().memberId());
+    List<Member> alone =
+        List.of(
+            Member.of(number, flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS).getFirst().address()));
+    List<Member> members =
+        stored.startedWith().stream()
+            .map(each -> Member.of(each.member(), each.address()))
+            .toList();
+    if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
+      DirectoryLook data = QuorumRecovery.look(name, flags.dataDirectory(), number);
+      String address = data.address(stored.identity().memberId());
+      if (!address.isEmpty() && !flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)) {
+        alone = List.of(Member.of(number, address));
+      }
+      MemberIdentity survivor = new MemberIdentity(name, number, alone, false);
+      NewCluster.createMember(
+          new NewCluster.Survivor(name, data),
+          survivor.cluster(flags, security).settings(FlagSettings.member(flags)),
+          number,
+          /* force= */ false);
+      ServerLog.warn(
+          Flag.FORCE_NEW_CLUSTER
+              + " has made this member the only one; leave the flag out at the next start");
+      return survivor;
+    }
+    if (members.isEmpty()) {
+      // A first start ended before it had stored its list.
+      members =
+          switch (stored.initialVoters().size()) {
+            case 0 -> first(flags, security).members();
+            case 1 -> alone;
+            default -> InitialCluster.parse(flags.text(Flag.INITIAL_CLUSTER)).members();
+          };
+    }
+    return new MemberIdentity(name, number, members, stored.initialVoters().isEmpty());
+  }
+
+  /** Refuses the directory of a real etcd: a member would start beside those data, and be empty. */
+  static void refuseDirectoryOfEtcd(Path directory) {
+    if (Files.exists(directory.resolve("member/wal"))
+        || Files.exists(directory.resolve("member/snap"))) {
+      throw new Failure(
+          ExitCode.WRONG_IDENTITY,
+          "The directory "
+              + directory
+              + " holds the data of etcd, and nothing was changed. Run 'etcdctl snapshot save"
+              + " snap.db' against etcd, and then 'balsa import snap.db --data-dir NEW'; "
+              + "docs/migration.md has the steps.");
+    }
+  }
+
+  private static @Nullable StoredMember stored(Flags flags) {
+    try {
+      return StoredMember.at(flags.dataDirectory());
+    } catch (DataDirectoryException e) {
+      BalsaStartException.Kind kind = MemberAssembly.kind(e);
+      if (kind == BalsaStartException.Kind.DAMAGED && flags.isOn(Flag.REJOIN)) {
+        return null;
+      }
+      throw new BalsaStartException(kind, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static MemberIdentity first(Flags flags, Security security) throws InterruptedException {
+    String name = flags.text(Flag.NAME);
+    List<MemberUrl> advertised = flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS);
+    String list = flags.text(Flag.INITIAL_CLUSTER);
+    InitialCluster initial =
+        list.isEmpty() || list.equals("default=" + Flag.LISTEN_PEER_URLS.defaultValue)
+            ? new InitialCluster(new TreeMap<>(Map.of(name, advertised)))
+            : InitialCluster.parse(list);
+    long number = initial.number(name);
+    boolean isTls = security instanceof Security.Tls;
+    if (initial.urls().size() > 1
+        && initial.urls().values().stream().anyMatch(urls -> urls.getFirst().isTls() != isTls)) {
+      throw new IllegalArgumentException(
+          "--initial-cluster and --listen-peer-urls mix http and https; all members use TLS, or none");
+    }
+    List<MemberUrl> own = Objects.requireNonNull(initial.urls().get(name));
+    if (flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)
+        && advertised.stream().noneMatch(url -> url.port() == own.getFirst().port())) {
+      throw new IllegalArgumentException(
+          "--initial-cluster has "
+              + name
+              + " at "
+              + own
+              + ", and --initial-advertise-peer-urls is "
+              + advertised
+              + "; correct one of them");
+    }
+    List<MemberUrl> others =
+        initial.urls().values().stream()
+            .filter(urls -> !urls.equals(own))
+            .map(List::getFirst)
+            .toList();
+    ExistingCluster existing = new ExistingCluster(others, own, security);
+    MemberIdentity former = flags.isOn(Flag.REJOIN) ? existing.formerIdentity() : null;
+    if (former != null) {
+      return former;
+    }
+    if (flags.oneOf(Flag.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing")) {
+      return existing.join();
+    }
+    long clusterId = initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN));
+    existing.refuseSecondBeginning(clusterId);
+    return new MemberIdentity(Cluster.nameOf(clusterId), number, initial.members(), false);
+  }
+
+  Cluster cluster(Flags flags, Security security) {
+    Cluster cluster =
+        Cluster.of(members)
+            .name(clusterName)
+            .directory(flags.dataDirectory())
+            .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address());
+    cluster =
+        switch (security) {
+          case Security.Tls tls -> cluster.tls(tls.files());
+          case Security.UnsafePlaintext _ -> cluster.unsafeWithoutTls();
+          case Security.LoopbackOnly _ -> cluster;
+        };
+    return joins ? cluster.joining() : cluster;
+  }
+}

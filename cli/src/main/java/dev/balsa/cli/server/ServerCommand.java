@@ -1,0 +1,152 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.node.RemovedException;
+import dev.balsa.server.Server;
+import dev.balsa.server.config.Version;
+import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.process.MemberStoppedException;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.ArgGroupSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Runs a member in the foreground. {@code balsa node} and {@code balsa etcd} are its two names. */
+public final class ServerCommand implements Callable<Integer> {
+  private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
+  private List<String> arguments = List.of();
+
+  private ServerCommand() {}
+
+  /**
+   * Returns the command with the given name. Picocli knows the flags for help and completion;
+   * {@link Flags} parses them, by Go's rules.
+   */
+  public static CommandSpec spec(String name) {
+    ServerCommand command = new ServerCommand();
+    CommandSpec spec = command.spec.name(name);
+    spec.preprocessor((rest, own, option, info) -> command.take(rest));
+    spec.addOption(
+        OptionSpec.builder("-h", "--help")
+            .usageHelp(true)
+            .description("Show this help message and exit.")
+            .build());
+    for (Flag.Section section : Flag.Section.values()) {
+      Stream<Flag> flags = Stream.of(Flag.values()).filter(flag -> flag.section == section);
+      addGroup(spec, section.heading, flags.map(ServerCommand::option).toList());
+    }
+    addGroup(
+        spec,
+        "A lab node, which also accepts the flags for timing, storage and limits",
+        LabPreset.options());
+    boolean isEtcd = name.equals("etcd");
+    spec.usageMessage()
+        .sortOptions(false)
+        .customSynopsis(
+            "balsa "
+                + name
+                + (isEtcd
+                    ? " [FLAG...]"
+                    : " --name=NAME [--initial-cluster=NAME=URL,...] [FLAG...]"),
+            "       balsa " + name + " --id=ID --members=ID=HOST:PORT,... --data-dir=DIR [FLAG...]",
+            "       balsa " + name + " --node=K [FLAG...]")
+        .description(
+            isEtcd
+                ? "Runs a member with etcd's flags; another name for 'balsa node'."
+                : "Runs a member of your own cluster, or a node of the lab.",
+            "Every flag except the lab's is also a variable: --data-dir is BALSA_DATA_DIR or,"
+                + " without --id, ETCD_DATA_DIR. Flags that tune etcd's storage are accepted and"
+                + " have no effect; docs/etcd.md lists the differences.")
+        .footer(footer(isEtcd));
+    return spec;
+  }
+
+  private static String[] footer(boolean isEtcd) {
+    String examples =
+        isEtcd
+            ? """
+              balsa etcd                 # one member, clients at localhost:2379
+              balsa etcd --config-file etcd.conf.yml
+            """
+            : """
+              balsa node --node 1   # and 2 and 3 in two other terminals
+              balsa node --id 1 --members 1=127.0.0.1:2380 --data-dir data
+              balsa node --id 2 --members 1=10.0.0.1:2380,2=10.0.0.2:2380,3=10.0.0.3:2380 \\
+                  --client 10.0.0.2:2379 --data-dir data \\
+                  --peer-cert-file member-2.crt --peer-key-file member-2.key \\
+                  --peer-trusted-ca-file ca.crt --cert-file client-port.crt \\
+                  --key-file client-port.key --trusted-ca-file ca.crt
+            """;
+    String exitCodes =
+        "Exit codes: 2 invalid flag, 3 already running, 4 port in use, 5 corrupt log, 6 data of"
+            + " another member or of etcd, 9 reachable without TLS, 10 failed while running, 11"
+            + " rejected by the cluster, 13 removed (0 without --id), 143 SIGTERM;"
+            + " docs/exit-codes.md lists all.";
+    return ("\nExamples:\n" + examples + "\n" + exitCodes).lines().toArray(String[]::new);
+  }
+
+  private static void addGroup(CommandSpec spec, String heading, List<OptionSpec> options) {
+    ArgGroupSpec.Builder group =
+        ArgGroupSpec.builder().exclusive(false).heading("%n" + heading + ":%n");
+    options.forEach(group::addArg);
+    spec.addArgGroup(group.build());
+  }
+
+  private static OptionSpec option(Flag flag) {
+    String numbered = Default.NUMBERED_FLAGS.get(flag);
+    String defaults =
+        (flag.defaultValue.isEmpty() ? "" : " Default: " + flag.defaultValue)
+            + (numbered == null ? "" : " (" + numbered + " with --id)");
+    OptionSpec.Builder option =
+        OptionSpec.builder(flag.toString()).description(flag.help + defaults);
+    return (flag.isBoolean() ? option : option.type(String.class).paramLabel(flag.label)).build();
+  }
+
+  /** Takes the arguments from picocli's stack, and leaves only those that every command has. */
+  private boolean take(List<String> stack) {
+    arguments = stack.reversed().stream().filter(word -> !word.equals("--debug")).toList();
+    stack.retainAll(List.of("--debug"));
+    if (!Collections.disjoint(arguments, List.of("-h", "-help", "--help"))) {
+      stack.add("--help");
+    }
+    return false;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (LabPreset.isSelected(arguments)) {
+      return LabPreset.run(arguments, spec.commandLine());
+    }
+    Flags flags = Flags.of(arguments, System.getenv());
+    if (flags.isOn(Flag.VERSION)) {
+      spec.commandLine()
+          .getOut()
+          .printf("etcd Version: %s%nBalsa Version: %s%n", Version.ETCD, Version.TEXT);
+      return ExitCode.DONE.number();
+    }
+    // Only etcd starts a member without being told which; someone who forgot --node wants none.
+    if (spec.name().equals("node") && !flags.has(Flag.ID) && !flags.has(Flag.NAME)) {
+      throw new MissingParameterException(
+          spec.commandLine(), List.of(), "Identify the member with --node, --id or --name");
+    }
+    ServerLog log = ServerLog.install(flags);
+    try {
+      flags.warnings().forEach(ServerLog::warn);
+      ServerProcess process = new ServerProcess(flags, log);
+      Server.run(ServerFlags.config(flags), process);
+      return ExitCode.DONE.number();
+    } catch (MemberStoppedException stopped) {
+      if (stopped.reason() instanceof RemovedException
+          && Default.REMOVED.of(flags) == ExitCode.DONE) {
+        return ExitCode.DONE.number();
+      }
+      throw stopped;
+    } finally {
+      log.flush();
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.Cluster;
+import dev.balsa.MemberSettings;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsSockets;
+import dev.balsa.server.Advertisement;
+import dev.balsa.server.ServerConfig;
+import dev.balsa.server.ServerConfig.Listener;
+import dev.balsa.server.ServerConfig.Serves;
+import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.config.ServerSettings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Converts flags to a {@link ServerConfig}. */
+public final class ServerFlags {
+  private ServerFlags() {}
+
+  /**
+   * Returns the configuration that the flags describe. For a named member, this reads the data
+   * directory or queries the peers, and carries out {@code --force-new-cluster}.
+   *
+   * @throws IllegalArgumentException if a flag is invalid
+   */
+  public static ServerConfig config(Flags flags) throws IOException, InterruptedException {
+    MemberIdentity.refuseDirectoryOfEtcd(flags.dataDirectory());
+    ServerSettings settings = FlagSettings.server(flags);
+    MemberSettings limits = FlagSettings.member(flags);
+    List<Listener> listeners = listeners(flags);
+    List<MemberUrl> peerUrls = flags.urls(Flag.LISTEN_PEER_URLS);
+    Security peers = peerSecurity(flags, peerUrls);
+    TlsFlags.warnOfSharedAuthority(
+        listeners.stream().map(Listener::security).toList(), peers, ServerLog::warn);
+    MemberIdentity identity = MemberIdentity.of(flags, peers);
+    Cluster cluster = identity.cluster(flags, peers).settings(limits);
+    if (flags.isOn(Flag.REJOIN)) {
+      cluster = cluster.rejoining();
+    }
+    if (flags.isOn(Flag.WITNESS)) {
+      cluster = cluster.witness();
+    }
+    return new ServerConfig(
+        cluster,
+        identity.number(),
+        listeners,
+        peerUrls.stream().map(MemberUrl::resolve).distinct().skip(1).toList(),
+        settings,
+        advertisement(flags));
+  }
+
+  private static List<Listener> listeners(Flags flags) throws IOException {
+    Map<InetSocketAddress, MemberUrl> api = byAddress(flags, Flag.LISTEN_CLIENT_URLS);
+    Map<InetSocketAddress, MemberUrl> http = byAddress(flags, Flag.LISTEN_CLIENT_HTTP_URLS);
+    http.forEach((address, url) -> {
+      if (api.containsKey(address)) {
+        throw new IllegalArgumentException(
+            "%s and %s both use the address of %s; give each its own port"
+                .formatted(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS, url));
+      }
+    });
+    Map<Serves, Collection<MemberUrl>> urls = new EnumMap<>(Serves.class);
+    urls.put(Serves.EVERYTHING, api.values());
+    urls.put(Serves.HTTP, http.values());
+    urls.put(Serves.METRICS, flags.urls(Flag.LISTEN_METRICS_URLS));
+    Map<MemberUrl, Security> security =
+        TlsFlags.CLIENT.security(
+            flags, urls.values().stream().flatMap(Collection::stream).toList(), ServerLog::warn);
+    List<Listener> listeners = new ArrayList<>();
+    urls.forEach((serves, own) -> {
+      for (MemberUrl url : own) {
+        listeners.add(
+            new Listener(serves, url.resolve(), Objects.requireNonNull(security.get(url))));
+      }
+    });
+    return listeners;
+  }
+
+  /** Lists often have both localhost and 127.0.0.1. */
+  private static Map<InetSocketAddress, MemberUrl> byAddress(Flags flags, Flag flag) {
+    Map<InetSocketAddress, MemberUrl> urls = new LinkedHashMap<>();
+    for (MemberUrl url : flags.urls(flag)) {
+      MemberUrl same = urls.putIfAbsent(url.resolve(), url);
+      if (same != null && same.isTls() != url.isTls()) {
+        throw new IllegalArgumentException(
+            flag + " has " + same + " and " + url + "; give http and https a port each");
+      }
+    }
+    return urls;
+  }
+
+  private static Security peerSecurity(Flags flags, List<MemberUrl> urls) throws IOException {
+    Set<Security> kinds = Set.copyOf(TlsFlags.PEER.security(flags, urls, ServerLog::warn).values());
+    if (kinds.size() > 1) {
+      throw new IllegalArgumentException(
+          "--listen-peer-urls mixes http and https; all members use TLS, or none");
+    }
+    Security security = kinds.iterator().next();
+    urls.forEach(url -> security.check(url.resolve(), "the other members"));
+    if (security instanceof Security.Tls tls) {
+      // Unusable files are reported as such, and not as peers that do not respond.
+      TlsSockets.forMember(tls.files()).close();
+    }
+    return security;
+  }
+
+  private static @Nullable Advertisement advertisement(Flags flags) {
+    boolean hasUrls = flags.has(Flag.ADVERTISE_CLIENT_URLS);
+    if (!hasUrls && !Default.ADVERTISES.of(flags)) {
+      return null;
+    }
+    // A restore drops the published peer URLs, and the flag's default must not replace them.
+    Flag peers = Flag.INITIAL_ADVERTISE_PEER_URLS;
+    return new Advertisement(
+        flags.memberName(),
+        flags.list(hasUrls ? Flag.ADVERTISE_CLIENT_URLS : Flag.LISTEN_CLIENT_URLS),
+        flags.has(peers) ? flags.list(peers) : List.of());
+  }
+}

@@ -1,0 +1,150 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.core.json.JsonWriter;
+import dev.balsa.log.AsyncLogger;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only log handler of a server process. It receives the lines of Balsa and of its libraries,
+ * and writes them to {@code --log-outputs} in {@code --log-format}. JSON lines have etcd's keys.
+ */
+public final class ServerLog extends Handler {
+  private static final System.Logger LOG = AsyncLogger.of(ServerLog.class);
+  private static final Logger BALSA = Logger.getLogger("dev.balsa");
+
+  /** Any untrusted client can make grpc-java log a warning, as often as it likes. */
+  private static final Logger GRPC_TRANSPORT = Logger.getLogger("io.grpc.netty");
+
+  private static final long FLUSH_MILLIS_MAX = 200;
+
+  private final List<PrintStream> outputs = new ArrayList<>();
+  private final List<AsyncOutputStream> files = new ArrayList<>();
+  private final boolean isJson;
+
+  private ServerLog(boolean isJson) {
+    this.isJson = isJson;
+    setFormatter(new SimpleFormatter());
+  }
+
+  /**
+   * Replaces the log handlers of this process with one that follows the flags.
+   *
+   * @throws IOException if a log file cannot be opened
+   */
+  public static ServerLog install(Flags flags) throws IOException {
+    Level level =
+        switch (flags.oneOf(Flag.LOG_LEVEL, "debug", "info", "warn", "error", "panic", "fatal")) {
+          case "debug" -> Level.FINE;
+          case "info" -> Level.INFO;
+          case "warn" -> Level.WARNING;
+          default -> Level.SEVERE;
+        };
+    ServerLog log =
+        new ServerLog(
+            flags.has(Flag.LOG_FORMAT)
+                ? flags.oneOf(Flag.LOG_FORMAT, "json", "console").equals("json")
+                : !isTerminal(System.console()));
+    for (String place : flags.list(Flag.LOG_OUTPUTS)) {
+      log.outputs.add(
+          switch (place) {
+            case "default", "stderr", "systemd/journal" -> System.err;
+            case "stdout" -> System.out;
+            default -> log.open(Path.of(place));
+          });
+    }
+    log.install(level);
+    return log;
+  }
+
+  /** Installs the console format on standard error, which the lab shows to students. */
+  static void installConsole() {
+    ServerLog log = new ServerLog(false);
+    log.outputs.add(System.err);
+    log.install(Level.INFO);
+  }
+
+  private void install(Level level) {
+    Logger root = Logger.getLogger("");
+    List.of(root.getHandlers()).forEach(root::removeHandler);
+    root.addHandler(this);
+    // The debug lines of libraries would show the tokens and passwords of clients.
+    root.setLevel(level.equals(Level.FINE) ? Level.INFO : level);
+    BALSA.setLevel(level);
+    GRPC_TRANSPORT.setLevel(Level.SEVERE);
+  }
+
+  private PrintStream open(Path file) throws IOException {
+    AsyncOutputStream stream =
+        new AsyncOutputStream(
+            "balsa-log-file",
+            Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+    files.add(stream);
+    return new PrintStream(stream, true, StandardCharsets.UTF_8);
+  }
+
+  private static boolean isTerminal(@Nullable Console console) {
+    return console != null && console.isTerminal();
+  }
+
+  static void info(String line) {
+    LOG.log(System.Logger.Level.INFO, line);
+  }
+
+  static void warn(String line) {
+    LOG.log(System.Logger.Level.WARNING, line);
+  }
+
+  /** Writes a line that scripts wait for, at every level and also while the process ends. */
+  void announce(String line) {
+    AsyncLogger.flush(FLUSH_MILLIS_MAX);
+    publish(new LogRecord(Level.INFO, line));
+  }
+
+  @Override
+  public void publish(LogRecord line) {
+    String text =
+        getFormatter().formatMessage(line)
+            + (line.getThrown() == null ? "" : ": " + line.getThrown());
+    String time = line.getInstant().truncatedTo(ChronoUnit.MILLIS).toString();
+    String level =
+        switch (line.getLevel().getName()) {
+          case "SEVERE" -> "error";
+          case "WARNING" -> "warn";
+          case "INFO" -> "info";
+          default -> "debug";
+        };
+    String written =
+        isJson
+            ? new JsonWriter().text("level", level).text("ts", time).text("msg", text).end()
+            : time + " " + level + " " + text;
+    outputs.forEach(output -> output.println(written));
+  }
+
+  /** Waits briefly until the pending lines have reached the outputs. */
+  @Override
+  public void flush() {
+    AsyncLogger.flush(FLUSH_MILLIS_MAX);
+    files.forEach(AsyncOutputStream::drain);
+  }
+
+  /**
+   * Java calls this as soon as the process begins to end, and the member still has lines to write.
+   */
+  @Override
+  public void close() {}
+}

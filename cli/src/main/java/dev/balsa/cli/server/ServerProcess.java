@@ -1,0 +1,87 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.Balsa;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.server.Server;
+import java.io.IOException;
+
+/** Reports a server's lifecycle to the log and to systemd, and tunes the JVM for it. */
+final class ServerProcess implements Server.Lifecycle {
+  /** Test suites and scripts wait for these words. */
+  private static final String READY = "ready to serve client requests";
+
+  private final Flags flags;
+  private final ServerLog log;
+  private final SoftHeapLimit heap;
+
+  /** Must be called before the server starts, which restores a snapshot into the heap. */
+  ServerProcess(Flags flags, ServerLog log) {
+    this.flags = flags;
+    this.log = log;
+    this.heap = new SoftHeapLimit(flags.dataDirectory());
+  }
+
+  @Override
+  public void started(Server server) throws InterruptedException {
+    heap.follow(server.member().store());
+    describe(server.member());
+    boolean isWitness = flags.isOn(Flag.WITNESS);
+    if (!isWitness) {
+      WarmUp.start(flags, server.clientAddress());
+    }
+    boolean awaitsQuorum = Default.SYSTEMD_AWAITS_QUORUM.of(flags) && !isWitness;
+    if (!awaitsQuorum) {
+      notifySystemd();
+    }
+    if (server.awaitReady()) {
+      log.announce(READY);
+      if (awaitsQuorum) {
+        notifySystemd();
+      }
+    }
+  }
+
+  private void describe(Balsa member) {
+    long id = member.identity().memberId();
+    ServerLog.info(
+        "%s is member %s (%x in etcdctl) of cluster %s; clients at %s, peers at %s, data in %s, pid %d"
+            .formatted(
+                flags.memberName(),
+                MemberId.text(id),
+                id,
+                member.clusterName(),
+                flags.text(Flag.LISTEN_CLIENT_URLS),
+                flags.text(Flag.LISTEN_PEER_URLS),
+                flags.dataDirectory().toAbsolutePath().normalize(),
+                ProcessHandle.current().pid()));
+    ServerLog.info(
+        "Java may use %,d MiB, and the store %,d MiB of them; see BALSA_JAVA_OPTS, --quota-backend-bytes"
+            .formatted(
+                Runtime.getRuntime().maxMemory() >> 20,
+                member.memberSettings().store().storeBytesMax() >> 20));
+  }
+
+  /** Java cannot write to systemd's socket, so the unit needs {@code NotifyAccess=all}. */
+  private static void notifySystemd() {
+    if (System.getenv("NOTIFY_SOCKET") == null) {
+      return;
+    }
+    try {
+      new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+    } catch (IOException missing) {
+      ServerLog.warn("cannot notify systemd that this member is ready: " + missing.getMessage());
+    }
+  }
+
+  @Override
+  public void stopping(boolean exiting) {
+    if (exiting) {
+      log.announce("received a signal; this member stops");
+    }
+  }
+
+  @Override
+  public void stopped(boolean exiting) {
+    log.flush();
+  }
+}

@@ -1,0 +1,240 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsRules;
+import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.server.cluster.MemberUrl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
+
+/** The flags for TLS towards clients, or those towards other members. */
+enum TlsFlags {
+  CLIENT(
+      Flag.CERT_FILE,
+      Flag.KEY_FILE,
+      Flag.TRUSTED_CA_FILE,
+      Flag.CLIENT_CERT_AUTH,
+      Flag.CLIENT_CRL_FILE,
+      Flag.CLIENT_CERT_ALLOWED_HOSTNAME,
+      Flag.AUTO_TLS),
+  PEER(
+      Flag.PEER_CERT_FILE,
+      Flag.PEER_KEY_FILE,
+      Flag.PEER_TRUSTED_CA_FILE,
+      Flag.PEER_CLIENT_CERT_AUTH,
+      Flag.PEER_CRL_FILE,
+      Flag.PEER_CERT_ALLOWED_HOSTNAME,
+      Flag.PEER_AUTO_TLS);
+
+  private static final String TLS_1_2 = "TLS1.2";
+  private static final String TLS_1_3 = "TLS1.3";
+
+  private final Flag certificate;
+  private final Flag key;
+  private final Flag trusted;
+  private final Flag demands;
+  private final Flag revoked;
+  private final Flag hosts;
+  private final Flag generates;
+
+  TlsFlags(
+      Flag certificate,
+      Flag key,
+      Flag trusted,
+      Flag demands,
+      Flag revoked,
+      Flag hosts,
+      Flag generates) {
+    this.certificate = certificate;
+    this.key = key;
+    this.trusted = trusted;
+    this.demands = demands;
+    this.revoked = revoked;
+    this.hosts = hosts;
+    this.generates = generates;
+  }
+
+  /**
+   * The security of each URL. The scheme decides, as in etcd.
+   *
+   * @param warnings gets a line for each URL that is less protected than the flags suggest
+   * @throws IllegalArgumentException if the flags do not fit together
+   */
+  Map<MemberUrl, Security> security(Flags flags, List<MemberUrl> urls, Consumer<String> warnings)
+      throws IOException {
+    Security unsafe = new Security.UnsafePlaintext();
+    Security plain = flags.isOn(Flag.UNSAFE_WITHOUT_TLS) ? unsafe : new Security.LoopbackOnly();
+    Security tls =
+        urls.stream().anyMatch(MemberUrl::isTls)
+            ? new Security.Tls(files(flags, urls, warnings))
+            : plain;
+    List<Flag> given = given(flags);
+    Map<MemberUrl, Security> security = new LinkedHashMap<>();
+    for (MemberUrl url : urls) {
+      if (url.isTls() || flags.urls(Flag.LISTEN_METRICS_URLS).contains(url)) {
+        // Health checks have no certificate, and the metrics port exposes no data.
+        security.put(url, url.isTls() ? tls : unsafe);
+        continue;
+      }
+      security.put(url, plain);
+      if (!given.isEmpty()) {
+        warnings.accept(url + " has no TLS, so " + given + " do not protect it");
+      } else if (plain.equals(unsafe) && !url.resolve().getAddress().isLoopbackAddress()) {
+        warnings.accept(
+            "other machines can reach "
+                + url
+                + " without TLS; use it only inside a network you trust");
+      }
+    }
+    return security;
+  }
+
+  /** Returns the flags of this side that are set. */
+  List<Flag> given(Flags flags) {
+    return Stream.concat(Stream.of(certificate, key, trusted, generates), needingAuthority())
+        .filter(flags::has)
+        .toList();
+  }
+
+  /** Warns if a client certificate would also be accepted on the peer port. */
+  static void warnOfSharedAuthority(
+      Collection<Security> clients, Security peers, Consumer<String> warnings) throws IOException {
+    if (!(peers instanceof Security.Tls(TlsFiles peer))
+        || peers.namesMembers()
+        || !peer.rules().commonNames().isEmpty()
+        || !peer.rules().hosts().isEmpty()) {
+      return;
+    }
+    for (Security each : clients) {
+      if (each instanceof Security.Tls(TlsFiles client) && client.sharesAuthorityWith(peer)) {
+        warnings.accept(
+            ("%s and %s contain the same CA, so any client with a certificate can act as a member"
+                    + " and bypass authentication; use separate CAs, or set %s or %s")
+                .formatted(CLIENT.trusted, PEER.trusted, Flag.PEER_CERT_ALLOWED_CN, PEER.hosts));
+        return;
+      }
+    }
+  }
+
+  private Stream<Flag> needingAuthority() {
+    return this == PEER
+        ? Stream.of(demands, revoked, hosts, Flag.PEER_CERT_ALLOWED_CN)
+        : Stream.of(demands, revoked, hosts);
+  }
+
+  private TlsFiles files(Flags flags, List<MemberUrl> urls, Consumer<String> warnings)
+      throws IOException {
+    for (Flag each : needingAuthority().toList()) {
+      if (flags.has(each) && !flags.has(trusted)) {
+        throw new IllegalArgumentException(each + " needs " + trusted);
+      }
+    }
+    Path certificateFile = flags.path(certificate);
+    Path keyFile = flags.path(key);
+    boolean isGenerated = certificateFile == null && keyFile == null && flags.isOn(generates);
+    if (isGenerated) {
+      if (this == PEER && flags.has(trusted)) {
+        throw new IllegalArgumentException(
+            "the authority of "
+                + trusted
+                + " has not issued the certificates of "
+                + generates
+                + "; leave one of them out");
+      }
+      Path folder = generate(flags, urls);
+      certificateFile = folder.resolve("auto.crt");
+      keyFile = folder.resolve("auto.key");
+    }
+    if (certificateFile == null || keyFile == null) {
+      throw new IllegalArgumentException(
+          "TLS needs " + certificate + " and " + key + ", or " + generates);
+    }
+    TlsRules.PeerName peerName =
+        isGenerated ? TlsRules.PeerName.UNCHECKED : Default.PEER_NAME.of(flags);
+    if (this == PEER && !flags.has(trusted)) {
+      if (peerName == TlsRules.PeerName.MEMBER) {
+        throw new IllegalArgumentException(certificate + " needs " + trusted);
+      }
+      warnings.accept(
+          "without " + trusted + " every machine that reaches the peer port may pose as a member");
+    }
+    TlsRules rules =
+        new TlsRules(
+            protocols(flags),
+            cipherSuites(flags, warnings),
+            peerName,
+            this == PEER ? flags.list(Flag.PEER_CERT_ALLOWED_CN) : List.of(),
+            flags.list(hosts),
+            Default.REVOCATION.of(flags));
+    return new TlsFiles(certificateFile, keyFile, flags.path(trusted), flags.path(revoked), rules);
+  }
+
+  /** No side checks such a certificate, so each start makes a new one, and none expires on disk. */
+  private Path generate(Flags flags, List<MemberUrl> urls) throws IOException {
+    Instant now = Instant.now();
+    Duration validity =
+        Duration.ofDays(365 * flags.number(Flag.SELF_SIGNED_CERT_VALIDITY, 1, 1000));
+    DataDirectory.make(flags.dataDirectory().toAbsolutePath());
+    Path folder =
+        Files.createDirectories(
+            flags.dataDirectory().resolve("fixtures").resolve(name().toLowerCase(Locale.ROOT)));
+    Files.deleteIfExists(folder.resolve("auto.crt"));
+    Files.deleteIfExists(folder.resolve("auto.key"));
+    TrialAuthority.create("balsa " + generates, now.minus(Duration.ofHours(1)), now.plus(validity))
+        .issue(flags.memberName(), "", urls.stream().map(MemberUrl::host).toList())
+        .write(folder, "auto");
+    return folder;
+  }
+
+  private static List<String> protocols(Flags flags) {
+    List<String> protocols = new ArrayList<>();
+    if (flags.oneOf(Flag.TLS_MAX_VERSION, TLS_1_2, TLS_1_3).equals(TLS_1_3)) {
+      protocols.add(TlsRules.TLS_1_3);
+    }
+    if (flags.oneOf(Flag.TLS_MIN_VERSION, TLS_1_2, TLS_1_3).equals(TLS_1_2)) {
+      protocols.add(TlsRules.TLS_1_2);
+    } else if (protocols.isEmpty()) {
+      throw new IllegalArgumentException("--tls-min-version is above --tls-max-version");
+    } else if (flags.has(Flag.CIPHER_SUITES)) {
+      throw new IllegalArgumentException(
+          "--cipher-suites is for TLS 1.2, which --tls-min-version excludes");
+    }
+    return protocols;
+  }
+
+  private static List<String> cipherSuites(Flags flags, Consumer<String> warnings) {
+    if (!flags.has(Flag.CIPHER_SUITES)) {
+      return List.of();
+    }
+    List<String> known =
+        List.of(((SSLSocketFactory) SSLSocketFactory.getDefault()).getSupportedCipherSuites());
+    List<String> suites = new ArrayList<>();
+    for (String name : flags.list(Flag.CIPHER_SUITES)) {
+      // Go has shorter names for these suites.
+      String suite = name.endsWith("_POLY1305") ? name + "_SHA256" : name;
+      if (known.contains(suite)) {
+        suites.add(suite);
+      } else {
+        warnings.accept("the cipher suite " + name + " is unknown or too weak, and is not offered");
+      }
+    }
+    if (suites.isEmpty()) {
+      throw new IllegalArgumentException("--cipher-suites names none of " + known);
+    }
+    return suites;
+  }
+}

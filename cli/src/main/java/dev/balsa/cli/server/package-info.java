@@ -1,0 +1,5 @@
+/** The {@code balsa node} and {@code balsa etcd} command: turns flags into a running server. */
+@NullMarked
+package dev.balsa.cli.server;
+
+import org.jspecify.annotations.NullMarked;

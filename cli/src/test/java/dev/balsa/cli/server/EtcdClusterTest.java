@@ -1,0 +1,262 @@
+package dev.balsa.cli.server;
+
+import static dev.balsa.cli.server.EtcdFixture.TIMEOUT;
+import static dev.balsa.cli.server.EtcdFixture.initialCluster;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.cli.Run;
+import dev.balsa.etcd.health.HealthCheckRequest;
+import dev.balsa.etcd.health.HealthCheckResponse;
+import dev.balsa.etcd.rpc.Member;
+import dev.balsa.etcd.rpc.MemberPromoteRequest;
+import dev.balsa.etcd.rpc.MemberPromoteResponse;
+import dev.balsa.etcd.rpc.MemberRemoveRequest;
+import dev.balsa.etcd.rpc.MemberRemoveResponse;
+import dev.balsa.etcd.rpc.MemberUpdateRequest;
+import dev.balsa.etcd.rpc.MemberUpdateResponse;
+import dev.balsa.etcd.rpc.MoveLeaderRequest;
+import dev.balsa.etcd.rpc.MoveLeaderResponse;
+import dev.balsa.etcd.rpc.SnapshotRequest;
+import dev.balsa.etcd.rpc.SnapshotResponse;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SystemTest
+class EtcdClusterTest {
+  private static final String EXISTING = "--initial-cluster-state=existing";
+
+  @TempDir Path folder;
+  private EtcdFixture a;
+  private EtcdFixture b;
+  private EtcdFixture c;
+
+  @BeforeEach
+  void choosePorts() {
+    List<EtcdFixture> all = EtcdFixture.of(folder, 3);
+    a = all.get(0);
+    b = all.get(1);
+    c = all.get(2);
+  }
+
+  @AfterEach
+  void stop() {
+    List.of(c, b, a).forEach(EtcdFixture::close);
+  }
+
+  @Test
+  void aClusterGrowsAndShrinksThroughItsFollowers() throws Exception {
+    a.start().ready();
+    Member added = a.add(b.peerUrl(), false);
+    assertThat(added.getName()).isEmpty();
+    // The new voter does not count before it runs.
+    a.put("k", "v");
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    assertThat(b.id()).isEqualTo(added.getID());
+    assertThat(b.status().getHeader().getClusterId())
+        .isEqualTo(a.status().getHeader().getClusterId());
+
+    long learner = b.add(c.peerUrl(), true).getID();
+    assertThatThrownBy(() -> promote(b, learner)).hasMessageEndingWith("in sync with leader");
+    c.start(EXISTING, initialCluster(a, b, c)).ready();
+    assertThat(c.status().getIsLearner()).isTrue();
+    assertThat(c.http("GET /readyz")).contains(" 503 ", "[-]non_learner");
+    promote(b, learner);
+    assertThat(b.members())
+        .extracting(each -> each.getName() + each.getClientURLs(0))
+        .containsExactlyInAnyOrder(
+            "m0" + a.clientUrl(), "m1" + b.clientUrl(), "m2" + c.clientUrl());
+    assertThat(b.members()).noneMatch(Member::getIsLearner);
+
+    remove(a, a.id());
+    assertThat(b.members()).extracting(Member::getID).containsExactlyInAnyOrder(b.id(), learner);
+    c.close();
+    c.start("--initial-cluster=stale=http://127.0.0.1:1", "--initial-cluster-token=other").ready();
+    assertThat(c.get("k")).isEqualTo("v");
+  }
+
+  @Test
+  void wrongChangesAreRefusedInEtcdsWords() throws Exception {
+    a.start().ready();
+    assertThatThrownBy(() -> a.add("localhost:1", false))
+        .hasMessage("INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
+    assertThatThrownBy(() -> a.add(a.peerUrl(), false))
+        .hasMessage("FAILED_PRECONDITION: etcdserver: Peer URLs already exists");
+    assertThatThrownBy(() -> remove(a, -7)).hasMessage("NOT_FOUND: etcdserver: member not found");
+    assertThatThrownBy(() -> remove(a, a.id())).hasMessageEndingWith("not enough started members");
+    assertThatThrownBy(() -> promote(a, a.id()))
+        .hasMessageEndingWith("can only promote a learner member");
+    long learner = a.add(b.peerUrl(), true).getID();
+    assertThatThrownBy(() -> a.add(c.peerUrl(), true))
+        .hasMessageEndingWith("too many learner members in cluster");
+    assertThatThrownBy(() -> moveLeader(a, learner)).hasMessageEndingWith("bad leader transferee");
+    assertThat(a.members()).hasSize(2);
+  }
+
+  @Test
+  void aMemberThatNeverStartedIsMovedAndRemoved() throws Exception {
+    a.start().ready();
+    long id = a.add(b.peerUrl(), false).getID();
+    for (List<String> urls :
+        List.of(List.of(c.peerUrl()), List.of(c.peerUrl(), "https://[::1]:1"))) {
+      a.grpc()
+          .call(
+              "etcdserverpb.Cluster/MemberUpdate",
+              MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build(),
+              MemberUpdateResponse.getDefaultInstance(),
+              TIMEOUT);
+      assertThat(a.members().getLast().getPeerURLsList()).containsExactlyElementsOf(urls);
+    }
+    remove(a, id);
+    assertThat(a.members()).hasSize(1);
+    assertThat(a.add(c.peerUrl(), false).getID()).isNotEqualTo(id);
+  }
+
+  @Test
+  void lostDataAreNoticedAndASurvivorGoesOnAlone() throws Exception {
+    String all = initialCluster(c, a, b);
+    a.start(all);
+    b.start(all).ready();
+    a.ready();
+    assertThatThrownBy(() -> remove(a, b.id())).hasMessageEndingWith("unhealthy cluster");
+    assertThatThrownBy(() -> c.start(all, "--initial-cluster-token=other"))
+        .hasMessageContaining("another token");
+    c.start(all, EXISTING).ready();
+    assertThat(c.id()).isEqualTo(3);
+    a.put("k", "v");
+
+    c.close();
+    c.directory = folder.resolve("empty");
+    assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
+    assertThat(c.directory).doesNotExist();
+
+    a.close();
+    List<String> force =
+        a.arguments("--force-new-cluster").stream()
+            .filter(flag -> !flag.startsWith("--initial-advertise-peer-urls"))
+            .toList();
+    assertThatThrownBy(() -> a.start(force)).hasMessageContaining("still has a majority");
+    b.close();
+    a.start(force).ready();
+    assertThat(a.members().getFirst().getPeerURLsList()).containsExactly(a.peerUrl());
+    assertThat(a.status().getHeader().getRevision()).isGreaterThan(1_000_000_000);
+    a.close();
+    a.start(all).ready();
+    assertThat(a.members()).extracting(Member::getName).containsExactly("m0");
+    a.add(c.peerUrl(), false);
+    c.start(EXISTING, initialCluster(a, c)).ready();
+    assertThat(c.get("k")).isEqualTo("v");
+  }
+
+  @Test
+  void largeRequestsReachFollowersAndOnlyTheLeaderMovesLeadership() throws Exception {
+    String large = "--max-request-bytes=10485760";
+    String patient = "--election-timeout=10000";
+    a.start(large, patient).ready();
+    a.add(b.peerUrl(), false);
+    b.start(large, patient, EXISTING, initialCluster(a, b)).ready();
+    b.put("k", "v".repeat(10_000_000));
+    assertThat(b.status().getDbSize()).isGreaterThan(10_000_000);
+    assertThatThrownBy(() -> moveLeader(b, b.id())).hasMessageEndingWith("etcdserver: not leader");
+    moveLeader(a, b.id());
+    assertThat(a.status().getLeader()).isEqualTo(b.id());
+  }
+
+  /** The log after the snapshot could also have enabled authentication. */
+  @Test
+  void aRestartedMemberAnswersNoReadInJsonFromItsSnapshot() throws Exception {
+    String endpoint = "--endpoints=127.0.0.1:" + a.clientPort;
+    a.start().ready();
+    a.add(b.peerUrl(), false);
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    a.put("k", "in the snapshot");
+    assertThat(Run.client("snapshot", endpoint).code()).isZero();
+    a.put("k", "in the log");
+    b.close();
+    a.close();
+
+    a.start();
+    assertThat(Run.client("get", "--serializable", endpoint, "--timeout=3", "k").out()).isEmpty();
+
+    b.start().ready();
+    assertThat(Run.client("get", "--serializable", endpoint, "k").out()).contains("in the log");
+  }
+
+  @Test
+  void aRestartedMemberShowsNoStateFromBeforeItsAcknowledgedWrites() throws Exception {
+    a.start().ready();
+    a.add(b.peerUrl(), false);
+    b.start(EXISTING, initialCluster(a, b)).ready();
+    a.put("k", "acknowledged");
+    b.close();
+    a.close();
+
+    // The long timeout lets the calls wait for b, also on a slow machine.
+    a.start("--election-timeout=20000");
+    try (var snapshot =
+            a.grpc()
+                .open("etcdserverpb.Maintenance/Snapshot", SnapshotResponse.getDefaultInstance());
+        var watch = a.grpc().open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+      snapshot.send(SnapshotRequest.getDefaultInstance());
+      snapshot.halfClose();
+      watch.send(
+          WatchRequest.newBuilder()
+              .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+              .build());
+      // Health checks pass the gate, and this one follows both calls on their connection.
+      a.grpc()
+          .call(
+              "grpc.health.v1.Health/Check",
+              HealthCheckRequest.getDefaultInstance(),
+              HealthCheckResponse.getDefaultInstance(),
+              TIMEOUT);
+      b.start();
+      StringBuilder file = new StringBuilder();
+      for (var piece = snapshot.next(TIMEOUT); piece != null; piece = snapshot.next(TIMEOUT)) {
+        file.append(piece.getBlob().toStringUtf8());
+      }
+      assertThat(file.toString().contains("acknowledged")).as("the write is saved").isTrue();
+      assertThat(Objects.requireNonNull(watch.next(TIMEOUT)).getHeader().getRevision())
+          .isEqualTo(2);
+    }
+  }
+
+  private static void remove(EtcdFixture asked, long id) {
+    asked
+        .grpc()
+        .call(
+            "etcdserverpb.Cluster/MemberRemove",
+            MemberRemoveRequest.newBuilder().setID(id).build(),
+            MemberRemoveResponse.getDefaultInstance(),
+            TIMEOUT);
+  }
+
+  private static void promote(EtcdFixture asked, long id) {
+    asked
+        .grpc()
+        .call(
+            "etcdserverpb.Cluster/MemberPromote",
+            MemberPromoteRequest.newBuilder().setID(id).build(),
+            MemberPromoteResponse.getDefaultInstance(),
+            TIMEOUT);
+  }
+
+  private static void moveLeader(EtcdFixture asked, long id) {
+    asked
+        .grpc()
+        .call(
+            "etcdserverpb.Maintenance/MoveLeader",
+            MoveLeaderRequest.newBuilder().setTargetID(id).build(),
+            MoveLeaderResponse.getDefaultInstance(),
+            TIMEOUT);
+  }
+}

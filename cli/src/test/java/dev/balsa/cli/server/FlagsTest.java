@@ -1,0 +1,147 @@
+package dev.balsa.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.cli.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FlagsTest {
+  @TempDir Path folder;
+
+  private static Flags flags(String line) throws IOException {
+    return Flags.of(List.of(line.split(" ", -1)), Map.of());
+  }
+
+  @Test
+  void flagsAreReadAsGoReadsThem() throws IOException {
+    Flags flags =
+        flags(
+            "-name a --auto-tls --enable-v2 --peer-auto-tls=false --snapshot-count 5 "
+                + "--experimental-watch-progress-notify-interval=1m0.5s");
+    assertThat(flags.dataDirectory()).isEqualTo(Path.of("a.etcd"));
+    assertThat(flags.isOn(Flag.AUTO_TLS)).isTrue();
+    assertThat(flags.isOn(Flag.PEER_AUTO_TLS)).isFalse();
+    assertThat(flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL)).hasMillis(60_500);
+    assertThat(flags.warnings())
+        .singleElement()
+        .asString()
+        .endsWith("--enable-v2, --snapshot-count");
+  }
+
+  @Test
+  void aFlagComesBeforeItsVariable() throws IOException {
+    Flags flags =
+        Flags.of(
+            List.of("--name=flag"),
+            Map.of("ETCD_NAME", "variable", "ETCD_DATA_DIR", "d", "ETCD_CERT_FIEL", "secret"));
+    assertThat(flags.text(Flag.NAME)).isEqualTo("flag");
+    assertThat(flags.dataDirectory()).isEqualTo(Path.of("d"));
+    assertThat(flags.warnings())
+        .singleElement()
+        .asString()
+        .contains("ETCD_CERT_FIEL")
+        .doesNotContain("secret");
+  }
+
+  private Flags file(String text) throws IOException {
+    return Flags.of(
+        List.of("--name=flag", "--config-file=" + Files.writeString(folder.resolve("c.yml"), text)),
+        Map.of());
+  }
+
+  @Test
+  void aFileReplacesFlags() throws IOException {
+    Flags flags =
+        file(
+            """
+            data-dir:
+            log-outputs: [stderr, a.log]
+            watch-progress-notify-interval: 5000000000
+            client-transport-security: {"client-cert-auth": true}
+            peer-transport-security:
+              cert-file: p.crt
+              allowed-cn: [a, b]
+            """);
+    assertThat(flags.dataDirectory()).isEqualTo(Path.of("default.etcd"));
+    assertThat(flags.list(Flag.LOG_OUTPUTS)).containsExactly("stderr", "a.log");
+    assertThat(flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL)).hasSeconds(5);
+    assertThat(flags.isOn(Flag.CLIENT_CERT_AUTH)).isTrue();
+    assertThat(flags.text(Flag.PEER_CERT_FILE)).isEqualTo("p.crt");
+    assertThat(flags.list(Flag.PEER_CERT_ALLOWED_CN)).containsExactly("a", "b");
+    assertThat(flags.warnings()).singleElement().asString().contains("--name");
+  }
+
+  @Test
+  void aWrongFileIsRefused() {
+    assertThatThrownBy(() -> file("a: b\n c: [")).hasMessageContaining("line 2");
+    assertThatThrownBy(() -> file("peer-transport-security: {trusted-ca: x}"))
+        .hasMessageContaining("trusted-ca");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--unsafe-no-fsync | --unsafe-no-fsync is refused",
+        "--discovery-srv example.org | --initial-cluster",
+        "grpc-proxy start | is no proxy",
+        "--nmae a | no flag --nmae",
+        "--auto-tls false | --flag=false",
+        "--name | needs a value",
+        "--advertise-client-urls unix://a:1 | --advertise-client-urls",
+        "--heartbeat-interval 900 | from 1 to 333",
+        "--auto-compaction-retention 1d | such as 500ms",
+        "--quota-backend-bytes 999999999999999 | lower the quota",
+        "--listen-client-urls https://127.0.0.1:1 | --cert-file",
+        "--initial-cluster a=http://a:1 | --name is default",
+        "--initial-cluster-state existing | needs the other members",
+        "--initial-cluster default=http://a:1,b=https://b:1 | mix http and https"
+      })
+  void aWrongFlagIsRefusedBeforeAnythingIsWritten(String line, String text) {
+    Map<String, String> variables = Map.of("ETCD_DATA_DIR", folder.resolve("data").toString());
+    assertThatThrownBy(() -> ServerFlags.config(Flags.of(List.of(line.split(" ", -1)), variables)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(text);
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void theDataOfEtcdAreLeftAlone() throws IOException {
+    Files.createDirectories(folder.resolve("member/wal"));
+    Flags flags = Flags.of(List.of("--data-dir=" + folder), Map.of());
+    assertThatThrownBy(() -> ServerFlags.config(flags)).hasMessageContaining("import");
+    assertThat(folder.toFile().list()).containsExactly("member");
+  }
+
+  @Test
+  void theQuotaFitsTheHeap() throws IOException {
+    assertThat(FlagSettings.quotaBytes(flags("--name=a"), 300 << 20)).isEqualTo(100 << 20);
+    assertThat(FlagSettings.quotaBytes(flags("--name=a"), 17L << 30)).isEqualTo(2L << 30);
+    assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes -1"), 17L << 30))
+        .isEqualTo(8L << 30);
+  }
+
+  @Test
+  void aRetentionWithoutAUnitCountsHoursOrRevisions() throws IOException {
+    assertThat(FlagSettings.member(flags("--auto-compaction-retention=2")))
+        .isEqualTo(FlagSettings.member(flags("--auto-compaction-retention=120m")))
+        .isNotEqualTo(
+            FlagSettings.member(
+                flags("--auto-compaction-retention=2 --auto-compaction-mode=revision")));
+  }
+
+  @Test
+  void scriptsFindEtcdsVersionInTheFirstLine() {
+    assertThat(Run.of("etcd", "--version").out()).startsWith("etcd Version: 3.7.1");
+    assertThat(Run.of("etcd", "--nmae").code()).isEqualTo(2);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.MemberSettings;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.server.Server;
+import dev.balsa.server.ServerConfig;
+import dev.balsa.testing.Await;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Starts members in this JVM as {@code balsa node} does, with timeouts that outlast a pause. */
+public final class InProcessMember {
+  /**
+   * Long enough that a paused JVM keeps its leader. A longer one would slow the tests down: a new
+   * cluster waits this long for its first election, and a rejoining member ten times as long.
+   */
+  public static final int ELECTION_MILLIS = 5_000;
+
+  private static final int LONG_MILLIS = (int) Await.TIMEOUT.toMillis();
+  private static final NodeLimits NODE = MemberSettings.STANDARD.node();
+
+  public static final MemberSettings SETTINGS =
+      MemberSettings.STANDARD
+          .with(MemberSettings.STANDARD.consensus().withTimes(ELECTION_MILLIS, 80))
+          .with(
+              new NodeLimits(
+                  NODE.queues(),
+                  NODE.applyBytesMax(),
+                  new NodeLimits.Timeouts(
+                      LONG_MILLIS,
+                      LONG_MILLIS,
+                      NODE.timeouts().retryMillis(),
+                      LONG_MILLIS,
+                      NODE.timeouts().handOverTimeoutMillis())));
+
+  private InProcessMember() {}
+
+  /** Starts a member with flags of {@code balsa node}. */
+  public static Server start(List<String> arguments) {
+    ServerConfig config;
+    try {
+      config = ServerFlags.config(Flags.of(arguments, Map.of()));
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
+    MemberSettings member =
+        config.cluster().memberSettings().with(SETTINGS.consensus()).with(SETTINGS.node());
+    return Server.start(
+        new ServerConfig(
+            config.cluster().settings(member),
+            config.member(),
+            config.listeners(),
+            config.peerAddresses(),
+            config.settings().withRoomFor(member.store().commandBytesMax(), LONG_MILLIS),
+            config.advertisement()));
+  }
+}

@@ -1,0 +1,183 @@
+package dev.balsa.cli.server;
+
+import static dev.balsa.cli.server.EtcdFixture.TIMEOUT;
+import static dev.balsa.cli.server.EtcdFixture.initialCluster;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.cli.Run;
+import dev.balsa.etcd.rpc.AlarmRequest;
+import dev.balsa.etcd.rpc.AlarmResponse;
+import dev.balsa.etcd.rpc.AlarmType;
+import dev.balsa.etcd.rpc.DefragmentRequest;
+import dev.balsa.etcd.rpc.DefragmentResponse;
+import dev.balsa.etcd.rpc.DowngradeRequest;
+import dev.balsa.etcd.rpc.DowngradeResponse;
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.PutResponse;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@SystemTest
+class MonitoringTest {
+  /**
+   * The series that the alerts and the dashboard of etcd's contrib/mixin read, as of August 2026.
+   */
+  private static final String MIXIN =
+      """
+      etcd_disk_backend_commit_duration_seconds_bucket
+      etcd_disk_wal_fsync_duration_seconds_bucket
+      etcd_mvcc_db_total_size_in_bytes
+      etcd_mvcc_db_total_size_in_use_in_bytes
+      etcd_network_client_grpc_received_bytes_total
+      etcd_network_client_grpc_sent_bytes_total
+      etcd_network_peer_received_bytes_total
+      etcd_network_peer_round_trip_time_seconds_bucket
+      etcd_network_peer_sent_bytes_total
+      etcd_network_peer_sent_failures_total
+      etcd_server_has_leader
+      etcd_server_leader_changes_seen_total
+      etcd_server_proposals_applied_total
+      etcd_server_proposals_committed_total
+      etcd_server_proposals_failed_total
+      etcd_server_proposals_pending
+      etcd_server_quota_backend_bytes
+      grpc_server_handled_total
+      grpc_server_handling_seconds_bucket
+      grpc_server_started_total
+      process_resident_memory_bytes
+      """;
+
+  @TempDir Path folder;
+  private EtcdFixture a;
+  private EtcdFixture b;
+
+  @BeforeEach
+  void choosePorts() {
+    List<EtcdFixture> all = EtcdFixture.of(folder, 2);
+    a = all.get(0);
+    b = all.get(1);
+  }
+
+  @AfterEach
+  void stop() {
+    List.of(b, a).forEach(EtcdFixture::close);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void everySeriesOfEtcdsMixinHasAValue() throws Exception {
+    a.start("--metrics=extensive", "--quota-backend-bytes=1000000").ready();
+    a.add(b.peerUrl(), true);
+    b.start("--initial-cluster-state=existing", initialCluster(a, b)).ready();
+    a.put("k", "v");
+    assertThatThrownBy(() ->
+            a.grpc()
+                .call(
+                    "etcdserverpb.KV/Put",
+                    PutRequest.getDefaultInstance(),
+                    PutResponse.getDefaultInstance(),
+                    TIMEOUT))
+        .hasMessageContaining("key is not provided");
+    String metrics = a.http("GET /metrics");
+    MIXIN
+        .lines()
+        .forEach(name -> assertThat(metrics).containsPattern("\n" + name + "(\\{.*})? \\d"));
+    assertThat(metrics.lines())
+        .contains(
+            "etcd_server_has_leader 1",
+            "etcd_server_leader_changes_seen_total 1",
+            "etcd_debugging_mvcc_keys_total 1",
+            "etcd_server_quota_backend_bytes 1000000",
+            "grpc_server_started_total{grpc_method=\"Put\","
+                + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 2");
+    assertThat(metrics)
+        .containsPattern("wal_fsync_duration_seconds_bucket\\{le=\"8.192\"} [1-9]")
+        .containsPattern("backend_commit_duration_seconds_count [1-9]")
+        .containsPattern("peer_sent_bytes_total\\{To=\"" + Long.toHexString(b.id()) + "\"} [1-9]");
+  }
+
+  @Test
+  void alarmsShowInStatusAndHealthUnlessExcluded() throws Exception {
+    a.start("--quota-backend-bytes=10000").ready();
+    assertThat(a.http("GET /readyz?verbose"))
+        .contains("[+]linearizable_read ok\n")
+        .endsWith("\nok\n");
+    alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.NOSPACE);
+    alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.CORRUPT);
+    assertThat(a.status().getErrorsList()).contains("memberID:1 alarm:NOSPACE ");
+    assertThat(alarm(AlarmRequest.AlarmAction.GET, AlarmType.NONE).getAlarmsList()).hasSize(2);
+    assertThat(a.http("GET /health?exclude=CORRUPT")).contains(" 503 ", "ALARM NOSPACE");
+    assertThat(a.http("GET /health?exclude=CORRUPT&exclude=NOSPACE")).contains(" 200 ");
+    assertThat(a.http("GET /readyz/data_corruption")).contains(" 503 ");
+    assertThat(a.http("GET /readyz?exclude=data_corruption")).contains(" 200 ");
+    alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.CORRUPT);
+    assertThat(a.http("GET /readyz")).contains(" 200 ");
+  }
+
+  @Test
+  void aCorruptAlarmRefusesWritesUntilItIsDisarmed() throws Exception {
+    a.start().ready();
+    a.put("k", "v");
+    alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.CORRUPT);
+    assertThat(Run.client("set", "k", "refused", "--endpoints=127.0.0.1:" + a.clientPort).err())
+        .contains("corrupt cluster");
+    assertThat(a.get("k")).isEqualTo("v");
+    alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.CORRUPT);
+    a.put("k", "w");
+  }
+
+  private AlarmResponse alarm(AlarmRequest.AlarmAction action, AlarmType type) {
+    return a.grpc()
+        .call(
+            "etcdserverpb.Maintenance/Alarm",
+            AlarmRequest.newBuilder().setAction(action).setMemberID(1).setAlarm(type).build(),
+            AlarmResponse.getDefaultInstance(),
+            TIMEOUT);
+  }
+
+  @Test
+  void aMemberWithoutALeaderLivesAndIsNotHealthy() throws Exception {
+    a.start(initialCluster(a, b));
+    assertThat(a.http("GET /health")).contains(" 503 ", "RAFT NO LEADER");
+    assertThat(a.http("GET /health?serializable=true")).contains(" 200 ");
+    assertThat(a.http("GET /livez")).contains(" 200 ");
+  }
+
+  @Test
+  void defragmentSucceedsAndDowngradeIsRejected() throws Exception {
+    a.start();
+    a.grpc()
+        .call(
+            "etcdserverpb.Maintenance/Defragment",
+            DefragmentRequest.getDefaultInstance(),
+            DefragmentResponse.getDefaultInstance(),
+            TIMEOUT);
+    assertThatThrownBy(() ->
+            a.grpc()
+                .call(
+                    "etcdserverpb.Maintenance/Downgrade",
+                    DowngradeRequest.newBuilder().setVersion("3.6").build(),
+                    DowngradeResponse.getDefaultInstance(),
+                    TIMEOUT))
+        .hasMessageEndingWith("invalid downgrade target version");
+  }
+
+  @Test
+  void onlyTheNamedSitesMayAskAndTheGatewayCanBeOff() throws Exception {
+    a.start("--cors=https://good.example", "--enable-grpc-gateway=false");
+    assertThat(a.http("OPTIONS /version", "Origin: https://good.example"))
+        .contains(" 200 ", "access-control-allow-origin: https://good.example");
+    assertThat(a.http("GET /version", "Origin: https://bad.example"))
+        .contains(" 403 ")
+        .doesNotContain("access-control");
+    assertThat(a.http("POST /v3/maintenance/status")).contains(" 404 ");
+  }
+}

@@ -1,0 +1,151 @@
+package dev.balsa.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.balsa.cli.Fixture;
+import dev.balsa.cli.Main;
+import dev.balsa.cli.Run;
+import dev.balsa.cli.output.Failure;
+import dev.balsa.server.Server;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class NodeCommandTest {
+  @TempDir Path folder;
+
+  private Run node(List<String> options, String... more) {
+    List<String> line = new ArrayList<>(List.of("node"));
+    line.addAll(options);
+    line.addAll(List.of(more));
+    return Run.of(line.toArray(String[]::new));
+  }
+
+  @Test
+  void lc08AnUnknownNodeEndsWith2AndTouchesNothing() {
+    Path touched = folder.resolve("lab");
+    for (String number : List.of("0", "4", "-1")) {
+      Run run = Run.of("node", "--node", number, "--dir", touched.toString());
+      assertThat(run.code()).isEqualTo(2);
+    }
+    assertThat(touched).doesNotExist();
+  }
+
+  @Test
+  void theOptionsOfTheLabKeepTheirStandardValues() {
+    CommandLine line = Main.commandLine("node");
+    line.parseArgs("node", "--node", "2");
+    String usage = line.getSubcommands().get("node").getUsageMessage(CommandLine.Help.Ansi.OFF);
+    assertThat(usage).containsIgnoringWhitespaces("(default: the course profile's, else VARIABLE)");
+  }
+
+  @Test
+  @SystemTest
+  void lc08ASecondCopyEndsWith3AndNamesTheProcess() throws IOException {
+    try (Fixture fixture = Fixture.start(folder.resolve("data"))) {
+      Run run = node(Fixture.options(fixture.directory, fixture.ports));
+      assertThat(run.code()).as(run.err()).isEqualTo(3);
+      assertThat(run.err())
+          .contains(
+              String.valueOf(ProcessHandle.current().pid()),
+              "balsa faq the-node-is-running-already");
+      assertThat(run.out()).isEmpty();
+    }
+  }
+
+  @Test
+  @SystemTest
+  void aBusyAddressEndsWith4() throws IOException {
+    List<Integer> free = Ports.reserve(1);
+    try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      for (List<Integer> ports :
+          List.of(
+              List.of(busy.getLocalPort(), free.getFirst()),
+              List.of(free.getFirst(), busy.getLocalPort()))) {
+        Run run = node(Fixture.options(folder.resolve("data"), ports));
+        assertThat(run.code()).as(run.err()).isEqualTo(4);
+        assertThat(run.err())
+            .contains("127.0.0.1:" + busy.getLocalPort(), "balsa faq a-port-is-in-use");
+      }
+    }
+  }
+
+  @Test
+  @SystemTest
+  void aClientThatAsksTooMuchIsToldWhenToComeAgain() throws IOException {
+    try (Fixture fixture = Fixture.start(folder.resolve("data"), "--client-bytes", "64KiB")) {
+      assertThat(fixture.run("set", "k", "x".repeat(1_500_000)).code()).isZero();
+      // The client would have to wait about 28 seconds, which is longer than its timeout.
+      Run refused = fixture.run("set", "--timeout=10", "k", "v");
+      assertThat(refused.code()).as(refused.out()).isEqualTo(7);
+      assertThat(refused.err())
+          .contains("client 127.0.0.1 is over its limit of 65536 bytes per second", "Try again");
+      assertThat(fixture.run("status").code()).as("operators are not refused").isZero();
+    }
+  }
+
+  @Test
+  @SystemTest
+  void anotherNodesDataEndWith6() throws IOException {
+    Path data = folder.resolve("data");
+    try (Fixture fixture = Fixture.start(data)) {
+      assertThat(fixture.directory).exists();
+    }
+    Run run = node(Fixture.options(data, Ports.reserve(2)), "--cluster", "another");
+    assertThat(run.code()).as(run.err()).isEqualTo(6);
+    assertThat(run.err()).contains("balsa faq a-data-directory-belongs-to-another-node");
+  }
+
+  @Test
+  @SystemTest
+  void anotherListOfMembersEndsWith14() throws IOException {
+    Path data = folder.resolve("data");
+    try (Fixture fixture = Fixture.start(data)) {
+      assertThat(fixture.run("set", "k", "v").code()).isZero();
+    }
+    List<Integer> ports = Ports.reserve(3);
+    List<String> options = new ArrayList<>(Fixture.options(data, ports));
+    int list = options.indexOf("--members") + 1;
+    options.set(list, options.get(list) + ",2=127.0.0.1:" + ports.get(2));
+    Run run = node(options);
+    assertThat(run.code()).as(run.err()).isEqualTo(14);
+    assertThat(run.err())
+        .contains(
+            "'balsa member add 2 127.0.0.1:" + ports.get(2) + "'",
+            "balsa faq a-list-names-other-members");
+  }
+
+  @Test
+  @SystemTest
+  void aDirectoryThatIsMovedAwayEndsTheNodeWith15() throws Exception {
+    Path data = folder.resolve("data");
+    try (Server server = InProcessMember.start(Fixture.options(data, Ports.reserve(2)))) {
+      Files.move(data, folder.resolve("elsewhere"));
+      Failure failure = Failure.of(catchThrowable(server::await));
+      assertThat(failure.code().number()).isEqualTo(15);
+      assertThat(failure.text()).contains(data.toString());
+    }
+  }
+
+  @Test
+  void anAddressOfAnotherMachineEndsWith2() throws IOException {
+    List<String> options =
+        new ArrayList<>(Fixture.options(folder.resolve("data"), Ports.reserve(2)));
+    options.add("--listen");
+    options.add("192.0.2.1:7000");
+    options.add("--unsafe-without-tls");
+    Run run = node(options);
+    assertThat(run.code()).as(run.err()).isEqualTo(2);
+    assertThat(run.err()).contains("192.0.2.1:7000", "balsa faq an-address-cannot-be-used");
+  }
+}

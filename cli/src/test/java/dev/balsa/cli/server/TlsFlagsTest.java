@@ -1,0 +1,288 @@
+package dev.balsa.cli.server;
+
+import static dev.balsa.cli.server.EtcdFixture.initialCluster;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsRules;
+import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.server.cluster.ClusterDescription;
+import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@SystemTest
+class TlsFlagsTest {
+  private final Instant now = Instant.now();
+  private final TrialAuthority authority = authority();
+
+  @TempDir Path folder;
+  private EtcdFixture a;
+  private EtcdFixture b;
+
+  @BeforeEach
+  void choosePorts() {
+    List<EtcdFixture> all = EtcdFixture.of(folder, 2);
+    a = all.get(0);
+    b = all.get(1);
+  }
+
+  @AfterEach
+  void stop() {
+    List.of(b, a).forEach(EtcdFixture::close);
+  }
+
+  @Test
+  void oneCaForClientsAndPeersWithoutARequiredPeerNameGetsAWarning() throws IOException {
+    Path ca = folder.resolve("ca.crt");
+    authority.write(ca);
+    Path other = folder.resolve("other.crt");
+    authority().write(other);
+    Path bundle =
+        Files.writeString(
+            folder.resolve("bundle.crt"), Files.readString(other) + Files.readString(ca));
+
+    assertThat(warnings(bundle, ca, List.of()))
+        .singleElement()
+        .asString()
+        .contains("same CA", "--peer-cert-allowed-cn");
+    assertThat(warnings(bundle, ca, List.of("peer"))).isEmpty();
+    assertThat(warnings(other, ca, List.of())).isEmpty();
+  }
+
+  @Test
+  void anHttpUrlServesNoneOfBalsasOwnPaths() throws Exception {
+    int port = Ports.reserve();
+    a.start("--listen-client-http-urls=http://127.0.0.1:" + port);
+    assertThat(status(port, "/version")).isEqualTo(200);
+    assertThat(status(port, "/balsa/members")).isEqualTo(404);
+  }
+
+  private static int status(int port, String path) throws IOException {
+    HttpURLConnection http =
+        (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    try {
+      return http.getResponseCode();
+    } finally {
+      http.disconnect();
+    }
+  }
+
+  private static List<String> warnings(Path clientCa, Path peerCa, List<String> peerNames)
+      throws IOException {
+    TlsRules rules =
+        new TlsRules(
+            List.of(TlsRules.TLS_1_3),
+            List.of(),
+            TlsRules.PeerName.HOST,
+            peerNames,
+            List.of(),
+            TlsRules.Revocation.NOT_LISTED);
+    Path unused = Path.of("unused");
+    List<String> warnings = new ArrayList<>();
+    TlsFlags.warnOfSharedAuthority(
+        List.of(new Security.Tls(TlsFiles.of(unused, unused, clientCa))),
+        new Security.Tls(new TlsFiles(unused, unused, peerCa, null, rules)),
+        warnings::add);
+    return warnings;
+  }
+
+  private TrialAuthority authority() {
+    return TrialAuthority.create("ca", now.minusSeconds(3600), now.plusSeconds(3600));
+  }
+
+  /** Starts a member with a certificate for its host only. */
+  private void startWithPeerTls(String... more) throws Exception {
+    authority.write(folder.resolve("ca.crt"));
+    issue(authority, "server", "127.0.0.1");
+    a.peerScheme = "https";
+    a.start(
+        Stream.concat(
+                Stream.of(
+                    "--peer-cert-file=" + folder.resolve("server.crt"),
+                    "--peer-key-file=" + folder.resolve("server.key"),
+                    "--peer-trusted-ca-file=" + folder.resolve("ca.crt")),
+                Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  private TrialAuthority.Issued issue(TrialAuthority issuer, String name, String host)
+      throws IOException {
+    TrialAuthority.Issued issued = issuer.issue(name, "", List.of(host));
+    issued.write(folder, name);
+    return issued;
+  }
+
+  private boolean admits(String name) {
+    return admits(name, "127.0.0.1", TlsRules.TLS_1_3);
+  }
+
+  private boolean admits(String name, String host, String protocol, String... suites) {
+    TlsRules rules =
+        new TlsRules(
+            List.of(protocol),
+            List.of(suites),
+            TlsRules.PeerName.HOST,
+            List.of(),
+            List.of(),
+            TlsRules.Revocation.NOT_LISTED);
+    TlsFiles files =
+        new TlsFiles(
+            folder.resolve(name + ".crt"),
+            folder.resolve(name + ".key"),
+            folder.resolve("ca.crt"),
+            null,
+            rules);
+    try {
+      return ClusterDescription.ask(
+              new MemberUrl(true, host, a.peerPort),
+              new Security.Tls(files),
+              (int) Await.TIMEOUT.toMillis())
+          .members()
+          .isMember(1);
+    } catch (IOException refused) {
+      return false;
+    }
+  }
+
+  @Test
+  void aPeerNeedsTheAuthorityAndAnAllowedNameAndMustNotBeRevoked() throws Exception {
+    issue(authority, "good", "any");
+    issue(authority, "other", "any");
+    issue(authority(), "forged", "any");
+    String pem =
+        authority.revoke(
+            List.of(issue(authority, "revoked", "any").certificate()),
+            now.minusSeconds(60),
+            now.plusSeconds(3600));
+    Path der =
+        Files.write(
+            folder.resolve("crl"),
+            Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", "")));
+    startWithPeerTls("--peer-cert-allowed-cn=good,forged,revoked", "--peer-crl-file=" + der);
+    assertThat(Stream.of("good", "other", "forged", "revoked").filter(this::admits))
+        .containsExactly("good");
+    assertThat(admits("good", "localhost", TlsRules.TLS_1_3))
+        .as("a host that the server's certificate lacks")
+        .isFalse();
+    assertThatThrownBy(() ->
+            ClusterDescription.ask(
+                MemberUrl.parse(a.peerUrl()),
+                new Security.UnsafePlaintext(),
+                (int) Await.TIMEOUT.toMillis()))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aListPastItsNextUpdateRefusesOnlyTheCertificatesOnIt() throws Exception {
+    issue(authority, "good", "any");
+    String pem =
+        authority.revoke(
+            List.of(issue(authority, "revoked", "any").certificate()),
+            now.minusSeconds(200_000),
+            now.minusSeconds(100_000));
+    startWithPeerTls("--peer-crl-file=" + Files.writeString(folder.resolve("crl"), pem));
+    assertThat(Stream.of("good", "revoked").filter(this::admits)).containsExactly("good");
+  }
+
+  @Test
+  void aPeerNeedsAnAllowedHost() throws Exception {
+    Map<String, String> hosts =
+        Map.of(
+            "exact",
+            "a.example.org",
+            "wild",
+            "*.example.org",
+            "address",
+            "10.0.0.1",
+            "wide",
+            "*.org",
+            "other",
+            "b.example.org");
+    for (Map.Entry<String, String> each : hosts.entrySet()) {
+      issue(authority, each.getKey(), each.getValue());
+    }
+    startWithPeerTls("--peer-cert-allowed-hostname=a.example.org,10.0.0.1");
+    assertThat(hosts.keySet().stream().filter(this::admits))
+        .containsExactlyInAnyOrder("exact", "wild", "address");
+  }
+
+  @Test
+  void onlyTheNamedVersionsAndSuitesAreSpoken() throws Exception {
+    String suite = "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305";
+    startWithPeerTls("--tls-max-version=TLS1.2", "--cipher-suites=" + suite);
+    assertThat(admits("server", "127.0.0.1", TlsRules.TLS_1_2, suite + "_SHA256")).isTrue();
+    assertThat(
+            admits(
+                "server", "127.0.0.1", TlsRules.TLS_1_2, "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))
+        .isFalse();
+    assertThat(admits("server")).isFalse();
+  }
+
+  @Test
+  void aKeyWithoutTheEnvelopeOfPkcs8IsRead() throws Exception {
+    byte[] pkcs8 = issue(authority, "bare", "any").key().getEncoded();
+    // For P-256 the envelope is the first 28 bytes.
+    String bare =
+        Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(pkcs8, 28, pkcs8.length));
+    Files.writeString(
+        folder.resolve("bare.key"),
+        "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted("EC PRIVATE KEY", bare));
+    startWithPeerTls();
+    assertThat(admits("bare")).isTrue();
+  }
+
+  @Test
+  void membersWithGeneratedCertificatesFindEachOther() throws Exception {
+    a.peerScheme = "https";
+    b.peerScheme = "https";
+    a.start("--peer-auto-tls").ready();
+    a.add(b.peerUrl(), false);
+    b.start("--peer-auto-tls", "--initial-cluster-state=existing", initialCluster(a, b)).ready();
+    assertThat(b.members())
+        .extracting(each -> each.getPeerURLs(0))
+        .containsExactly(a.peerUrl(), b.peerUrl());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--peer-client-cert-auth",
+        "--peer-crl-file=x",
+        "--peer-cert-allowed-cn=x",
+        "--peer-cert-allowed-hostname=x",
+        "--peer-trusted-ca-file=x"
+      })
+  void aFlagThatCannotProtectIsNeverSilentlyIgnored(String flag) throws IOException {
+    Flags flags = Flags.of(a.arguments("--peer-auto-tls", flag), Map.of());
+    String name = flag.replace("=x", "");
+    List<String> warnings = new ArrayList<>();
+    TlsFlags.PEER.security(flags, List.of(new MemberUrl(false, "127.0.0.1", 1)), warnings::add);
+    assertThat(warnings).singleElement().asString().contains(name, "has no TLS");
+    assertThatThrownBy(() ->
+            TlsFlags.PEER.security(
+                flags, List.of(new MemberUrl(true, "127.0.0.1", 1)), warnings::add))
+        .hasMessageContaining(name);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.balsa.server;
+
+import dev.balsa.Balsa;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.MemberAttributes;
+import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.QuotaRequest;
+import dev.balsa.net.Security;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * The name and URLs under which a member appears in etcd's member list.
+ *
+ * @param peerUrls published at the first start only, since later only a client changes them, as in
+ *     etcd; if empty, the member's address in the cluster is used
+ */
+public record Advertisement(String name, List<String> clientUrls, List<String> peerUrls) {
+  /** Copies the lists. */
+  public Advertisement {
+    clientUrls = List.copyOf(clientUrls);
+    peerUrls = List.copyOf(peerUrls);
+  }
+
+  /** Writes this and the member's quota to the store, unless the view already has them. */
+  void publish(Balsa member, Security peers, StoreView view)
+      throws InterruptedException, ExecutionException {
+    long id = member.identity().memberId();
+    MemberAttributes old = view.members().get(id);
+    MemberAttributes own =
+        new MemberAttributes(
+            id, name, old == null ? firstPeerUrls(member, peers) : old.peerUrls(), clientUrls);
+    // The limit on client requests may be too small for these commands.
+    StoreLimits limits =
+        member.memberSettings().store().withCommandBytes(StoreLimits.STANDARD.commandBytesMax());
+    long number = member.self().id();
+    if (view.quotaBytes(number) != limits.storeBytesMax()) {
+      var quota = new QuotaRequest(number, limits.storeBytesMax(), member.store().capacityBytes());
+      member.raftNode().propose(Commands.encode(quota, limits)).get();
+    }
+    if (!own.equals(old)) {
+      member.raftNode().propose(Commands.encode(new MemberAttributesRequest(own), limits)).get();
+    }
+  }
+
+  private List<String> firstPeerUrls(Balsa member, Security peers) {
+    if (!peerUrls.isEmpty()) {
+      return peerUrls;
+    }
+    String address =
+        member.status().members().configuration().address(member.identity().memberId());
+    return List.of(
+        (peers instanceof Security.Tls ? "https://" : "http://")
+            + (address.isEmpty() ? member.self().address() : address));
+  }
+}

@@ -1,0 +1,268 @@
+package dev.balsa.server;
+
+import dev.balsa.Balsa;
+import dev.balsa.BalsaStartException;
+import dev.balsa.Cluster;
+import dev.balsa.MemberSettings;
+import dev.balsa.core.Configuration;
+import dev.balsa.kv.StoreView;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.net.tls.CertificateFilesException;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.server.ServerConfig.Listener;
+import dev.balsa.server.cluster.MemberUrl;
+import dev.balsa.server.events.EventHub;
+import dev.balsa.server.limits.OpenFiles;
+import dev.balsa.server.process.MemberStoppedException;
+import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.text.CommandText;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * A member together with its client ports. {@link #run} makes it the main work of a process, and
+ * {@link #start} embeds it in an application. Thread-safe.
+ */
+public final class Server implements AutoCloseable {
+  private static final System.Logger LOG = AsyncLogger.of(Server.class);
+  private static final long READY_POLL_MILLIS = 50;
+
+  private final ServerConfig config;
+  private final Balsa member;
+  private final BalsaServer ports;
+  private boolean closed;
+
+  /** Receives the steps of {@link #run}. They repeat if the member rejoins its cluster. */
+  public interface Lifecycle {
+    /** Called once all ports are open. May block until the member stops. */
+    void started(Server server) throws IOException, InterruptedException;
+
+    /**
+     * Called before the ports and the member are closed.
+     *
+     * @param exiting whether the JVM is shutting down, usually because of a signal
+     */
+    void stopping(boolean exiting);
+
+    /** Called after the ports and the member are closed, with the same argument. */
+    void stopped(boolean exiting);
+  }
+
+  private Server(ServerConfig config, Balsa member, BalsaServer ports) {
+    this.config = config;
+    this.member = member;
+    this.ports = ports;
+  }
+
+  /**
+   * Runs a server until the JVM shuts down. If the cluster rejects the member's data directory and
+   * the configuration allows it to rejoin, the server is started again.
+   *
+   * @throws BalsaStartException if the server cannot start, or the cluster rejects it
+   * @throws MemberStoppedException if the member fails or is removed
+   * @throws UncheckedIOException if a certificate cannot be used
+   */
+  public static void run(ServerConfig config, Lifecycle lifecycle)
+      throws IOException, InterruptedException {
+    while (true) {
+      Server server = start(config);
+      Thread hook = new Thread(() -> server.exit(lifecycle), "balsa-shutdown");
+      try {
+        Runtime.getRuntime().addShutdownHook(hook);
+        lifecycle.started(server);
+        server.await();
+        return;
+      } catch (BalsaStartException rejected) {
+        if (!server.canRejoin(rejected)) {
+          throw rejected;
+        }
+        LOG.log(Level.WARNING, rejected.getMessage() + " Restarting to join as its replacement.");
+      } finally {
+        // Waits for the hook, so that the caller cannot close the log before the last lines.
+        server.stop(lifecycle, false);
+        removeHook(hook);
+      }
+    }
+  }
+
+  /**
+   * Starts the member and opens all ports. If that fails, nothing is left running.
+   *
+   * @throws BalsaStartException if the member cannot start or a port cannot be opened
+   * @throws UncheckedIOException if a certificate of a client port cannot be used
+   */
+  public static Server start(ServerConfig config) {
+    Cluster cluster = config.cluster();
+    MemberSettings settings = cluster.memberSettings();
+    // A witness knows no users, so it cannot tell who may see the keys in its log.
+    EventHub events =
+        new EventHub(
+            config.member(), cluster.part().witness() ? command -> "" : CommandText::summary);
+    Balsa member =
+        cluster
+            .settings(settings.with(OpenFiles.fit(settings.net(), OpenFiles.free())))
+            .observer(events)
+            .start(config.member());
+    BalsaServer ports = null;
+    try {
+      ports = new BalsaServer(ServedMember.of(member, events), config.settings(), System::nanoTime);
+      Server server = new Server(config, member, ports);
+      config.listeners().forEach(server::listen);
+      config.peerAddresses().forEach(server::listenForPeers);
+      return server;
+    } catch (RuntimeException e) {
+      if (ports != null) {
+        ports.close();
+      }
+      member.close();
+      throw e;
+    }
+  }
+
+  private void listen(Listener listener) {
+    try {
+      switch (listener.serves()) {
+        case EVERYTHING -> ports.listen(listener.address(), listener.security());
+        case HTTP -> ports.listenForHttp(listener.address(), listener.security());
+        case METRICS -> ports.listenForMetrics(listener.address(), listener.security());
+      }
+    } catch (UncheckedIOException e) {
+      throw e.getCause() instanceof CertificateFilesException
+          ? e
+          : cannotListen("clients", listener.address(), e);
+    }
+  }
+
+  private void listenForPeers(InetSocketAddress address) {
+    try {
+      member.transport().listen(address);
+    } catch (IOException e) {
+      throw cannotListen("peers", address, e);
+    }
+  }
+
+  private BalsaStartException cannotListen(String users, InetSocketAddress address, Exception e) {
+    MemberUrl url = new MemberUrl(false, address.getHostString(), address.getPort());
+    return new BalsaStartException(
+        BalsaStartException.Kind.ADDRESS_BUSY,
+        ("Member %d cannot listen for %s on %s: %s."
+                + " Choose another address, or stop the process that uses it.")
+            .formatted(config.member(), users, url.address(), rootMessage(e)),
+        e);
+  }
+
+  /** Returns the running member. */
+  public Balsa member() {
+    return member;
+  }
+
+  /** Returns the address that the first listener is bound to. */
+  public InetSocketAddress clientAddress() {
+    return ports.boundAddress();
+  }
+
+  /**
+   * Waits until a linearizable read has succeeded, the {@link Advertisement} is published, and the
+   * member is a voter or a learner.
+   *
+   * @return false if the member stopped first or is a witness, which never serves clients
+   */
+  public boolean awaitReady() throws InterruptedException {
+    String logged = "";
+    while (!config.cluster().part().witness()
+        && member.status().phase() == NodeStatus.Phase.RUNNING) {
+      try {
+        if (checkReady()) {
+          return true;
+        }
+      } catch (ExecutionException failed) {
+        String reason = rootMessage(failed);
+        if (!reason.equals(logged)) {
+          logged = reason;
+          LOG.log(Level.INFO, "waiting for the cluster: " + reason);
+        }
+      }
+      Thread.sleep(READY_POLL_MILLIS);
+    }
+    return false;
+  }
+
+  private boolean checkReady() throws InterruptedException, ExecutionException {
+    StoreView view = member.raftNode().read(member.store()::view).get();
+    Advertisement advertisement = config.advertisement();
+    if (advertisement != null) {
+      advertisement.publish(member, config.cluster().network().security(), view);
+    }
+    NodeStatus status = member.status();
+    Configuration members = status.members().configuration();
+    return (members.votes(status.member()) || members.learners().contains(status.member()))
+        && member.identity().formedId() != 0;
+  }
+
+  /**
+   * Waits until the member has stopped. The client ports stay open until {@link #close}.
+   *
+   * @throws BalsaStartException if the cluster rejects the member, or its data directory is gone
+   * @throws MemberStoppedException if the member fails or is removed
+   */
+  public void await() throws InterruptedException {
+    try {
+      member.terminated().get();
+    } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof BalsaStartException rejected) {
+        throw rejected;
+      }
+      throw new MemberStoppedException(
+          config.member(), Objects.requireNonNullElse(failed.getCause(), failed));
+    }
+  }
+
+  /** A new member is rejected before it receives an entry if its number was used before. */
+  private boolean canRejoin(BalsaStartException rejected) {
+    Cluster.Part part = config.cluster().part();
+    return rejected.kind() == BalsaStartException.Kind.RETIRED
+        && (part.rejoins() || (part.joins() && member.status().lastIndex() == 0));
+  }
+
+  private void exit(Lifecycle lifecycle) {
+    stop(lifecycle, true);
+    // These may be asynchronous, and the JVM halts as soon as its hooks return.
+    System.out.close();
+    System.err.close();
+  }
+
+  private synchronized void stop(Lifecycle lifecycle, boolean exiting) {
+    if (!closed) {
+      lifecycle.stopping(exiting);
+      close();
+      lifecycle.stopped(exiting);
+    }
+  }
+
+  private static void removeHook(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException shuttingDown) {
+      // The hook is already running.
+    }
+  }
+
+  /** Closes the client ports and then the member, which first transfers leadership. Idempotent. */
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      ports.close();
+      member.close();
+    }
+  }
+
+  private static String rootMessage(Throwable thrown) {
+    Throwable cause = thrown.getCause();
+    return cause == null ? String.valueOf(thrown.getMessage()) : rootMessage(cause);
+  }
+}
