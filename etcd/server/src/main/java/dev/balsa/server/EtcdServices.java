@@ -44,7 +44,7 @@ final class EtcdServices implements AutoCloseable {
     gate = new CallGate(member, settings.services().events());
     methods.intercept(gate);
     closers.add(gate::close);
-    GrpcHealthService.addTo(methods, member.replica());
+    GrpcHealthService.addTo(methods, member.node());
     StoreAccess store = new StoreAccess(member);
     new SnapshotService(store, workers).addTo(methods);
     ReplyBudget replies = new ReplyBudget(settings.replies(), clientLimits);

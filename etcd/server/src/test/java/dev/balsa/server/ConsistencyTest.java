@@ -304,6 +304,32 @@ class ConsistencyTest {
     }
   }
 
+  @Test
+  void anAnonymousWatchIsCanceledWhenTheMemberAppliesAuthEnable() {
+    try (StaleMember stale = new StaleMember(false).fallBehind(Cause.LAGGING_FOLLOWER)) {
+      DirectCall call = stale.call("Watch/Watch", null, List.of("create_request{key:'a'}"));
+      stale.catchUp();
+      assertThat(response(stale, call, 2)).contains("user name is empty").doesNotContain("'new'");
+    }
+  }
+
+  @Test
+  void aWatchRequestDoesNotOvertakeOneThatWaitsForItsPermission() {
+    try (StaleMember stale = new StaleMember(true).fallBehind(Cause.LAGGING_FOLLOWER)) {
+      DirectCall call =
+          stale.call(
+              "Watch/Watch",
+              "recent",
+              List.of("create_request{key:'a' watch_id:1}", "cancel_request{watch_id:1}"));
+      stale.catchUp();
+      response(stale, call, 2);
+      assertThat(call.responses())
+          .satisfiesExactly(
+              created -> assertThat(created).contains("created").doesNotContain("canceled"),
+              canceled -> assertThat(canceled).contains("canceled"));
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"LAGGING_FOLLOWER", "LAGGING_LEADER"})
   void aLockThatIsFreeOnlyInTheStaleStateIsGrantedAfterItsRelease(Cause cause) {

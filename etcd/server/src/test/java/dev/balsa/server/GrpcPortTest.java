@@ -6,25 +6,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.balsa.core.Configuration;
 import dev.balsa.etcd.health.HealthCheckRequest;
 import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.rpc.PutResponse;
+import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.net.Security;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.RateLimits;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +73,7 @@ class GrpcPortTest {
   void aWriteWithoutAnAnswerIsUnknownAndAReadIsNotDone() throws Exception {
     try (GrpcServed port =
         new GrpcServed(Served.answerTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
-      port.replica.fallSilent();
+      port.local.inject(Fault.PAUSED);
       assertThat(failure(() -> port.range(ALL)))
           .isEqualTo("not-done UNAVAILABLE: etcdserver: request timed out");
       assertThat(failure(() -> port.put("a", 1)))
@@ -85,9 +85,8 @@ class GrpcPortTest {
   void aLostLeaderIsNamedInTheTimeout() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       GrpcStream<PutResponse> put = unansweredPut(port, 1);
-      CompletableFuture<?> proposal = port.replica.awaitUnanswered();
-      port.replica.loseLeader();
-      proposal.completeExceptionally(new TimeoutException());
+      port.local.reset(Fault.ISOLATED);
+      port.served.cluster.expireRequests();
       assertThatThrownBy(() -> put.next(WAIT))
           .hasMessage(
               "UNAVAILABLE: etcdserver: request timed out, possibly due to previous leader failure");
@@ -101,7 +100,7 @@ class GrpcPortTest {
       GrpcStream<HealthCheckResponse> patient = health(port);
       port.client.header("hasleader", "true");
       GrpcStream<HealthCheckResponse> demanding = health(port);
-      port.replica.loseLeader();
+      port.served.loseQuorum();
       assertThat(failure(() -> port.put("a", 1)))
           .isEqualTo("not-done UNAVAILABLE: etcdserver: no leader");
       assertThatThrownBy(() -> demanding.next(WAIT))
@@ -114,9 +113,9 @@ class GrpcPortTest {
 
   @Test
   void aLearnerServesSerializableReadsOnly() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
-      port.replica.configuration =
-          new Configuration(List.of(2L), List.of(), List.of(1L), List.of(), List.of());
+    SteppedCluster cluster = Served.ledByMember2(Kind.LOW_PRIORITY, 2);
+    addLearner(cluster);
+    try (GrpcServed port = new GrpcServed(new Served(cluster))) {
       assertThat(port.range(ALL.toBuilder().setSerializable(true).build()).getCount()).isZero();
       assertThatThrownBy(() -> port.range(ALL))
           .hasMessage("FAILED_PRECONDITION: etcdserver: rpc not supported for learner");
@@ -129,12 +128,10 @@ class GrpcPortTest {
     try (GrpcServed port = new GrpcServed()) {
       GrpcStream<HealthCheckResponse> stream = health(port);
       GrpcStream<PutResponse> put = unansweredPut(port, 1);
-      CompletableFuture<?> proposal = port.replica.awaitUnanswered();
       Thread closing = Thread.ofPlatform().start(port.served::close);
       assertThatThrownBy(() -> stream.next(WAIT)).hasMessageContaining("server stopped");
-      proposal.completeExceptionally(new TimeoutException());
-      assertThatThrownBy(() -> put.next(WAIT))
-          .hasMessageContaining("etcdserver: request timed out");
+      port.local.heal();
+      assertThat(put.next(WAIT).getHeader().getRevision()).isEqualTo(2);
       closing.join();
     }
   }
@@ -163,7 +160,6 @@ class GrpcPortTest {
         port.put("a", 60_000);
       }
       unansweredPut(port, 60_000);
-      port.replica.awaitUnanswered();
       assertThat(failure(() -> port.put("b", 60_000)))
           .isEqualTo("not-done RESOURCE_EXHAUSTED: etcdserver: too many requests");
     }
@@ -209,9 +205,25 @@ class GrpcPortTest {
   }
 
   private static GrpcStream<PutResponse> unansweredPut(GrpcServed port, int bytes) {
-    port.replica.fallSilent();
-    return port.ask(
-        "etcdserverpb.KV/Put", GrpcServed.putRequest("a", bytes), PutResponse.getDefaultInstance());
+    port.local.inject(Fault.PAUSED);
+    GrpcStream<PutResponse> put =
+        port.ask(
+            "etcdserverpb.KV/Put",
+            GrpcServed.putRequest("a", bytes),
+            PutResponse.getDefaultInstance());
+    port.local.awaitRequests(1);
+    return put;
+  }
+
+  private static void addLearner(SteppedCluster cluster) {
+    cluster.await(
+        cluster
+            .member(2)
+            .node()
+            .changeMembers(members -> members.withLearner(1, SteppedCluster.address(1))));
+    cluster.advanceUntil(
+        "member 1 knows that it is a learner",
+        () -> cluster.member(1).node().status().members().configuration().isMember(1));
   }
 
   private static GrpcStream<HealthCheckResponse> health(GrpcServed port) {
@@ -236,38 +248,21 @@ class GrpcPortTest {
   /** The cluster's early entries may be from long before it enabled authentication. */
   @Test
   void aNewMemberShowsNoStateFromBeforeItWasAdded() {
-    try (GrpcServed port = new GrpcServed()) {
-      port.put("early", 1);
-      port.replica.newcomer = true;
-      port.replica.configuration = new Configuration(List.of(2L));
-      InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-      try (BalsaServer server =
-              BalsaServer.start(
-                  anyPort,
-                  port.served.member(),
-                  TestSettings.SERVER,
-                  new Security.LoopbackOnly(),
-                  System::nanoTime);
-          GrpcClient client = new GrpcClient(server.boundAddress(), null)) {
-        Supplier<RangeResponse> read =
-            () ->
-                client.call(
-                    "etcdserverpb.KV/Range",
-                    ALL.toBuilder().setSerializable(true).build(),
-                    RangeResponse.getDefaultInstance(),
-                    WAIT);
-        assertThatThrownBy(read::get).hasMessageStartingWith("UNAVAILABLE");
-
-        port.replica.configurationIndex = 2;
-        port.replica.configuration = new Configuration(List.of(1L, 2L));
-        assertThatThrownBy(read::get).hasMessageStartingWith("UNAVAILABLE");
-
-        port.put("late", 1);
-        assertThatThrownBy(read::get).hasMessageStartingWith("UNAVAILABLE");
-
-        port.replica.newcomer = false;
-        assertThat(read.get().getCount()).isEqualTo(2);
-      }
+    SteppedCluster cluster = Served.ledByMember2(Kind.LOW_PRIORITY, 2);
+    cluster.await(cluster.member(2).propose(StaleMember.put("early", "", 0)));
+    cluster.member(1).inject(Fault.NO_READ_INDEX, Fault.INSTANT_TIMEOUTS);
+    RangeRequest local = ALL.toBuilder().setSerializable(true).build();
+    try (GrpcServed port = new GrpcServed(new Served(cluster))) {
+      assertThatThrownBy(() -> port.range(local)).hasMessageStartingWith("UNAVAILABLE");
+      addLearner(cluster);
+      assertThatThrownBy(() -> port.range(local)).hasMessageStartingWith("UNAVAILABLE");
+      cluster.await(cluster.member(2).propose(StaleMember.put("late", "", 0)));
+      assertThatThrownBy(() -> port.range(local)).hasMessageStartingWith("UNAVAILABLE");
+      assertThat(port.local.store().keyCount()).isEqualTo(2);
+      port.local.heal();
+      cluster.elect(2);
+      cluster.await(port.local.node().read(() -> true));
+      assertThat(port.range(local).getCount()).isEqualTo(2);
     }
   }
 }

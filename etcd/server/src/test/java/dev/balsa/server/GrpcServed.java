@@ -9,10 +9,11 @@ import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.stepped.SteppedMember;
 import dev.balsa.testing.Await;
 import java.time.Duration;
 
-/** A server before a fake member, with a gRPC client. */
+/** A server with a gRPC client. */
 final class GrpcServed implements AutoCloseable {
   static final Duration WAIT = Await.TIMEOUT;
   static final RangeRequest ALL =
@@ -22,7 +23,7 @@ final class GrpcServed implements AutoCloseable {
           .build();
 
   final Served served;
-  final FakeReplica replica;
+  final SteppedMember local;
   final GrpcClient client;
 
   GrpcServed() {
@@ -35,7 +36,7 @@ final class GrpcServed implements AutoCloseable {
 
   GrpcServed(Served served) {
     this.served = served;
-    replica = served.replica;
+    local = served.local;
     client = new GrpcClient(served.address(), null);
   }
 

@@ -9,6 +9,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerCalls;
 import dev.balsa.net.Security;
 import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -173,22 +173,23 @@ class HttpTest {
         RawHttp first = served.connect();
         RawHttp second = served.connect()) {
       String body = KEY + " ".repeat(700 - KEY.length());
-      served.replica.fallSilent();
+      served.local.inject(Fault.PAUSED);
       first.send(RawHttp.request("POST", RANGE, body));
-      CompletableFuture<?> late = served.replica.awaitUnanswered();
+      served.local.awaitRequests(1);
       RawHttp.Reply refused = second.post(RANGE, body);
       assertThat(refused.status()).isEqualTo(429);
       assertThat(refused.body()).contains("too many requests");
-      late.completeExceptionally(new IllegalStateException("late"));
-      assertThat(first.receive().status()).isEqualTo(500);
+      served.local.reset(Fault.ISOLATED);
+      served.cluster.expireRequests();
+      assertThat(first.receive().status()).isEqualTo(503);
 
       first.send(RawHttp.request("GET", "/version", ""));
       assertThat(first.receive().status())
           .as("its turn comes when the last has left")
           .isEqualTo(200);
-      second.send(RawHttp.request("POST", RANGE, body));
-      served.replica.awaitUnanswered().completeExceptionally(new IllegalStateException("late"));
-      assertThat(second.receive().status()).isEqualTo(500);
+      served.local.heal();
+      served.cluster.elect(1);
+      assertThat(second.post(RANGE, body).status()).isEqualTo(200);
     }
   }
 
@@ -296,14 +297,14 @@ class HttpTest {
   void aConnectionThatIsBeingAnsweredMakesNoRoom() throws InterruptedException {
     try (Served served = new Served(Served.connections(10, 1, 1));
         RawHttp busy = served.connect()) {
-      served.replica.fallSilent();
+      served.local.inject(Fault.PAUSED);
       busy.send(RawHttp.request("POST", RANGE, KEY));
-      CompletableFuture<?> late = served.replica.awaitUnanswered();
+      served.local.awaitRequests(1);
       try (RawHttp one = served.connect()) {
         assertThat(one.isClosed()).isTrue();
       }
-      late.completeExceptionally(new IllegalStateException("late"));
-      assertThat(busy.receive().status()).isEqualTo(500);
+      served.local.heal();
+      assertThat(busy.receive().status()).isEqualTo(200);
     }
   }
 
@@ -348,8 +349,8 @@ class HttpTest {
       ServedMember member =
           new ServedMember(
               () -> new Identity(1, 1, 1, 1),
-              served.replica,
-              served.replica.store,
+              served.local.node(),
+              served.local.store(),
               StoreLimits.STANDARD,
               List::of,
               served.events,

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.error.ApiError;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ class KvGatewayTest {
   private static final String PUT = "/v3/kv/put";
   private static final String RANGE = "/v3/kv/range";
   private static final String SOME_PUT = "{\"key\":\"YQ==\",\"value\":\"MQ==\"}";
+  private static final String LOCAL_RANGE = "{\"key\":\"YQ==\",\"serializable\":true}";
   private static final String SOME_RANGE = "{\"key\":\"YQ==\"}";
 
   @Test
@@ -139,33 +142,46 @@ class KvGatewayTest {
     "TOO_LARGE, 400, 3, etcdserver: request is too large",
     "STOPPED, 503, 14, etcdserver: server stopped",
   })
-  void whatDidNotHappenIsSaidSo(Reason reason, int status, int code, String text) {
-    try (Served served = new Served()) {
-      served.replica.fail(new NotDone(reason, "inside"));
-      for (String path : new String[] {PUT, RANGE}) {
-        RawHttp.Reply reply = served.post(path, SOME_RANGE);
-        assertThat(reply.status()).isEqualTo(status);
-        assertThat(reply.json().get("code").number()).isEqualTo(code);
-        assertThat(reply.json().get("error").text()).isEqualTo(text);
-        assertThat(reply.headers()).containsEntry("x-balsa-outcome", "not-done");
-      }
-    }
+  void eachRejectionOfTheNodeHasEtcdsError(Reason reason, int status, int code, String text) {
+    ApiError error = ApiError.of(new NotDone(reason, "inside"));
+    assertThat(error.status().code()).isEqualTo(status);
+    assertThat(error.code()).isEqualTo(code);
+    assertThat(error.message()).isEqualTo(text);
   }
 
   @Test
-  void whatMayHaveHappenedIsSaidSo() {
+  void requestsThatTheNodeRejectsAreNotDone() {
     try (Served served = new Served()) {
-      served.replica.fail(new RequestException.Unknown("inside"));
+      served.loseQuorum();
+      assertUnavailable(served.post(PUT, SOME_PUT), "etcdserver: no leader");
+      assertUnavailable(served.post(RANGE, SOME_RANGE), "etcdserver: no leader");
+      served.local.node().close();
+      assertUnavailable(served.post(PUT, SOME_PUT), "etcdserver: server stopped");
+      assertUnavailable(served.post(RANGE, SOME_RANGE), "etcdserver: server stopped");
+      assertUnavailable(served.post(RANGE, LOCAL_RANGE), "etcdserver: server stopped");
+    }
+  }
+
+  private static void assertUnavailable(RawHttp.Reply reply, String text) {
+    assertThat(reply.status()).isEqualTo(503);
+    assertThat(reply.body()).contains("\"code\":14", "\"error\":\"" + text + "\"");
+    assertThat(reply.headers()).containsEntry("x-balsa-outcome", "not-done");
+  }
+
+  @Test
+  void aWriteThatMayHaveBeenAppliedHasAnUnknownOutcome() {
+    try (Served served = new Served()) {
+      served.loseQuorumUnnoticed();
       RawHttp.Reply write = served.post(PUT, SOME_PUT);
       assertThat(write.status()).isEqualTo(504);
-      assertThat(write.json().get("code").number()).isEqualTo(4);
-      assertThat(write.body()).contains("outcome unknown: it may have been applied");
+      assertThat(write.body()).contains("\"code\":4", "outcome unknown: it may have been applied");
       assertThat(write.headers()).containsEntry("x-balsa-outcome", "unknown");
-      RawHttp.Reply read = served.post(RANGE, SOME_RANGE);
-      assertThat(read.status()).isEqualTo(504);
-      assertThat(read.headers()).containsEntry("x-balsa-outcome", "not-done");
-      served.replica.fail(new IllegalStateException("a bug"));
-      RawHttp.Reply bug = served.post(PUT, SOME_PUT);
+      served.local.beforeProposal(command -> {
+        throw new IllegalStateException("a bug");
+      });
+      // A large put is proposed by the thread that handles it, not in a batch.
+      String large = "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(100_000) + "\"}";
+      RawHttp.Reply bug = served.post(PUT, large);
       assertThat(bug.status()).isEqualTo(500);
       assertThat(bug.headers()).containsEntry("x-balsa-outcome", "unknown");
     }
@@ -176,7 +192,7 @@ class KvGatewayTest {
   void aMemberThatIsStuckDoesNotKeepItsClients() {
     ServerSettings impatient = Served.answerTimeout(50);
     try (Served served = new Served(impatient)) {
-      served.replica.fallSilent();
+      served.local.inject(Fault.PAUSED);
       RawHttp.Reply write = served.post(PUT, SOME_PUT);
       assertThat(write.status()).isEqualTo(504);
       assertThat(write.headers()).containsEntry("x-balsa-outcome", "unknown");
@@ -191,7 +207,7 @@ class KvGatewayTest {
   void healthDoesNotWaitLongForAMemberThatIsStuck() {
     ServerSettings impatient = Served.healthTimeout(50);
     try (Served served = new Served(impatient)) {
-      served.replica.fallSilent();
+      served.local.inject(Fault.PAUSED);
       RawHttp.Reply reply = served.get("/health");
       assertThat(reply.status()).isEqualTo(503);
       assertThat(reply.body())
@@ -202,17 +218,23 @@ class KvGatewayTest {
 
   @Test
   void anOldAnswerSaysHowOldItMayBe() {
-    try (Served served = new Served()) {
-      served.post(PUT, SOME_PUT);
-      RawHttp.Reply local = served.post(RANGE, "{\"key\":\"YQ==\",\"serializable\":true}");
-      assertThat(local.headers())
-          .containsEntry("x-balsa-applied-index", "1")
-          .containsEntry("x-balsa-commit-lag", "5")
-          .containsEntry("x-balsa-age-millis", "250");
-      String txn = "{\"success\":[{\"request_range\":{\"key\":\"YQ==\",\"serializable\":true}}]}";
-      assertThat(served.post("/v3/kv/txn", txn).headers()).containsKey("x-balsa-age-millis");
+    try (Served served = new Served(Served.ledByMember2(Kind.LOW_PRIORITY, 1, 2))) {
       assertThat(served.post(RANGE, SOME_RANGE).headers())
           .doesNotContainKey("x-balsa-applied-index");
+      served.local.inject(Fault.APPLIER_PAUSED);
+      for (int i = 0; i < 5; i++) {
+        served.cluster.await(served.cluster.member(2).propose(StaleMember.put("a", "", 0)));
+      }
+      served.cluster.advanceUntil(
+          "the commits are known", () -> served.local.node().status().commitIndex() == 6);
+      served.local.inject(Fault.ISOLATED);
+      served.cluster.advance(50);
+      assertThat(served.post(RANGE, LOCAL_RANGE).headers())
+          .containsEntry("x-balsa-applied-index", "1")
+          .containsEntry("x-balsa-commit-lag", "5")
+          .containsEntry("x-balsa-age-millis", "50");
+      String txn = "{\"success\":[{\"request_range\":{\"key\":\"YQ==\",\"serializable\":true}}]}";
+      assertThat(served.post("/v3/kv/txn", txn).headers()).containsKey("x-balsa-age-millis");
     }
   }
 
@@ -246,21 +268,24 @@ class KvGatewayTest {
   void statusIsEtcdsAndOurOwn() {
     try (Served served = new Served()) {
       served.post(PUT, SOME_PUT);
+      served.local.inject(Fault.APPLIER_PAUSED);
+      served.local.propose(StaleMember.put("a", "", 0));
       assertThat(served.post("/v3/maintenance/status", "{}").body())
           .isEqualTo(
               "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
                   + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.1\","
-                  + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\"6\",\"raftTerm\":\"3\","
-                  + "\"raftAppliedIndex\":\"1\",\"dbSizeInUse\":\"202\","
+                  + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\"5\",\"raftTerm\":\"3\","
+                  + "\"raftAppliedIndex\":\"4\",\"dbSizeInUse\":\"202\","
                   + "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"2147483648\","
                   + "\"downgradeInfo\":{}}");
+      served.local.heal();
       assertThat(served.get("/version").body())
           .startsWith(
               "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
           .doesNotContain("$");
       assertThat(served.get("/balsa/status").json().get("store").get("keys").number()).isEqualTo(1);
       assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
-      served.replica.loseLeader();
+      served.loseQuorum();
       RawHttp.Reply ill = served.get("/health");
       assertThat(ill.status()).isEqualTo(503);
       assertThat(ill.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");

@@ -2,6 +2,7 @@ package dev.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
@@ -65,9 +66,9 @@ class MetricsPortTest {
     try (Served served = new Served(Served.connections(1, 1, 1));
         RawHttp busy = served.connect()) {
       InetSocketAddress metrics = served.server().listenForMetrics(FREE);
-      served.replica.fallSilent();
+      served.local.inject(Fault.PAUSED);
       busy.send(RawHttp.request("POST", "/v3/kv/range", "{\"key\":\"YQ==\"}"));
-      served.replica.awaitUnanswered();
+      served.local.awaitRequests(1);
       open = new RawHttp(metrics);
       assertThat(ask(open, "GET", "/livez").status()).isEqualTo(200);
       for (int i = 0; i < BalsaServer.METRICS_CONNECTIONS_MAX; i++) {

@@ -2,8 +2,8 @@ package dev.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.RequestException;
 import dev.balsa.server.json.JsonValue;
+import dev.balsa.server.stepped.SteppedCluster.Kind;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class OperateTest {
         }
       }
       assertThat(reply.body())
-          .contains("balsa_term 3\n", "balsa_up 1\n", "balsa_elections_total 0\n")
+          .contains("balsa_term 3\n", "balsa_up 1\n", "balsa_elections_total 3\n")
           .contains("balsa_peer_connected{peer=\"2\"} 0\n")
           .contains("balsa_clients 0\n", "balsa_client_requests_total 0\n");
     }
@@ -74,8 +74,7 @@ class OperateTest {
         RawHttp http = new RawHttp(served.address())) {
       assertThat(get(http, "/livez").status()).isEqualTo(200);
       assertThat(get(http, "/readyz").body()).isEqualTo("ok\n");
-      served.replica.fail(
-          new RequestException.NotDone(RequestException.NotDone.Reason.NO_LEADER, "nobody"));
+      served.loseQuorum();
       RawHttp.Reply alone = get(http, "/readyz");
       assertThat(alone.status()).isEqualTo(503);
       assertThat(alone.body()).contains("no majority was seen", "etcdserver: no leader");
@@ -85,9 +84,8 @@ class OperateTest {
 
   @Test
   void aWitnessLivesAndIsNeverReady() {
-    try (Served served = new Served();
+    try (Served served = new Served(Served.ledByMember2(Kind.WITNESS, 1, 2));
         RawHttp http = new RawHttp(served.address())) {
-      served.replica.witness();
       assertThat(get(http, "/livez").status()).isEqualTo(200);
       RawHttp.Reply ready = get(http, "/readyz");
       assertThat(ready.status()).isEqualTo(503);
@@ -96,6 +94,8 @@ class OperateTest {
               "[-]linearizable_read failed: this member is a witness and answers no clients\n");
       assertThat(get(http, "/balsa/explain").body()).contains("This member is a witness");
       assertThat(get(http, "/balsa/status").json().get("witness").isTrue()).isTrue();
+      assertThat(http.post("/v3/kv/range", "{\"key\":\"YQ==\",\"serializable\":true}").body())
+          .contains("witness");
     }
   }
 
@@ -104,7 +104,7 @@ class OperateTest {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
       JsonValue members = get(http, "/balsa/members").json();
-      assertThat(members.get("members").elements()).hasSize(1);
+      assertThat(members.get("members").elements()).hasSize(2);
       assertThat(members.get("changing").isTrue()).isFalse();
       for (String body :
           new String[] {

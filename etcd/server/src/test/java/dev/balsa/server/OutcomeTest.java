@@ -6,6 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.rpc.WorkerPool;
+import dev.balsa.server.stepped.ProposalGate;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
@@ -30,6 +31,7 @@ class OutcomeTest {
 
   private static final int WORKERS = WorkerPool.THREADS_EACH;
 
+  private final ProposalGate gate = new ProposalGate();
   private final List<Thread> occupying = new ArrayList<>();
 
   private static String base64(String text) {
@@ -49,7 +51,7 @@ class OutcomeTest {
   }
 
   private static boolean has(Served served, String key) {
-    return served.replica.store.range(RangeRequest.of(Bytes.utf8(key))).count() > 0;
+    return served.local.store().range(RangeRequest.of(Bytes.utf8(key))).count() > 0;
   }
 
   /**
@@ -57,21 +59,21 @@ class OutcomeTest {
    * others follow it.
    */
   private void occupyWorkers(Served served) throws InterruptedException {
-    served.replica.hold("occupying");
+    gate.hold(served.local, "occupying");
     for (int i = 0; i < WORKERS; i++) {
       occupying.add(Thread.ofPlatform().start(() -> occupy(served)));
     }
-    served.replica.awaitHeld(WORKERS);
+    gate.awaitHeld(WORKERS);
   }
 
-  private static void occupy(Served served) {
-    while (served.replica.holds()) {
+  private void occupy(Served served) {
+    while (gate.isHolding()) {
       served.post(PUT, put("occupying", LONG));
     }
   }
 
-  private void releaseWorkers(Served served) throws InterruptedException {
-    served.replica.release();
+  private void releaseWorkers() throws InterruptedException {
+    gate.release();
     for (Thread thread : occupying) {
       thread.join();
     }
@@ -86,11 +88,11 @@ class OutcomeTest {
       RawHttp.Reply late = served.post(PUT, put("late", LONG));
       assertThat(late.status()).isEqualTo(504);
       assertThat(late.headers()).containsEntry("x-balsa-outcome", "not-done");
-      releaseWorkers(served);
+      releaseWorkers();
       // The queue keeps its order, so the turn of the late one has come when these have theirs.
       occupyWorkers(served);
       assertThat(has(served, "late")).isFalse();
-      releaseWorkers(served);
+      releaseWorkers();
     }
   }
 
@@ -110,7 +112,7 @@ class OutcomeTest {
       }
       assertThat(other.post(PUT, put("other", LONG)).status()).isEqualTo(200);
       assertThat(has(served, "more")).isFalse();
-      releaseWorkers(served);
+      releaseWorkers();
       waiting.forEach(RawHttp::close);
     }
   }
@@ -125,10 +127,10 @@ class OutcomeTest {
         served.awaitConnections(others + 1);
       }
       served.awaitConnections(others);
-      releaseWorkers(served);
+      releaseWorkers();
       occupyWorkers(served);
       assertThat(has(served, "gone")).isFalse();
-      releaseWorkers(served);
+      releaseWorkers();
     }
   }
 
@@ -138,14 +140,14 @@ class OutcomeTest {
     try (Served served = new Served(narrow);
         RawHttp first = served.connect()) {
       served.post(PUT, put("big", LONG));
-      served.replica.hold("first");
+      gate.hold(served.local, "first");
       first.send(RawHttp.request("POST", TXN, writeAndReadBig("first", LONG)));
-      served.replica.awaitHeld(1);
+      gate.awaitHeld(1);
       RawHttp.Reply second = served.post(TXN, writeAndReadBig("second", 1));
       assertThat(second.status()).isEqualTo(429);
       assertThat(second.headers()).containsEntry("x-balsa-outcome", "not-done");
       assertThat(has(served, "second")).isFalse();
-      served.replica.release();
+      gate.release();
       assertThat(first.receive().status()).isEqualTo(200);
       // On this connection the next request begins when the last answer has left.
       assertThat(first.post(TXN, writeAndReadBig("second", 1)).status()).isEqualTo(200);
@@ -186,15 +188,15 @@ class OutcomeTest {
       }
       Random random = new Random(seed);
       while (clients.stream().anyMatch(Thread::isAlive)) {
-        served.replica.hold("");
+        gate.hold(served.local, "");
         clients.get(random.nextInt(clients.size())).join(random.nextInt(1, 60));
-        served.replica.release();
+        gate.release();
         clients.get(random.nextInt(clients.size())).join(random.nextInt(1, 20));
       }
       occupyWorkers(served);
       assertThat(notDone).isNotEmpty().noneMatch(key -> has(served, key));
       assertThat(done).isNotEmpty().allMatch(key -> has(served, key));
-      releaseWorkers(served);
+      releaseWorkers();
     }
   }
 
@@ -227,7 +229,7 @@ class OutcomeTest {
                 served.post(TXN, "{\"success\":[{\"request_range\":{\"key\":\"AA==\"}}]}").status())
             .isEqualTo(200);
       } finally {
-        releaseWorkers(served);
+        releaseWorkers();
       }
     }
   }

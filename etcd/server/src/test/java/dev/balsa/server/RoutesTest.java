@@ -111,7 +111,7 @@ class RoutesTest {
   @Test
   void everyRouteOnEveryListenerWhileAMemberStartsRunsAndStops() throws IOException {
     // The store is from before authentication was enabled, and the member cannot catch up yet.
-    served.replica.newcomer = true;
+    served.loseQuorum();
     BalsaServer server = start(SETTINGS, PLAIN);
     List<Listener> listeners =
         List.of(
@@ -130,7 +130,8 @@ class RoutesTest {
       expect(listeners, token, route -> isUngated(route) ? Verdict.SERVED : Verdict.NOT_LOADED);
     }
 
-    served.replica.newcomer = false;
+    served.local.heal();
+    served.cluster.elect(1);
     expect(listeners, "", route -> Verdict.SERVED);
 
     String root = enableAuthentication();
@@ -238,7 +239,7 @@ class RoutesTest {
   @Test
   void aMemberLoadsItsStateWithoutARequestAndThenServesLocalReadsAlone() {
     BalsaServer server = start(SETTINGS, PLAIN);
-    served.replica.newcomer = true;
+    served.loseQuorum();
     try (TextClient client = new TextClient(server.boundAddress(), null, null)) {
       client.done("KV/Range", "key:'a' serializable:true");
     }
@@ -287,6 +288,10 @@ class RoutesTest {
               route.grpc() == null
                   ? http(listener.address(), token, route.verb(), route.path(), json(route))
                   : grpc(client, route.grpc());
+          if (served.local.node().coreStatus().leader() == 2) {
+            // The route has transferred the leadership, and member 2 has no peer port.
+            served.cluster.elect(1);
+          }
           if (verdict(route, response) != expected) {
             wrong.put(
                 listener.name() + " " + route.name() + " " + route.path(),

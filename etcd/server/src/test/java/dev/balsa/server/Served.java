@@ -21,6 +21,10 @@ import dev.balsa.server.config.ServerSettings.RequestLimits;
 import dev.balsa.server.config.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.SteppedMember;
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,20 +34,24 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A server on a free port before a fake member. */
+/**
+ * A server on a free port for member 1 of a {@link SteppedCluster}. By default, that member leads.
+ */
 public final class Served implements AutoCloseable {
 
+  private static final int SEGMENT_BYTES = 2 << 20;
   private static final int HEALTH_MILLIS = TestSettings.SERVER.timeouts().healthTimeoutMillis();
 
   /** What {@link RawHttp} calls it. */
   private static final Set<String> HOSTS = Set.of("h");
 
-  public final FakeReplica replica = new FakeReplica();
+  public final SteppedCluster cluster;
+  public final SteppedMember local;
   public final EventHub events;
   private final ServedMember member;
   private final BalsaServer server;
 
-  private volatile long cluster = -2;
+  private volatile long clusterId = -2;
 
   public Served() {
     this(TestSettings.SERVER);
@@ -60,9 +68,9 @@ public final class Served implements AutoCloseable {
   }
 
   /** A member of a cluster of its own. */
-  public Served(long cluster) {
+  public Served(long clusterId) {
     this();
-    this.cluster = cluster;
+    this.clusterId = clusterId;
   }
 
   public Served(ServerSettings settings) {
@@ -70,15 +78,30 @@ public final class Served implements AutoCloseable {
   }
 
   public Served(ServerSettings settings, LongSupplier nanoClock) {
-    this(settings, StoreLimits.STANDARD, new EventHub(1, Bytes::utf8), nanoClock);
+    this(ledByMember1(), settings, StoreLimits.STANDARD, new EventHub(1, Bytes::utf8), nanoClock);
   }
 
   public Served(ServerSettings settings, StoreLimits limits, EventHub events) {
-    this(settings, limits, events, System::nanoTime);
+    this(ledByMember1(), settings, limits, events, System::nanoTime);
+  }
+
+  public Served(SteppedCluster cluster) {
+    this(
+        cluster,
+        TestSettings.SERVER,
+        StoreLimits.STANDARD,
+        new EventHub(1, Bytes::utf8),
+        System::nanoTime);
   }
 
   private Served(
-      ServerSettings settings, StoreLimits limits, EventHub events, LongSupplier nanoClock) {
+      SteppedCluster cluster,
+      ServerSettings settings,
+      StoreLimits limits,
+      EventHub events,
+      LongSupplier nanoClock) {
+    this.cluster = cluster;
+    this.local = cluster.member(1);
     this.events = events;
     PeerConnectionStatus link =
         new PeerConnectionStatus(
@@ -99,9 +122,9 @@ public final class Served implements AutoCloseable {
             new DurationHistogram());
     this.member =
         new ServedMember(
-            () -> new Identity(7, 1, 0xabc, 4, List.of(), cluster),
-            replica,
-            replica.store,
+            () -> new Identity(7, 1, 0xabc, 4, List.of(), clusterId),
+            local.node(),
+            local.store(),
             limits,
             () -> List.of(link),
             events,
@@ -114,6 +137,40 @@ public final class Served implements AutoCloseable {
             settings.withHosts(HOSTS),
             new Security.LoopbackOnly(),
             nanoClock);
+  }
+
+  /** The term is 3, so that tests can tell it from the member id and the first revisions. */
+  private static SteppedCluster ledByMember1() {
+    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1, 2);
+    SteppedMember leader = cluster.start(1, Kind.HIGH_PRIORITY);
+    cluster.start(2, Kind.LOW_PRIORITY);
+    cluster.elect(1);
+    while (leader.node().coreStatus().term() < 3) {
+      cluster.isolate(1);
+      leader.heal();
+      cluster.elect(1);
+    }
+    return cluster;
+  }
+
+  /** Returns a cluster of members 1 and 2. Unless it is a voter, member 1 waits to be added. */
+  public static SteppedCluster ledByMember2(Kind member1, long... voters) {
+    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, voters);
+    cluster.start(1, member1);
+    cluster.start(2, Kind.HIGH_PRIORITY);
+    cluster.elect(2);
+    return cluster;
+  }
+
+  /** Leaves the member without a leader, so that it rejects reads and writes as not done. */
+  public void loseQuorum() {
+    cluster.isolate(1);
+    local.inject(Fault.INSTANT_TIMEOUTS);
+  }
+
+  /** Cuts off the leader before it notices, so that the next write has an unknown outcome. */
+  public void loseQuorumUnnoticed() {
+    local.inject(Fault.ISOLATED, Fault.INSTANT_TIMEOUTS);
   }
 
   /** Test settings with other limits for the bodies of requests. */

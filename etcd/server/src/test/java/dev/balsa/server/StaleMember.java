@@ -25,7 +25,6 @@ import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.limits.ClientLimits;
-import dev.balsa.server.rpc.Replica;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.WorkerPool;
@@ -69,8 +68,8 @@ final class StaleMember implements AutoCloseable {
       new DefaultEventExecutor(new DefaultThreadFactory("stale-member", true));
 
   final SteppedCluster cluster = new SteppedCluster(16 << 10, 1, 2, 3);
-  final SteppedMember member = cluster.start(1, SteppedCluster.Kind.ELECTABLE);
-  final SteppedMember other = cluster.start(2, SteppedCluster.Kind.ELECTABLE);
+  final SteppedMember member = cluster.start(1, SteppedCluster.Kind.HIGH_PRIORITY);
+  final SteppedMember other = cluster.start(2, SteppedCluster.Kind.HIGH_PRIORITY);
   private final ClientLimits limits = new ClientLimits(SETTINGS.rates(), () -> 0, line -> {});
   private final WorkerPool workers = new WorkerPool(1, limits);
   private final List<DirectCall> calls = new ArrayList<>();
@@ -78,20 +77,19 @@ final class StaleMember implements AutoCloseable {
 
   /** Starts a cluster that member 1 leads, and in which only the old history has happened. */
   StaleMember(boolean authEnabled) {
-    cluster.start(3, SteppedCluster.Kind.NEVER_LEADER);
+    cluster.start(3, SteppedCluster.Kind.LOW_PRIORITY);
     cluster.elect(1);
     oldHistory(authEnabled);
     ServedMember served =
         new ServedMember(
             () -> new Identity(7, 1, 1, 1),
-            Replica.of(member.node()),
+            member.node(),
             member.store(),
             StoreLimits.STANDARD,
             List::of,
             new EventHub(1, Bytes::utf8),
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty);
-    served.replica().readLocal(() -> true).join();
     services = new EtcdServices(served, SETTINGS, workers, limits, List.of());
   }
 

@@ -108,7 +108,7 @@ class TlsServerTest {
         known.call("etcdserverpb.KV/Put", put, answer, GrpcServed.WAIT);
         assertThatThrownBy(() -> nameless.call("etcdserverpb.KV/Put", put, answer, GrpcServed.WAIT))
             .isInstanceOf(StatusRuntimeException.class);
-        assertThat(served.replica.store.view().revision()).isEqualTo(2);
+        assertThat(served.local.store().view().revision()).isEqualTo(2);
       }
     }
   }

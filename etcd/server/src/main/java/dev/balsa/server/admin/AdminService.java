@@ -65,7 +65,7 @@ public final class AdminService {
     methods.add(
         "Admin/Members",
         MembersRequest.getDefaultInstance(),
-        (call, _) -> call.answer(StatusMessages.membership(member.replica().status().members())));
+        (call, _) -> call.answer(StatusMessages.membership(member.node().status().members())));
     methods.add("Admin/AddMember", AddMemberRequest.getDefaultInstance(), this::add);
     methods.add("Admin/PromoteMember", PromoteMemberRequest.getDefaultInstance(), this::promote);
     methods.add("Admin/RemoveMember", RemoveMemberRequest.getDefaultInstance(), this::remove);
@@ -81,7 +81,7 @@ public final class AdminService {
   }
 
   private void explain(Call call) {
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     call.answer(
         Explanation.newBuilder()
             .setMember(status.member())
@@ -124,7 +124,7 @@ public final class AdminService {
   private void transfer(Call call, TransferLeadershipRequest request) {
     if (call.propose()) {
       call.when(
-          member.replica().transferLeadership(resolve(request.getTo())),
+          member.node().transferLeadership(resolve(request.getTo())),
           leader -> call.answer(TransferLeadershipResponse.newBuilder().setLeader(leader).build()));
     }
   }
@@ -132,7 +132,7 @@ public final class AdminService {
   private void snapshot(Call call) {
     if (call.propose()) {
       call.when(
-          member.replica().takeSnapshot(),
+          member.node().takeSnapshot(),
           index -> call.answer(TakeSnapshotResponse.newBuilder().setIndex(index).build()));
     }
   }
@@ -163,7 +163,7 @@ public final class AdminService {
 
   /** Operators name a member by its number, even if a new data directory has changed its ID. */
   private long resolve(long id) {
-    return member.replica().status().members().configuration().members().stream()
+    return member.node().status().members().configuration().members().stream()
         .filter(each -> MemberId.isSameNumber(each, id))
         .findFirst()
         .orElse(id);

@@ -21,7 +21,7 @@ final class StatusMessages {
 
   static MemberStatus status(ServedMember member, long watchers) {
     Identity identity = member.identity();
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     return MemberStatus.newBuilder()
         .setVersion(Version.TEXT)
         .setMember(identity.memberId())

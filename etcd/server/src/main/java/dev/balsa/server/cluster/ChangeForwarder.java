@@ -63,7 +63,7 @@ final class ChangeForwarder {
 
   private ChangeOutcome offer(ClusterChange change)
       throws IOException, InterruptedException, ExecutionException {
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     if (status.leader() == status.member()) {
       return leader.apply(change);
     }
@@ -82,7 +82,7 @@ final class ChangeForwarder {
   }
 
   private CompletableFuture<Bytes> answer(long caller, Bytes request) {
-    Configuration members = member.replica().status().members().configuration();
+    Configuration members = member.node().status().members().configuration();
     if (members.isNone()) {
       return CompletableFuture.failedFuture(new IOException("this member has not joined yet"));
     }

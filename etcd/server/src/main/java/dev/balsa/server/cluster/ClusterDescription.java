@@ -33,7 +33,7 @@ public record ClusterDescription(
   static final Bytes QUESTION = Bytes.EMPTY;
 
   static ClusterDescription of(ServedMember member) {
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     Configuration members = status.members().configuration();
     List<Long> started =
         member.store().view().members().values().stream()

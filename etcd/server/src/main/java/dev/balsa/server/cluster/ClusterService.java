@@ -84,7 +84,7 @@ public final class ClusterService {
             call.answer(
                 MemberListResponse.newBuilder()
                     .setHeader(store.header(0))
-                    .addAllMembers(members(member.replica().status().members().configuration()))
+                    .addAllMembers(members(member.node().status().members().configuration()))
                     .build()));
   }
 
@@ -165,7 +165,7 @@ public final class ClusterService {
   /** Lets the client's next list on this member show the change, which stands if the read fails. */
   private CompletableFuture<Boolean> caughtUp(Configuration after) {
     return after.isMember(member.identity().memberId())
-        ? member.replica().read(() -> true).exceptionally(failure -> false)
+        ? member.node().read(() -> true).exceptionally(failure -> false)
         : CompletableFuture.completedFuture(false);
   }
 

@@ -8,11 +8,11 @@ import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RaftNode;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.turns.RefusalText;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.rpc.Replica;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.util.List;
@@ -35,14 +35,14 @@ final class LeaderChanges {
       String.valueOf(RefusalText.ofChange(Refusal.WOULD_LOSE_QUORUM, 0, 0).getMessage());
 
   private final ServedMember member;
-  private final Replica replica;
+  private final RaftNode node;
   private final StoreAccess store;
   private final int learnersMax;
   private final ReentrantLock turn = new ReentrantLock();
 
   LeaderChanges(ServedMember member, StoreAccess store, int learnersMax) {
     this.member = member;
-    this.replica = member.replica();
+    this.node = member.node();
     this.store = store;
     this.learnersMax = learnersMax;
   }
@@ -84,8 +84,8 @@ final class LeaderChanges {
   private @Nullable ChangeOutcome obstacle(ClusterChange change)
       throws InterruptedException, ExecutionException {
     // A new leader accepts changes only after it has committed an entry, which a read waits for.
-    replica.read(() -> true).get();
-    NodeStatus status = replica.status();
+    node.read(() -> true).get();
+    NodeStatus status = node.status();
     MembershipView members = status.members();
     if (status.role() != RoleName.LEADER
         || !members.isCommitted()
@@ -102,14 +102,14 @@ final class LeaderChanges {
     }
     if (change.kind() == ClusterChange.Kind.REMOVE && change.id() == status.member()) {
       // A leader that removed itself would stop before it could answer.
-      replica.transferLeadership(HardState.NONE).get();
+      node.transferLeadership(HardState.NONE).get();
       return new ChangeOutcome.Retry();
     }
     return null;
   }
 
   private boolean hasCaughtUp(long learner, long index) {
-    NodeStatus status = replica.status();
+    NodeStatus status = node.status();
     return status.heardMillis(learner) < WAIT_MILLIS
         && status.followers().stream()
             .anyMatch(each -> each.member() == learner && each.matchIndex() >= index);
@@ -125,12 +125,12 @@ final class LeaderChanges {
     CompletableFuture<MembershipView> done = start(change);
     // A client starts a new voter only after the answer, so the answer cannot wait for its vote.
     await(() -> done.isDone() || (change.adds() && isCommittedMember(id)), Long.MAX_VALUE);
-    return (done.isDone() ? done.get() : replica.status().members()).configuration();
+    return (done.isDone() ? done.get() : node.status().members()).configuration();
   }
 
   /** Starts a change. The future completes once the members and their stored URLs have changed. */
   CompletableFuture<MembershipView> start(ClusterChange change) {
-    CompletableFuture<MembershipView> done = replica.changeMembers(change::applyTo);
+    CompletableFuture<MembershipView> done = node.changeMembers(change::applyTo);
     if (change.adds() || change.kind() == ClusterChange.Kind.PROMOTE) {
       return done;
     }
@@ -159,7 +159,7 @@ final class LeaderChanges {
   }
 
   private boolean isCommittedMember(long id) {
-    MembershipView members = replica.status().members();
+    MembershipView members = node.status().members();
     return members.isCommitted() && members.configuration().isMember(id);
   }
 

@@ -4,9 +4,9 @@ import dev.balsa.etcd.health.HealthCheckRequest;
 import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.health.HealthCheckResponse.ServingStatus;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RaftNode;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.rpc.Replica;
 
 /**
  * The health service of gRPC. As etcd, it knows only the service with the empty name: the whole
@@ -15,13 +15,13 @@ import dev.balsa.server.rpc.Replica;
 public final class GrpcHealthService {
   private GrpcHealthService() {}
 
-  public static void addTo(MethodTable methods, Replica replica) {
+  public static void addTo(MethodTable methods, RaftNode node) {
     methods.add(
         "Health/Check",
         HealthCheckRequest.getDefaultInstance(),
         (call, request) -> {
           if (request.getService().isEmpty()) {
-            call.answer(health(request, replica));
+            call.answer(health(request, node));
           } else {
             call.answer(ApiError.of(ApiError.NOT_FOUND, "unknown service"));
           }
@@ -30,11 +30,11 @@ public final class GrpcHealthService {
     methods.add(
         "Health/Watch",
         HealthCheckRequest.getDefaultInstance(),
-        (call, request) -> call.send(health(request, replica)));
+        (call, request) -> call.send(health(request, node)));
   }
 
-  private static HealthCheckResponse health(HealthCheckRequest request, Replica replica) {
-    NodeStatus status = replica.status();
+  private static HealthCheckResponse health(HealthCheckRequest request, RaftNode node) {
+    NodeStatus status = node.status();
     ServingStatus serving =
         status.phase() == NodeStatus.Phase.RUNNING && !status.witness()
             ? ServingStatus.SERVING

@@ -87,7 +87,7 @@ public final class HealthService {
       return failure(Probe.SERIALIZABLE_READ)
           .thenApply(why -> why.isEmpty() ? why : "RANGE ERROR:" + why);
     }
-    return member.replica().status().leader() == HardState.NONE
+    return member.node().status().leader() == HardState.NONE
         ? CompletableFuture.completedFuture("RAFT NO LEADER")
         : linearizableRead("RANGE ERROR:");
   }
@@ -120,7 +120,7 @@ public final class HealthService {
 
   /** Why a check fails; empty if it passes. */
   private CompletableFuture<String> failure(Probe probe) {
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     return switch (probe) {
       case DATA_CORRUPTION ->
           failsIf(
@@ -149,7 +149,7 @@ public final class HealthService {
 
   private CompletableFuture<String> linearizableRead(String prefix) {
     return member
-        .replica()
+        .node()
         .read(() -> "")
         .copy()
         .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)

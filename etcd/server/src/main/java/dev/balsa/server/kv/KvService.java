@@ -234,7 +234,7 @@ public final class KvService {
 
   /** The headers that say how old this member's state may be. */
   private Map<String, String> age() {
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     return Map.of(
         "X-Balsa-Applied-Index",
         Long.toString(status.appliedIndex()),

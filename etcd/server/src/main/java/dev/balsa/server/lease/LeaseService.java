@@ -56,7 +56,8 @@ public final class LeaseService {
     this.store = store;
     this.workers = workers;
     // As in etcd: one and a half election timeouts, rounded up.
-    ttlSecondsMin = Math.ceilDiv(3L * member.replica().electionTimeoutMillis(), 2000);
+    ttlSecondsMin =
+        Math.ceilDiv(3L * member.node().settings().consensus().electionTimeoutMillis(), 2000);
     renewalsPerEntry =
         Math.min(RENEWALS_PER_ENTRY_MAX, member.limits().commandBytesMax() / ID_BYTES);
   }

@@ -64,7 +64,7 @@ public final class MaintenanceService {
   }
 
   private StatusResponse status() {
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     StoreView view = member.store().view();
     // etcdctl divides by the size.
     long sizeBytes = Math.max(1, view.sizeBytes());
@@ -146,7 +146,7 @@ public final class MaintenanceService {
   }
 
   private void moveLeader(Call call, MoveLeaderRequest request) {
-    NodeStatus status = member.replica().status();
+    NodeStatus status = member.node().status();
     long target = request.getTargetID();
     if (status.role() != RoleName.LEADER) {
       call.answer(NOT_LEADER);
@@ -156,7 +156,7 @@ public final class MaintenanceService {
       call.answer(BAD_TRANSFEREE);
     } else if (call.propose()) {
       call.when(
-          member.replica().transferLeadership(target),
+          member.node().transferLeadership(target),
           leader -> call.answer(MoveLeaderResponse.getDefaultInstance()));
     }
   }

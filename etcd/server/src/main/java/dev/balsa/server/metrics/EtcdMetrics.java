@@ -31,8 +31,8 @@ public record EtcdMetrics(
   private static final Pattern RESIDENT_KIB = Pattern.compile("VmRSS:\\s*(\\d+) kB");
 
   void writeTo(PrometheusText out) {
-    server(out, member.replica().status());
-    durations(out, member.replica().timings());
+    server(out, member.node().status());
+    durations(out, member.node().timings());
     state(out, member.store().view());
     peers(out);
     calls.writeTo(out);
@@ -64,7 +64,7 @@ public record EtcdMetrics(
     out.counter(
         "etcd_server_leader_changes_seen_total",
         "Times it learned of a new leader.",
-        member.replica().count(Counter.LEADERS_SEEN));
+        member.node().count(Counter.LEADERS_SEEN));
     out.gauge("etcd_server_proposals_committed_total", "Its commit index.", status.commitIndex());
     out.gauge("etcd_server_proposals_applied_total", "Its applied index.", status.appliedIndex());
     out.gauge(

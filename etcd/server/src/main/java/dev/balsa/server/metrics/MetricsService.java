@@ -49,10 +49,10 @@ public final class MetricsService {
 
   private String text() {
     PrometheusText out = new PrometheusText();
-    node(out, member.replica().status());
+    node(out, member.node().status());
     for (Counter counter : Counter.values()) {
       String name = "balsa_" + counter.name().toLowerCase(Locale.ROOT) + "_total";
-      out.counter(name, counter.description(), member.replica().count(counter));
+      out.counter(name, counter.description(), member.node().count(counter));
     }
     links(out);
     clients(out);

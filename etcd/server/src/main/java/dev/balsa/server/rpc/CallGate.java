@@ -3,6 +3,7 @@ package dev.balsa.server.rpc;
 import com.google.protobuf.Message;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
+import dev.balsa.node.RaftNode;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.error.ApiError;
 import java.util.Set;
@@ -39,7 +40,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
 
   private static final int RETRY_MILLIS = 100;
 
-  private final Replica replica;
+  private final RaftNode node;
   private final long self;
   private final boolean eventsUngated;
 
@@ -52,7 +53,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
 
   public CallGate(ServedMember member, ServiceSettings.Events events) {
     this.eventsUngated = events == ServiceSettings.Events.UNGATED;
-    this.replica = member.replica();
+    this.node = member.node();
     this.self = member.identity().memberId();
   }
 
@@ -61,11 +62,11 @@ public final class CallGate implements Interceptor, AutoCloseable {
    * its first request could not serve serializable reads.
    */
   public void awaitLoaded() {
-    if (closed || loaded || replica.status().witness()) {
+    if (closed || loaded || node.status().witness()) {
       return;
     }
     Executor later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-    if (replica.coreStatus().leader() == HardState.NONE) {
+    if (node.coreStatus().leader() == HardState.NONE) {
       later.execute(this::awaitLoaded);
     } else {
       read()
@@ -77,7 +78,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
   }
 
   private CompletableFuture<Boolean> read() {
-    return replica.read(() -> true).thenApply(done -> loaded = true);
+    return node.read(() -> true).thenApply(done -> loaded = true);
   }
 
   /**
@@ -90,7 +91,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
       proceed.run();
     } else if (closed) {
       exchange.answer(ApiError.STOPPED);
-    } else if (loaded || replica.status().witness()) {
+    } else if (loaded || node.status().witness()) {
       // A witness has no state to load, and its node rejects all reads and writes.
       proceed.run();
     } else {
@@ -119,12 +120,12 @@ public final class CallGate implements Interceptor, AutoCloseable {
     if (stream && needsLeader) {
       keep(call, needingLeader);
       if (watching.compareAndSet(false, true)) {
-        int millis = replica.electionTimeoutMillis();
+        int millis = node.settings().consensus().electionTimeoutMillis();
         call.executor()
             .scheduleWithFixedDelay(this::checkLeader, millis, millis, TimeUnit.MILLISECONDS);
       }
     }
-    CoreStatus status = replica.coreStatus();
+    CoreStatus status = node.coreStatus();
     if (closed) {
       call.answer(ApiError.STOPPED);
     } else if (status.configuration().configuration().learners().contains(self)
@@ -150,7 +151,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
   }
 
   private void checkLeader() {
-    leaderless = replica.coreStatus().leader() == HardState.NONE ? leaderless + 1 : 0;
+    leaderless = node.coreStatus().leader() == HardState.NONE ? leaderless + 1 : 0;
     if (leaderless >= LEADERLESS_TIMEOUTS) {
       needingLeader.forEach(call -> call.answer(ApiError.NO_LEADER));
     }

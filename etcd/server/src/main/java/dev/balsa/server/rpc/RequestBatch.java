@@ -3,6 +3,7 @@ package dev.balsa.server.rpc;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
+import dev.balsa.node.RaftNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  * often a sync and messages of its own. It belongs to its event loop.
  */
 final class RequestBatch {
-  private final Replica replica;
+  private final RaftNode node;
   private final Store store;
   private final Executor loop;
   private final List<Bytes> commands = new ArrayList<>();
   private final List<CompletableFuture<Bytes>> results = new ArrayList<>();
   private final List<BiConsumer<StoreView, @Nullable Throwable>> readers = new ArrayList<>();
 
-  RequestBatch(Replica replica, Store store, Executor loop) {
-    this.replica = replica;
+  RequestBatch(RaftNode node, Store store, Executor loop) {
+    this.node = node;
     this.store = store;
     this.loop = loop;
   }
 
-  /** As {@link Replica#propose}. */
+  /** As {@link RaftNode#propose}. */
   CompletableFuture<Bytes> propose(Bytes command) {
     if (commands.isEmpty()) {
       loop.execute(this::proposeAll);
@@ -44,7 +45,7 @@ final class RequestBatch {
     List<CompletableFuture<Bytes>> waiting = List.copyOf(results);
     commands.clear();
     results.clear();
-    List<CompletableFuture<Bytes>> proposals = replica.proposeAll(batch);
+    List<CompletableFuture<Bytes>> proposals = node.proposeAll(batch);
     for (int i = 0; i < proposals.size(); i++) {
       CompletableFuture<Bytes> result = waiting.get(i);
       proposals
@@ -68,8 +69,7 @@ final class RequestBatch {
   private void readAll() {
     List<BiConsumer<StoreView, @Nullable Throwable>> waiting = List.copyOf(readers);
     readers.clear();
-    replica
-        .read(store::view)
+    node.read(store::view)
         .whenCompleteAsync(
             (view, failure) -> waiting.forEach(reader -> reader.accept(view, failure)), loop);
   }

@@ -7,6 +7,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerCalls;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tls.CurrentCertificates;
+import dev.balsa.node.RaftNode;
 import dev.balsa.server.events.EventHub;
 import java.util.Collection;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  *
  * @param who the source of its identity, complete only once it has been let into a cluster; called
  *     from any thread
- * @param replica takes its requests
+ * @param node takes its requests
  * @param store its state machine
  * @param limits what its clients may ask for
  * @param links the state of its connections to the others; called from any thread
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
  */
 public record ServedMember(
     Supplier<Identity> who,
-    Replica replica,
+    RaftNode node,
     Store store,
     StoreLimits limits,
     Supplier<? extends Collection<PeerConnectionStatus>> links,
@@ -48,7 +49,7 @@ public record ServedMember(
   public static ServedMember of(Balsa member, EventHub events) {
     return new ServedMember(
         member::identity,
-        Replica.of(member.raftNode()),
+        member.raftNode(),
         member.store(),
         member.memberSettings().store(),
         () -> member.transport().status().values(),

@@ -31,12 +31,16 @@ public final class StoreAccess {
       ApiError.of(ApiError.DATA_LOSS, "etcdserver: corrupt cluster");
 
   private final ServedMember member;
+  private final boolean witness;
+  private final CompletableFuture<?> terminated;
   private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
   private final LongAdder pending = new LongAdder();
   private final LongAdder failed = new LongAdder();
 
   public StoreAccess(ServedMember member) {
     this.member = member;
+    this.witness = member.node().status().witness();
+    this.terminated = member.node().terminated();
   }
 
   /**
@@ -59,7 +63,7 @@ public final class StoreAccess {
         counted(
             call.executor().inEventLoop()
                 ? batch(call).propose(command)
-                : member.replica().propose(command));
+                : member.node().propose(command));
     call.when(
         first ? result : result.exceptionally(StoreAccess::failedMidway),
         encoded -> {
@@ -98,7 +102,7 @@ public final class StoreAccess {
    * @throws KvException if the request breaks a rule of the API or a limit
    */
   public CompletableFuture<Response> propose(Request request) {
-    return counted(member.replica().propose(Commands.encode(request, member.limits())))
+    return counted(member.node().propose(Commands.encode(request, member.limits())))
         .thenApply(Commands::decodeResponse);
   }
 
@@ -115,15 +119,25 @@ public final class StoreAccess {
           then.accept(view);
         };
     if (serializable) {
-      call.when(member.replica().readLocal(member.store()::view), checked);
+      call.when(localView(), checked);
     } else {
       call.onLoop(() -> batch(call).read((view, failure) -> call.resume(view, failure, checked)));
     }
   }
 
+  /**
+   * Views are immutable, and {@link CallGate} has waited for the state to load, so a local read
+   * need not queue behind the applier. A node without a usable state supplies the error.
+   */
+  private CompletableFuture<StoreView> localView() {
+    return witness || terminated.isDone()
+        ? member.node().readLocal(member.store()::view)
+        : CompletableFuture.completedFuture(member.store().view());
+  }
+
   private RequestBatch batch(Call call) {
     return batches.computeIfAbsent(
-        call.executor(), loop -> new RequestBatch(member.replica(), member.store(), loop));
+        call.executor(), loop -> new RequestBatch(member.node(), member.store(), loop));
   }
 
   /**
@@ -155,7 +169,7 @@ public final class StoreAccess {
 
   /** Goes on with a caller's permissions after a linearizable read. */
   public void latestAccess(Exchange exchange, Caller caller, Consumer<Access> then) {
-    exchange.when(member.replica().read(() -> access(caller)), then);
+    exchange.when(member.node().read(() -> access(caller)), then);
   }
 
   /** The header of an answer at this member's latest revision. */
@@ -170,7 +184,7 @@ public final class StoreAccess {
         .setClusterId(identity.formedId())
         .setMemberId(identity.memberId())
         .setRevision(revision)
-        .setRaftTerm(member.replica().coreStatus().term())
+        .setRaftTerm(member.node().coreStatus().term())
         .build();
   }
 

@@ -88,7 +88,7 @@ final class GrpcCall extends Call {
     KEPT_KEYS.forEach(key -> this.metadata.add(metadata.get(key)));
     this.place = new Reservation(server.calls, client().calls);
     this.room = new Reservation(server.bodies, client().bodies);
-    this.term = server.replica.coreStatus().term();
+    this.term = server.node.coreStatus().term();
   }
 
   private static Metadata.Key<String> key(String name) {
@@ -293,7 +293,7 @@ final class GrpcCall extends Call {
   }
 
   private ApiError unknownOutcome() {
-    CoreStatus now = server.replica.coreStatus();
+    CoreStatus now = server.node.coreStatus();
     return now.term() == term && now.leader() != HardState.NONE ? TIMEOUT : LEADER_FAILED;
   }
 

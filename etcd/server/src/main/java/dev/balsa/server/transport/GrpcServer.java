@@ -1,13 +1,13 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.node.RaftNode;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.rpc.Replica;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
@@ -67,7 +67,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final int DRAIN_MILLIS = 2000;
 
   final MethodTable methods;
-  final Replica replica;
+  final RaftNode node;
   final ClientLimits clientLimits;
   final FairQuota bodies;
   final FairQuota calls;
@@ -88,7 +88,7 @@ public final class GrpcServer implements AutoCloseable {
       ClientLimits clientLimits,
       FairQuota bodies) {
     this.methods = methods;
-    this.replica = member.replica();
+    this.node = member.node();
     this.clientLimits = clientLimits;
     this.bodies = bodies;
     this.fields = RequestFields.within(settings.requests().bodiesBytesMax());

@@ -113,7 +113,7 @@ final class CredentialsTest {
       ServedMember served = member.served();
       for (int i = 0; i < 2; i++) {
         Request jump = new TickRequest(served.store().view().logTimeMillis() + 200_000, 1);
-        served.replica().propose(Commands.encode(jump, served.limits())).join();
+        served.node().propose(Commands.encode(jump, served.limits())).join();
         used.done("KV/Put", "key:'a'");
       }
       assertEquals(KvError.INVALID_AUTH_TOKEN.text(), idle.ask("KV/Range", "key:'a'").error());

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
-import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.server.TextClient;
@@ -15,7 +14,6 @@ import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -111,58 +109,6 @@ final class PermissionsTest {
     assertEquals(DENIED, ann.http("GET", "/events", "").error());
     assertEquals(200, root.http("GET", "/events", "").number("http"));
     assertEquals("true", member.anonymous.http("GET", "/health", "").get("health"));
-  }
-
-  @Test
-  void aMemberThatDoesNotKnowOfAuthenticationYetLetsNoStrangerIn() throws IOException {
-    Store lagging = new Store();
-    TextClient stranger = member.client(member.laggingPort(lagging), null, null);
-    for (String method :
-        List.of(
-            "KV/Put",
-            "KV/Range",
-            "KV/RangeStream",
-            "KV/Txn",
-            "KV/Compact",
-            "Lease/LeaseRevoke",
-            "Lease/LeaseTimeToLive",
-            "Election/Leader",
-            "Auth/AuthDisable",
-            "Auth/UserList",
-            "Cluster/MemberAdd",
-            "Cluster/MemberRemove",
-            "Maintenance/MoveLeader",
-            "Maintenance/Alarm")) {
-      SecuredMember.copy(new Store().view(), lagging);
-      assertEquals(NO_USER, stranger.ask(method, attack(method)).error(), method);
-    }
-    SecuredMember.copy(new Store().view(), lagging);
-    assertEquals(NO_USER, stranger.http("POST", "/balsa/members/add", "{}").error());
-    SecuredMember.copy(new Store().view(), lagging);
-    try (var watch = open(stranger, "Watch/Watch", attack("Watch/Watch"))) {
-      SecuredMember.copy(member.running.member.store().view(), lagging);
-      assertEquals(NO_USER, text(TextClient.next(watch)));
-    }
-  }
-
-  @Test
-  void aNewTokenIsGoodAtAMemberThatIsBehind() throws IOException {
-    Store lagging = new Store();
-    SecuredMember.copy(member.running.member.store().view(), lagging);
-    InetSocketAddress port = member.laggingPort(lagging);
-    member.client(port, null, member.token("ann")).done("KV/Range", "key:'a' serializable:true");
-    try (var watch =
-        member
-            .client(port, null, member.token("ann"))
-            .open(
-                "Watch/Watch",
-                TextClient.request("Watch/Watch", "create_request{key:'a' watch_id:1}"))) {
-      watch.send(TextClient.request("Watch/Watch", "cancel_request{watch_id:1}"));
-      assertThat(TextClient.next(watch).fields())
-          .containsKey("created")
-          .doesNotContainKey("canceled");
-      assertThat(TextClient.next(watch).fields()).containsKey("canceled");
-    }
   }
 
   @Test

@@ -1,22 +1,14 @@
 package dev.balsa.server.auth;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.Store;
-import dev.balsa.kv.StoreView;
-import dev.balsa.server.BalsaServer;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.client.ClientTls;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.events.EventHub;
-import dev.balsa.server.rpc.Replica;
 import dev.balsa.server.rpc.ServedMember;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,47 +57,6 @@ final class SecuredMember implements AutoCloseable {
 
   ServedMember served() {
     return ServedMember.of(running.member, new EventHub(1, Bytes::utf8));
-  }
-
-  /**
-   * A port whose store catches up only for a linearizable read, as that of a slow follower does.
-   */
-  InetSocketAddress laggingPort(Store lagging) throws IOException {
-    ServedMember real = served();
-    Replica replica =
-        (Replica)
-            Proxy.newProxyInstance(
-                Replica.class.getClassLoader(),
-                new Class<?>[] {Replica.class},
-                (proxy, method, arguments) -> {
-                  if (method.getName().equals("read")) {
-                    copy(real.store().view(), lagging);
-                  }
-                  return method.invoke(real.replica(), arguments);
-                });
-    ServedMember behind =
-        new ServedMember(
-            real.who(),
-            replica,
-            lagging,
-            real.limits(),
-            real.links(),
-            real.events(),
-            real.calls(),
-            real.peerCertificates());
-    BalsaServer server =
-        BalsaServer.start(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            behind,
-            TestSettings.SERVER);
-    closers.add(server::close);
-    return server.boundAddress();
-  }
-
-  static void copy(StoreView view, Store to) throws IOException {
-    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-    view.writeTo(snapshot);
-    to.restore(new ByteArrayInputStream(snapshot.toByteArray()));
   }
 
   @Override

@@ -15,12 +15,12 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.node.RequestException;
 import dev.balsa.server.Served;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.json.JsonValue;
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
@@ -60,8 +60,8 @@ class GatewayClientTest {
               1,
               9);
       ServerReply<RangeResponse> range = client.range(all);
-      assertThat(range.response()).isEqualTo(served.replica.store.range(all));
-      assertThat(range.age()).isEqualTo(new ServerReply.Age(2, 5, 250));
+      assertThat(range.response()).isEqualTo(served.local.store().range(all));
+      assertThat(range.age()).isEqualTo(new ServerReply.Age(5, 0, 0));
       assertThat(range.clusterId()).isEqualTo(-2);
       assertThat(range.memberId()).isEqualTo(1);
       assertThat(range.revision()).isEqualTo(3);
@@ -134,8 +134,7 @@ class GatewayClientTest {
     try (Served poor = new Served();
         Served good = new Served();
         GatewayClient client = client(poor.address(), good.address())) {
-      poor.replica.fail(
-          new RequestException.NotDone(RequestException.NotDone.Reason.NO_LEADER, "inside"));
+      poor.loseQuorum();
       assertThat(client.put(PUT).response().revision()).isEqualTo(2);
       assertThat(client.get(bytes("a"))).isPresent();
     }
@@ -146,8 +145,7 @@ class GatewayClientTest {
     InetSocketAddress nobody = free();
     try (Served poor = new Served();
         GatewayClient client = client(nobody, poor.address())) {
-      poor.replica.fail(
-          new RequestException.NotDone(RequestException.NotDone.Reason.NO_LEADER, "inside"));
+      poor.loseQuorum();
       assertThatExceptionOfType(GatewayException.NotDone.class)
           .isThrownBy(() -> client.put(PUT))
           .withMessageStartingWith("nothing was done: ")
@@ -161,11 +159,11 @@ class GatewayClientTest {
     try (Served unsure = new Served();
         Served good = new Served();
         GatewayClient client = client(unsure.address(), good.address())) {
-      unsure.replica.fail(new RequestException.Unknown("inside"));
+      unsure.loseQuorumUnnoticed();
       assertThatExceptionOfType(GatewayException.Unknown.class)
           .isThrownBy(() -> client.put(PUT))
           .withMessageContaining("may have been applied");
-      assertThat(good.replica.store.revision()).isEqualTo(1);
+      assertThat(good.local.store().revision()).isEqualTo(1);
       assertThat(client.range(RangeRequest.of(bytes("a"))).response().count()).isZero();
     }
   }
@@ -180,8 +178,8 @@ class GatewayClientTest {
       client.put(put);
       assertThatExceptionOfType(GatewayException.AnswerLost.class)
           .isThrownBy(() -> client.put(put.withPrevKv()));
-      assertThat(full.replica.store.revision()).isEqualTo(3);
-      assertThat(other.replica.store.revision()).isEqualTo(1);
+      assertThat(full.local.store().revision()).isEqualTo(3);
+      assertThat(other.local.store().revision()).isEqualTo(1);
       assertThat(client.put(PUT).response().revision()).isEqualTo(4);
     }
   }
@@ -196,7 +194,7 @@ class GatewayClientTest {
         Served good = new Served();
         GatewayClient client =
             new GatewayClient(List.of(stuck.address(), good.address()), reading)) {
-      stuck.replica.fallSilent();
+      stuck.local.inject(Fault.PAUSED);
       assertThat(client.range(RangeRequest.of(bytes("a"))).response().count()).isZero();
       try (GatewayClient writer = new GatewayClient(List.of(stuck.address()), hasty)) {
         assertThatExceptionOfType(GatewayException.Unknown.class)
@@ -241,15 +239,15 @@ class GatewayClientTest {
       assertThat(status.directory()).isEqualTo("0000000000000abc");
       assertThat(status.boot()).isEqualTo(4);
       assertThat(status.role()).isEqualTo("leader");
-      assertThat(status.lastIndex()).isEqualTo(7);
+      assertThat(status.lastIndex()).isEqualTo(3);
       assertThat(status.links())
           .containsExactly(
               new MemberStatus.Link(2, "localhost:8001", "refused", "the \"other\" cluster"));
       assertThat(JsonValue.parse(status.json()).get("term").number()).isEqualTo(3);
       assertThat(client.health(served.address())).isEqualTo(new Health(true, ""));
-      served.replica.fail(new RequestException.Unknown("inside"));
+      served.loseQuorumUnnoticed();
       assertThat(client.health(served.address()))
-          .isEqualTo(new Health(false, "RANGE ERROR:etcdserver: request timed out"));
+          .isEqualTo(new Health(false, "RANGE ERROR:etcdserver: no leader"));
       InetSocketAddress nobody = free();
       assertThatExceptionOfType(GatewayException.NotDone.class)
           .isThrownBy(() -> client.status(nobody))
@@ -308,7 +306,7 @@ class GatewayClientTest {
             client(pause -> fail("the client must not wait"), busy.address(), free.address())) {
       assertThat(client.put(PUT).response().revision()).isEqualTo(2);
       assertThat(client.put(PUT).response().revision()).isEqualTo(2);
-      assertThat(free.replica.store.revision()).isEqualTo(2);
+      assertThat(free.local.store().revision()).isEqualTo(2);
     }
   }
 
@@ -339,7 +337,7 @@ class GatewayClientTest {
           .isThrownBy(() -> client.put(PUT))
           .withMessageContaining("interrupted");
       assertThat(Thread.interrupted()).isTrue();
-      assertThat(served.replica.store.revision()).isEqualTo(2);
+      assertThat(served.local.store().revision()).isEqualTo(2);
     }
   }
 

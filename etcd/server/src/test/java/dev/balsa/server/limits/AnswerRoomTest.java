@@ -3,12 +3,14 @@ package dev.balsa.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
 import dev.balsa.kv.Commands;
+import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.server.FakeReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,12 +38,13 @@ class AnswerRoomTest {
   }
 
   private static long needed(RangeRequest range, int valueBytes) {
-    FakeReplica replica = new FakeReplica();
+    Store store = new Store();
     for (int i = 0; i < 200; i++) {
-      replica.propose(Commands.encode(put(i, valueBytes), StoreLimits.STANDARD)).join();
+      Bytes command = Commands.encode(put(i, valueBytes), StoreLimits.STANDARD);
+      store.apply(new Entry(i + 1, 1, EntryKind.COMMAND, command));
     }
     TxnRequest txn = new TxnRequest(List.of(), List.of(put(200, 0), range), List.of());
-    return AnswerRoom.needed(txn, replica.store.view(), MOST);
+    return AnswerRoom.needed(txn, store.view(), MOST);
   }
 
   private static PutRequest put(int number, int valueBytes) {

@@ -8,6 +8,7 @@ import dev.balsa.server.Served;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,7 @@ class RateLimitTest {
       assertThat(refused.json().get("code").number()).isEqualTo(8);
       assertThat(refused.body())
           .contains("client 127.0.0.1 is over its limit of 1 requests per second");
-      assertThat(served.replica.store.revision()).as("nothing happened").isEqualTo(2);
+      assertThat(served.local.store().revision()).as("nothing happened").isEqualTo(2);
 
       try (RawHttp another = served.connect()) {
         assertThat(another.post(PUT, KEY).status()).as("connections do not help").isEqualTo(429);
@@ -159,11 +160,11 @@ class RateLimitTest {
         RawHttp second = served.connect();
         RawHttp third = served.connect()) {
       String body = KEY + " ".repeat(1000 - KEY.length());
-      served.replica.fallSilent();
+      served.local.inject(Fault.PAUSED);
       first.send(RawHttp.request("POST", RANGE, body));
-      served.replica.awaitUnanswered();
+      served.local.awaitRequests(1);
       second.send(RawHttp.request("POST", RANGE, body));
-      served.replica.awaitUnanswered();
+      served.local.awaitRequests(2);
       RawHttp.Reply over = third.post(RANGE, body);
       assertThat(over.status()).as("2000 are held and 1072 free").isEqualTo(429);
       assertThat(over.headers()).containsEntry("retry-after", "1");

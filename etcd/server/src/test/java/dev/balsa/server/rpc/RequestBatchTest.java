@@ -3,45 +3,61 @@ package dev.balsa.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.server.FakeReplica;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.SteppedMember;
+import dev.balsa.server.stepped.SteppedMember.Fault;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RequestBatchTest {
-  private final FakeReplica replica = new FakeReplica();
+  private final SteppedCluster cluster = new SteppedCluster(16 << 10, 1);
+  private final SteppedMember member = cluster.start(1, SteppedCluster.Kind.HIGH_PRIORITY);
   private final Queue<Runnable> loop = new ArrayDeque<>();
-  private final RequestBatch batch = new RequestBatch(replica, replica.store, loop::add);
+  private final RequestBatch batch = new RequestBatch(member.node(), member.store(), loop::add);
+
+  @BeforeEach
+  void pauseTheLeader() {
+    cluster.elect(1);
+    member.inject(Fault.PAUSED);
+  }
 
   @Test
-  void readersOfARoundShareAReadAndALaterOneDoesNot() throws InterruptedException {
+  void readersOfARoundShareAReadAndALaterOneDoesNot() {
     List<String> answered = new ArrayList<>();
-    replica.fallSilent();
     batch.read((view, failure) -> answered.add("first"));
     batch.read((view, failure) -> answered.add("second"));
     endRound();
+    assertThat(member.requests()).isEqualTo(1);
     batch.read((view, failure) -> answered.add("late"));
-    replica.awaitUnanswered().complete(null);
+    member.heal();
+    member.inject(Fault.PAUSED);
     endRound();
     assertThat(answered).containsExactly("first", "second");
-    replica.awaitUnanswered().complete(null);
+    member.heal();
     endRound();
     assertThat(answered).endsWith("late");
   }
 
   @Test
-  void eachProposalEndsByItself() throws InterruptedException {
-    replica.fallSilent();
-    CompletableFuture<Bytes> first = batch.propose(Bytes.utf8("a"));
-    CompletableFuture<Bytes> second = batch.propose(Bytes.utf8("b"));
+  void proposalsOfARoundAreSubmittedTogetherAndCompleteSeparately() {
+    Bytes put = Commands.encode(PutRequest.of(Bytes.utf8("a"), Bytes.EMPTY), StoreLimits.STANDARD);
+    CompletableFuture<Bytes> malformed = batch.propose(Bytes.utf8("a"));
+    CompletableFuture<Bytes> first = batch.propose(put);
+    CompletableFuture<Bytes> second = batch.propose(put);
     endRound();
-    replica.awaitUnanswered().completeExceptionally(new TimeoutException());
-    assertThat(first).isCompletedExceptionally();
-    assertThat(second).isNotDone();
+    assertThat(member.requests()).isEqualTo(1);
+    assertThat(malformed).isCompletedExceptionally();
+    assertThat(first).isNotDone();
+    member.heal();
+    assertThat(List.of(first, second)).allSatisfy(result -> assertThat(result).isCompleted());
   }
 
   private void endRound() {

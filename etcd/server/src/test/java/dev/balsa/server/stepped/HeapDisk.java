@@ -12,6 +12,8 @@ import java.util.TreeMap;
 
 /** A disk in memory that never fails. Not thread-safe. */
 final class HeapDisk implements Disk {
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(1 << 20);
+
   private final Map<String, File> files = new TreeMap<>();
 
   @Override
@@ -56,7 +58,9 @@ final class HeapDisk implements Disk {
   public void sync() {}
 
   private static final class HeapFile implements File {
+    /** Ends before {@link #size} if the rest is zeros, as most of a new segment is. */
     private byte[] content = new byte[0];
+
     private int size;
 
     @Override
@@ -68,6 +72,7 @@ final class HeapDisk implements Disk {
     public int read(long position, ByteBuffer into) {
       int length = Math.clamp(size - position, 0, into.remaining());
       if (length > 0) {
+        allocate((int) position + length);
         into.put(content, (int) position, length);
       }
       return length;
@@ -75,11 +80,21 @@ final class HeapDisk implements Disk {
 
     @Override
     public void write(long position, ByteBuffer from) {
-      size = Math.max(size, (int) position + from.remaining());
-      if (size > content.length) {
-        content = Arrays.copyOf(content, Math.max(size, 2 * content.length));
+      int length = from.remaining();
+      size = Math.max(size, (int) position + length);
+      if (position < content.length
+          || length > ZEROS.capacity()
+          || !from.equals(ZEROS.slice(0, length))) {
+        allocate((int) position + length);
+        from.get(content, (int) position, length);
       }
-      from.get(content, (int) position, from.remaining());
+      from.position(from.limit());
+    }
+
+    private void allocate(int length) {
+      if (length > content.length) {
+        content = Arrays.copyOf(content, Math.max(length, 2 * content.length));
+      }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.balsa.server.stepped;
 
 import dev.balsa.core.Configuration;
+import dev.balsa.core.HardState;
 import dev.balsa.core.Settings;
 import dev.balsa.log.LogSettings;
 import dev.balsa.node.NodeLimits;
@@ -29,10 +30,10 @@ public final class SteppedCluster {
   private static final NodeLimits LIMITS =
       NodeLimits.STANDARD.withTimeouts(REQUEST_TIMEOUT_MILLIS, REQUEST_TIMEOUT_MILLIS);
 
-  /** What a member may become. */
+  /** The election priority of a member, or that it has no state. */
   public enum Kind {
-    ELECTABLE,
-    NEVER_LEADER,
+    HIGH_PRIORITY,
+    LOW_PRIORITY,
     WITNESS
   }
 
@@ -44,7 +45,7 @@ public final class SteppedCluster {
   /**
    * Creates a cluster in which no member runs yet.
    *
-   * @param segmentBytes the size of log segments; a command may have up to half of it
+   * @param segmentBytes the size of log segments; a command may have up to three quarters of it
    * @param voters the initial voters; any other member waits until it is added
    */
   public SteppedCluster(int segmentBytes, long... voters) {
@@ -63,7 +64,7 @@ public final class SteppedCluster {
   public synchronized SteppedMember start(long id, Kind kind) {
     NodeSettings settings =
         NodeSettings.of(id, initial.isMember(id) ? initial : Configuration.NONE, id)
-            .withConsensus(kind == Kind.ELECTABLE ? CONSENSUS : CONSENSUS.withPriority(0))
+            .withConsensus(kind == Kind.HIGH_PRIORITY ? CONSENSUS : CONSENSUS.withPriority(0))
             .withLimits(LIMITS);
     members.put(id, new SteppedMember(this, settings, log, kind == Kind.WITNESS));
     runUntilIdle();
@@ -86,6 +87,14 @@ public final class SteppedCluster {
       await(leaderOf(member).node().transferLeadership(id));
     }
     await(member.node().read(() -> true));
+  }
+
+  /** Isolates a member, and advances time until it knows no leader. */
+  public void isolate(long id) {
+    member(id).inject(SteppedMember.Fault.ISOLATED);
+    advanceUntil(
+        "member " + id + " has no leader",
+        () -> member(id).node().coreStatus().leader() == HardState.NONE);
   }
 
   private SteppedMember leaderOf(SteppedMember member) {

@@ -5,7 +5,10 @@ import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
+import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.Request;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
 import dev.balsa.node.FrozenState;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,13 +45,15 @@ public final class SteppedMember {
     ISOLATED,
     /** Raft's messages to the member are lost; forwarded requests still get their responses. */
     NO_REPLICATION,
+    /** The member receives entries, but no responses to the reads that it forwards. */
+    NO_READ_INDEX,
     /** The member's timeouts do not elapse. */
     CLOCK_STOPPED,
     /** The member takes part in consensus, but applies no entries and completes no requests. */
     APPLIER_PAUSED,
     /** The member queues requests and messages, but does no work. */
     PAUSED,
-    /** A request that cannot complete times out before the call that submits it returns. */
+    /** The member's clock jumps after each request, so one that cannot complete times out. */
     INSTANT_TIMEOUTS
   }
 
@@ -82,6 +88,11 @@ public final class SteppedMember {
 
   public Store store() {
     return store;
+  }
+
+  /** Proposes a request without a permission check. */
+  public CompletableFuture<Bytes> propose(Request request) {
+    return node.propose(Commands.encode(request, StoreLimits.STANDARD));
   }
 
   /** Adds faults, and restarts the count of {@link #requests}. */
@@ -130,7 +141,11 @@ public final class SteppedMember {
 
   boolean accepts(PeerMessage message) {
     return !isIsolated()
-        && !(faults.contains(Fault.NO_REPLICATION) && message instanceof PeerMessage.Consensus);
+        && switch (message) {
+          case PeerMessage.Consensus _ -> !faults.contains(Fault.NO_REPLICATION);
+          case PeerMessage.ForwardedReadResponse _ -> !faults.contains(Fault.NO_READ_INDEX);
+          default -> true;
+        };
   }
 
   void advanceClock(int millis) {
@@ -201,7 +216,8 @@ public final class SteppedMember {
         }
         cluster.runUntilIdle();
         if (faults.contains(Fault.INSTANT_TIMEOUTS)) {
-          cluster.expireRequests();
+          advanceClock(2 * SteppedCluster.REQUEST_TIMEOUT_MILLIS);
+          cluster.runUntilIdle();
         }
         if (duty == Scheduler.Duty.CONSENSUS) {
           requests.incrementAndGet();
