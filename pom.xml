@@ -34,6 +34,7 @@
     <module>engine/node</module>
     <module>engine/net</module>
     <module>engine/kv</module>
+    <module>engine/groups</module>
     <module>library/bom</module>
     <module>library/balsa</module>
     <module>library/micrometer</module>
@@ -129,6 +130,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-kv</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-groups</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

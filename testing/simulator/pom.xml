@@ -23,6 +23,10 @@
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-kv</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-groups</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -6,8 +6,8 @@ module dev.balsa.log {
   exports dev.balsa.log.backup;
   exports dev.balsa.log.directory;
   exports dev.balsa.log.disk;
-  exports dev.balsa.log.journal;
   exports dev.balsa.log.listing;
+  exports dev.balsa.log.segments;
   exports dev.balsa.log.snapshots;
   exports dev.balsa.log;
 }

@@ -7,7 +7,6 @@ import java.io.*;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.*;
-import java.util.concurrent.*;
 
 /** A replicated sum. Each command is a number, which is added. */
 class Sum implements StateMachine {
@@ -36,15 +35,14 @@ class Sum implements StateMachine {
   }
 
   /** A member, with its data directory. */
-  record Member(RaftNode node, DataDirectory directory, ExecutorService writer)
-      implements AutoCloseable {
+  record Member(RaftNode node, DataDirectory directory, PeerStore peers) implements AutoCloseable {
     static Member start(long id, SortedMap<Long, InetSocketAddress> members) throws IOException {
       long cluster = 4711; // the same on all members, and on those of no other cluster
       Bootstrap beginning = Bootstrap.of(cluster, List.copyOf(members.keySet()));
       DataDirectory directory = DataDirectory.open(Path.of("data/" + id), cluster, id, beginning);
       // The voters were recorded at the first start. Later lists only give addresses.
       Configuration voters = new Configuration(directory.bootstrap().voters());
-      ExecutorService writer = Executors.newSingleThreadExecutor();
+      PeerStore peers = new PeerStore(directory);
       NetSettings connections =
           NetSettings.of(directory.identity(), members.get(id), members)
               .withKnown(directory.knownPeers());
@@ -52,32 +50,17 @@ class Sum implements StateMachine {
           RaftNode.start(
               NodeSettings.of(id, voters, new Random().nextLong()),
               directory.openLog(LogSettings.STANDARD),
-              TcpTransport.of(connections, new Memory(directory, writer)),
+              TcpTransport.of(connections, peers),
               new Sum());
-      return new Member(node, directory, writer);
+      peers.fenced().thenRun(node::shutdown);
+      return new Member(node, directory, peers);
     }
 
     @Override
     public void close() throws IOException {
       node.close();
-      writer.close();
+      peers.close();
       directory.close();
-    }
-  }
-
-  /** Keeps what a member remembers of its peers, to recognise one that has lost its data. */
-  record Memory(DataDirectory directory, Executor writer) implements NetListener {
-    @Override
-    public void on(NetEvent event) {
-      if (event instanceof NetEvent.Known(List<KnownPeer> others)) {
-        writer.execute(() -> {
-          try {
-            directory.remember(others);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
-      }
     }
   }
 

@@ -3,17 +3,16 @@ package dev.balsa.bench.groups;
 import dev.balsa.bench.framework.MapStateMachine;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
+import dev.balsa.groups.GroupLimits;
+import dev.balsa.groups.HostLimits;
+import dev.balsa.groups.MultiRaft;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
-import dev.balsa.net.GroupLimits;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
-import dev.balsa.net.SharedTransport;
-import dev.balsa.node.HostLimits;
 import dev.balsa.node.NodeSettings;
-import dev.balsa.node.RaftHost;
 import dev.balsa.node.RaftNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,12 +24,7 @@ import java.util.Objects;
 
 /** One member of many groups, with threads, a disk and connections of its own. */
 record GroupsMember(
-    long id,
-    Configuration voters,
-    DataDirectory directory,
-    SharedTransport connections,
-    RaftHost host,
-    List<RaftNode> nodes)
+    long id, Configuration voters, long directoryId, MultiRaft groups, List<RaftNode> nodes)
     implements AutoCloseable {
   private static final long CLUSTER_ID = 0xBE7CL;
 
@@ -54,27 +48,22 @@ record GroupsMember(
     return new GroupsMember(
         id,
         new Configuration(List.copyOf(addresses.keySet())),
-        directory,
-        SharedTransport.start(
+        directory.identity().directoryId(),
+        MultiRaft.start(
+            directory,
             NetSettings.of(directory.identity(), bind, addresses),
+            HostLimits.STANDARD.withGroupsMax(groupsMax).withThreads(logThreads, 1),
             GroupLimits.STANDARD,
             NetListener.NONE),
-        RaftHost.start(
-            HostLimits.STANDARD.withGroupsMax(groupsMax).withThreads(logThreads, 1),
-            Long.toString(id)),
         new ArrayList<>());
   }
 
   /** Takes part in the next group. */
   void addGroup() throws IOException {
     int group = nodes.size();
-    long seed = directory.identity().directoryId() + 31L * group;
+    long seed = directoryId + 31L * group;
     nodes.add(
-        host.start(
-            NodeSettings.of(id, voters, seed),
-            directory.openLog(group, LOG),
-            connections.group(group),
-            new MapStateMachine()));
+        groups.startGroup(group, NodeSettings.of(id, voters, seed), LOG, new MapStateMachine()));
   }
 
   /** Whether it knows a leader of each of its groups. */
@@ -84,13 +73,13 @@ record GroupsMember(
 
   /** Frames that have left it. */
   long frames() {
-    return connections.status().values().stream().mapToLong(PeerConnectionStatus::framesOut).sum();
+    return groups.transport().status().values().stream()
+        .mapToLong(PeerConnectionStatus::framesOut)
+        .sum();
   }
 
   @Override
-  public void close() throws IOException {
-    host.close();
-    connections.close();
-    directory.close();
+  public void close() {
+    groups.close();
   }
 }

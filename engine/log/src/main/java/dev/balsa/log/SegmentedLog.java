@@ -63,6 +63,7 @@ public final class SegmentedLog implements AutoCloseable {
   private long appendedTerm;
   private volatile long durableTerm;
   private volatile @Nullable IOException failure;
+  private volatile boolean closed;
 
   private SegmentedLog(Disk disk, LogSettings settings, Recovery.Outcome outcome) {
     Replay replay = outcome.replay();
@@ -322,7 +323,16 @@ public final class SegmentedLog implements AutoCloseable {
     if (failure == null) {
       failure = new IOException("the log was closed");
     }
-    writer.close();
+    try {
+      writer.close();
+    } finally {
+      closed = true;
+    }
+  }
+
+  /** Returns whether {@link #close} has returned. Thread-safe. */
+  public boolean isClosed() {
+    return closed;
   }
 
   private void prepare() throws IOException {

@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @QuickTest
 @FaultsTest
-class CrashPointsTest {
+public class CrashPointsTest {
   /** The quick tier checks every 11th crash point: a prime, so that every fate gets its turn. */
-  static final int STRIDE = Effort.choose(11, 1, 1);
+  public static final int STRIDE = Effort.choose(11, 1, 1);
 
-  static final Bytes LARGE = Bytes.wrap(new byte[1700]);
+  public static final Bytes LARGE = Bytes.wrap(new byte[1700]);
 
-  static final List<Fate> FATES =
+  public static final List<Fate> FATES =
       List.of(
           Fate.ALL_LOST,
           Fate.ALL_KEPT,

@@ -96,18 +96,18 @@ public final class Workload {
   }
 
   /** Whether a log may be in this state now. */
-  boolean allowed(State state) {
+  public boolean allowed(State state) {
     return states.subList(acked, states.size()).contains(state);
   }
 
   /** Whether a log may hold these entries now. */
-  boolean allowed(List<Entry> entries) {
+  public boolean allowed(List<Entry> entries) {
     return states.subList(acked, states.size()).stream()
         .anyMatch(state -> state.entries().equals(entries));
   }
 
   /** Whether a log may be in this state after a crash in the middle of an operation. */
-  boolean allowed(State state, int operation) {
+  public boolean allowed(State state, int operation) {
     int from = operation < ackedAt.size() ? ackedAt.get(operation) : acked;
     int to = operation < ackedAt.size() ? attemptedAt.get(operation) : states.size() - 1;
     for (int i = to; i >= from; i--) {
@@ -119,7 +119,7 @@ public final class Workload {
   }
 
   /** Something is asked of the disk. */
-  void note(Operation operation) {
+  public void note(Operation operation) {
     if (operation.changes()) {
       operations.add(operation);
       ackedAt.add(acked);

@@ -93,9 +93,17 @@ public final class TcpTransport implements Transport {
     return new TcpTransport(settings, listener, hostResolver, Groups.one());
   }
 
-  /** Connections for many groups. */
-  static TcpTransport ofMany(NetSettings settings, NetListener listener, Groups groups) {
-    return new TcpTransport(settings, listener, InetAddress::getByName, groups);
+  /**
+   * Starts connections that carry the messages of many groups; see {@link #serve}.
+   *
+   * @throws UncheckedIOException as {@link #start}
+   */
+  public static TcpTransport startMultiplexed(
+      NetSettings settings, NetListener listener, int groupsMax) {
+    TcpTransport transport =
+        new TcpTransport(settings, listener, InetAddress::getByName, Groups.many(groupsMax));
+    transport.open();
+    return transport;
   }
 
   /**
@@ -122,7 +130,7 @@ public final class TcpTransport implements Transport {
   }
 
   /** Listens and begins to dial, as {@link #start}. */
-  synchronized void open() {
+  private synchronized void open() {
     checkNew();
     Certificates certificates = certificates();
     EventLoops loops = EventLoops.named("balsa-net-" + settings.identity().memberId());
@@ -191,16 +199,21 @@ public final class TcpTransport implements Transport {
         .map(Certificates::poll);
   }
 
-  /** Serves a group from now on. */
-  void serve(long group, Receiver receiver) {
+  /**
+   * Delivers the messages of a group to a receiver.
+   *
+   * @throws IllegalStateException if the transport is closed, already serves this group, or serves
+   *     its maximum number of groups
+   */
+  public void serve(long group, Receiver receiver) {
     if (closed) {
       throw new IllegalStateException("the transport was closed; make a new one");
     }
     groups.add(group, uncut(receiver));
   }
 
-  /** Serves a group no longer, and tells the other members. */
-  void leave(long group) {
+  /** Stops serving a group, and notifies the other members. */
+  public void leave(long group) {
     change(() -> admission.left(group));
     Running now = running;
     if (groups.remove(group) && now != null && !closed) {
@@ -208,8 +221,9 @@ public final class TcpTransport implements Transport {
     }
   }
 
-  Groups groups() {
-    return groups;
+  /** Returns the number of groups that are served. */
+  public int groups() {
+    return groups.size();
   }
 
   /** A receiver that hears nothing from members that are cut off. */
@@ -261,8 +275,8 @@ public final class TcpTransport implements Transport {
     members(settings.groupId(), configuration);
   }
 
-  /** The newest configuration of a group. */
-  void members(long group, Configuration configuration) {
+  /** As {@link #members(Configuration)}, for the given group. */
+  public void members(long group, Configuration configuration) {
     for (Configuration.Address each : configuration.addresses()) {
       if (MemberAddresses.parsed(each.address()) == null) {
         LOGGER.log(
@@ -303,8 +317,8 @@ public final class TcpTransport implements Transport {
     send(settings.groupId(), null, to, message);
   }
 
-  /** Sends for a group, within its share of the queue if it has one. */
-  void send(long group, @Nullable GroupSendQuota groupQuota, long to, PeerMessage message) {
+  /** Sends a message for a group, subject to its share of the queue unless that is null. */
+  public void send(long group, @Nullable GroupSendQuota groupQuota, long to, PeerMessage message) {
     Running now = started();
     if (to == settings.identity().memberId()) {
       throw new IllegalArgumentException("a message from member " + to + " to itself");

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 
 /** Members of one cluster for tests: identities, addresses on free ports, messages. */
 public final class Members {
-  static final long CLUSTER = 0xba15aL;
+  public static final long CLUSTER = 0xba15aL;
 
   /** The longest value that {@link NetLimits.Times} accepts for most timeouts. */
   static final int MINUTE_MILLIS = 60_000;
@@ -39,7 +39,7 @@ public final class Members {
           NetLimits.STANDARD.handshakes());
 
   /** Returns times in which every timeout has its longest value. */
-  static NetLimits.Times times(int overtakeMillis, int pingMillis) {
+  public static NetLimits.Times times(int overtakeMillis, int pingMillis) {
     return new NetLimits.Times(
         overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, pingMillis, IDLE_MILLIS, MINUTE_MILLIS);
   }
@@ -72,7 +72,7 @@ public final class Members {
 
   private final Map<Long, InetSocketAddress> addresses = new TreeMap<>();
 
-  Members(int count) {
+  public Members(int count) {
     for (long member = 1; member <= count; member++) {
       addresses.put(
           member, new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve()));
@@ -83,25 +83,25 @@ public final class Members {
     return addresses;
   }
 
-  InetSocketAddress address(long member) {
+  public InetSocketAddress address(long member) {
     return addresses.get(member);
   }
 
-  static Identity identity(long member, long bootCounter) {
+  public static Identity identity(long member, long bootCounter) {
     return new Identity(CLUSTER, member, 0xd00 + member, bootCounter);
   }
 
-  NetSettings settings(long member) {
+  public NetSettings settings(long member) {
     return settings(identity(member, 1));
   }
 
-  NetSettings settings(Identity identity) {
+  public NetSettings settings(Identity identity) {
     InetSocketAddress own = address(MemberId.number(identity.memberId()));
     return NetSettings.of(identity, own, addresses).withLimits(QUICK);
   }
 
   /** Settings of a member that shows a certificate, in a cluster with this name. */
-  NetSettings settings(long member, TlsFiles files, String cluster) {
+  public NetSettings settings(long member, TlsFiles files, String cluster) {
     return new NetSettings(
         0,
         identity(member, 1),
@@ -114,13 +114,13 @@ public final class Members {
   }
 
   /** Returns the settings of a node of members 1 to 3 in which a paused JVM causes no election. */
-  static NodeSettings nodeSettings(long member, long seed) {
+  public static NodeSettings nodeSettings(long member, long seed) {
     return NodeSettings.of(member, new Configuration(List.of(1L, 2L, 3L)), seed)
         .withConsensus(Settings.STANDARD.withTimes(ELECTION_TIMEOUT_MILLIS, 100))
         .withLimits(NodeLimits.STANDARD.withTimeouts(2 * MINUTE_MILLIS, 2 * MINUTE_MILLIS));
   }
 
-  Node node(long member) {
+  public Node node(long member) {
     return new Node(settings(member));
   }
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** A transport of a test and all it tells. */
-final class Node implements Transport.Receiver, NetListener, AutoCloseable {
+public final class Node implements Transport.Receiver, NetListener, AutoCloseable {
 
   record Received(long from, PeerMessage message) {}
 
@@ -34,7 +34,7 @@ final class Node implements Transport.Receiver, NetListener, AutoCloseable {
     transport = TcpTransport.of(settings, this, hostResolver);
   }
 
-  Node start() {
+  public Node start() {
     transport.start(this);
     return this;
   }
@@ -43,7 +43,7 @@ final class Node implements Transport.Receiver, NetListener, AutoCloseable {
     return transport;
   }
 
-  long member() {
+  public long member() {
     return member;
   }
 

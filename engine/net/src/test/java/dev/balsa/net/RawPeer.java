@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** The other end of a connection, played by hand over a plain socket. */
-final class RawPeer implements Closeable {
+public final class RawPeer implements Closeable {
   private final Socket socket;
   private final ByteBuf received = Unpooled.buffer();
   private final CRC32C crc = new CRC32C();
@@ -38,7 +38,7 @@ final class RawPeer implements Closeable {
    * Listens in place of a member, with a small buffer, so that a sender soon notices that its
    * messages are not read.
    */
-  static ServerSocket listen(InetSocketAddress address) throws IOException {
+  public static ServerSocket listen(InetSocketAddress address) throws IOException {
     ServerSocket server = new ServerSocket();
     server.setReuseAddress(true);
     server.setReceiveBufferSize(32 << 10);
@@ -66,7 +66,8 @@ final class RawPeer implements Closeable {
   }
 
   /** Dials and makes the handshake. */
-  static RawPeer connect(InetSocketAddress address, Identity from, long to) throws IOException {
+  public static RawPeer connect(InetSocketAddress address, Identity from, long to)
+      throws IOException {
     RawPeer peer = dial(address);
     peer.send(FrameType.HELLO, hello(from, to)::encode);
     peer.expect(FrameType.WELCOME);
@@ -74,18 +75,18 @@ final class RawPeer implements Closeable {
   }
 
   /** Takes a connection of a member and makes the handshake. */
-  static RawPeer welcome(ServerSocket server, Identity as, long from) throws IOException {
+  public static RawPeer welcome(ServerSocket server, Identity as, long from) throws IOException {
     RawPeer peer = accept(server);
     peer.expect(FrameType.HELLO);
     peer.send(FrameType.WELCOME, hello(as, from)::encode);
     return peer;
   }
 
-  void send(FrameType type, Consumer<ByteBuf> body) throws IOException {
+  public void send(FrameType type, Consumer<ByteBuf> body) throws IOException {
     send(type, 0, body);
   }
 
-  void send(FrameType type, long groupId, Consumer<ByteBuf> body) throws IOException {
+  public void send(FrameType type, long groupId, Consumer<ByteBuf> body) throws IOException {
     ByteBuf out = Unpooled.directBuffer();
     int start = Frame.open(out, type, groupId);
     body.accept(out);
@@ -101,7 +102,7 @@ final class RawPeer implements Closeable {
   }
 
   /** The next frame, or null at the end of the stream. */
-  Frame read() throws IOException {
+  public Frame read() throws IOException {
     byte[] chunk = new byte[8192];
     InputStream in = socket.getInputStream();
     while (true) {
@@ -118,7 +119,7 @@ final class RawPeer implements Closeable {
     }
   }
 
-  Frame expect(FrameType type) throws IOException {
+  public Frame expect(FrameType type) throws IOException {
     Frame frame = read();
     while (frame != null && frame.type() == FrameType.PING && type != FrameType.PING) {
       frame = read();
@@ -133,7 +134,7 @@ final class RawPeer implements Closeable {
   /**
    * The refusal with which the other side ends the connection; other frames before it are skipped.
    */
-  RefusalFrame refusal() throws IOException {
+  public RefusalFrame refusal() throws IOException {
     for (Frame frame = read(); frame != null; frame = read()) {
       if (frame.type() == FrameType.REFUSED) {
         return RefusalFrame.decode(frame.body());

@@ -29,10 +29,10 @@ import dev.balsa.node.turns.Mailboxes;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
 import dev.balsa.node.turns.OwnThreads;
-import dev.balsa.node.turns.Quiescence;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.node.turns.SnapshotMail;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -61,8 +61,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The threads are daemons named {@code balsa-<member>-consensus}, {@code -log}, {@code -applier}
  * {@code -snapshots} and {@code -segments}, and {@code -snapshot-writer} while a snapshot is
- * written. So a node does not keep a program running; wait for {@link #terminated}. Nodes of many
- * groups share their threads in a {@link RaftHost}. Safe for use by many threads.
+ * written. So a node does not keep a program running; wait for {@link #terminated}. Thread-safe.
  *
  * <p>One idea: the requests that programs can make of a node, with the promises of each method, and
  * how its parts start and end together.
@@ -72,7 +71,6 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
 
   private final NodeSettings settings;
   private final boolean witness;
-  private final ConsensusCore core;
   private final SegmentedLog log;
   private final NodeContext context;
   private final ConsensusLoop consensus;
@@ -101,13 +99,14 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     this.witness = stateMachine instanceof Witness;
     this.context = new NodeContext(mailboxes, transport, observers, clock, lifecycle);
     Raft raft = raft(settings, recovered, nowNanos);
-    this.core = scheduler.core(settings, raft, transport);
+    ConsensusCore core = scheduler.core(settings, raft, transport);
     this.requests = new RequestIntake(settings, stateMachine, context);
     StateHashes hashes = new StateHashes();
     this.consensus =
         new ConsensusLoop(
             settings,
             core,
+            scheduler.idlePolicy(),
             context,
             requestIds(settings),
             stateMachine,
@@ -213,7 +212,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
       // The core may have something to send in its first turn.
       transport.start(node);
     } catch (RuntimeException e) {
-      node.tellToStop();
+      node.shutdown();
       node.runners.forEach(AgentRunner::start);
       node.close();
       throw e;
@@ -357,14 +356,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     context.mailboxes().snapshotter().add(new SnapshotMail.Lost(member));
   }
 
-  /** Whether {@link #terminated} has ended. */
-  boolean isOver() {
+  /** Returns whether {@link #terminated} has completed. */
+  public boolean isTerminated() {
     return terminated.isDone();
-  }
-
-  /** Whether this group sleeps because it is idle. */
-  boolean isAsleep() {
-    return core instanceof Quiescence quiescence && quiescence.isAsleep();
   }
 
   /** The settings with which the node was started. */
@@ -430,12 +424,35 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    */
   @Override
   public void close() {
-    if (runners.stream().anyMatch(AgentRunner::isCurrent)) {
-      tellToStop();
+    closeAll(List.of(this));
+  }
+
+  /**
+   * Closes several nodes as {@link #close} does, but concurrently, so that it takes about as long
+   * as closing one. Does not wait if called on a thread of one of the nodes.
+   */
+  public static void closeAll(List<RaftNode> nodes) {
+    if (nodes.stream().flatMap(node -> node.runners.stream()).anyMatch(AgentRunner::isCurrent)) {
+      nodes.forEach(RaftNode::shutdown);
       return;
     }
-    await(handOver(), settings.limits().timeouts().handOverTimeoutMillis() * 1_000_000L);
-    stop();
+    List<CompletableFuture<?>> transfers = new ArrayList<>();
+    nodes.forEach(node -> transfers.add(node.handOver()));
+    long transferStart = System.nanoTime();
+    for (int i = 0; i < nodes.size(); i++) {
+      int timeoutMillis = nodes.get(i).settings.limits().timeouts().handOverTimeoutMillis();
+      await(transfers.get(i), remainingNanos(transferStart, timeoutMillis));
+    }
+    nodes.forEach(RaftNode::shutdown);
+    long shutdownStart = System.nanoTime();
+    for (RaftNode node : nodes) {
+      int timeoutMillis = node.settings.limits().timeouts().closeTimeoutMillis();
+      node.awaitEnd(remainingNanos(shutdownStart, timeoutMillis));
+    }
+  }
+
+  private static long remainingNanos(long startNanos, int timeoutMillis) {
+    return timeoutMillis * 1_000_000L - (System.nanoTime() - startNanos);
   }
 
   /**
@@ -454,12 +471,6 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     return anyoneThere ? transferLeadership() : CompletableFuture.completedFuture(null);
   }
 
-  /** Stops without handing over, and waits as {@link #close} does. */
-  private void stop() {
-    tellToStop();
-    awaitEnd(settings.limits().timeouts().closeTimeoutMillis() * 1_000_000L);
-  }
-
   /**
    * Waits until a node that is stopping has ended. After the timeout, ends its requests and its
    * transport without the stuck thread.
@@ -470,8 +481,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     }
   }
 
-  /** Begins to stop, without waiting for the end. */
-  void tellToStop() {
+  /**
+   * Starts to stop the node without a leadership transfer, and returns immediately. {@link
+   * #terminated} completes when the node has stopped.
+   */
+  public void shutdown() {
     context.lifecycle().stop();
   }
 

@@ -2,10 +2,11 @@ package dev.balsa.node;
 
 import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Raft;
+import dev.balsa.node.TurnedCluster.CoreFactory;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
+import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.Quiescence;
 import dev.balsa.node.turns.Scheduler;
 import java.util.EnumMap;
 import java.util.List;
@@ -17,18 +18,14 @@ import org.jspecify.annotations.Nullable;
 /** Leaves the agents of a node to the test, which turns them one at a time. */
 final class HandTurned implements Scheduler, AgentRunner {
   private final NanoClock clock;
-  private final @Nullable HostLimits host;
+  private final CoreFactory cores;
+  private IdlePolicy idlePolicy = IdlePolicy.NONE;
   private final Map<Duty, Agent> agents = new EnumMap<>(Duty.class);
   private @Nullable Lifecycle lifecycle;
 
-  /**
-   * Turns nothing.
-   *
-   * @param host makes the node one of the groups of a host, or null
-   */
-  HandTurned(NanoClock clock, @Nullable HostLimits host) {
+  HandTurned(NanoClock clock, CoreFactory cores) {
     this.clock = clock;
-    this.host = host;
+    this.cores = cores;
   }
 
   Agent agent(Duty duty) {
@@ -62,7 +59,16 @@ final class HandTurned implements Scheduler, AgentRunner {
 
   @Override
   public ConsensusCore core(NodeSettings settings, Raft raft, Transport transport) {
-    return host == null ? raft : Quiescence.around(raft, settings, host, transport);
+    ConsensusCore core = cores.create(settings, raft, transport);
+    if (core instanceof IdlePolicy policy) {
+      idlePolicy = policy;
+    }
+    return core;
+  }
+
+  @Override
+  public IdlePolicy idlePolicy() {
+    return idlePolicy;
   }
 
   @Override

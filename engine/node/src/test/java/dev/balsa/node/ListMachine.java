@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class ListMachine implements StateMachine {
   /** Makes {@link #apply} throw. */
-  static final Bytes POISON = Bytes.utf8("poison");
+  public static final Bytes POISON = Bytes.utf8("poison");
 
   /** A command of another version. */
   public static final Bytes UNREADABLE = Bytes.utf8("unreadable");

@@ -144,7 +144,7 @@ final class ThreadCluster implements AutoCloseable {
   @Override
   public void close() {
     // Otherwise a leader might wait for a transfer to a member that was just closed.
-    members.values().forEach(member -> member.node().tellToStop());
+    members.values().forEach(member -> member.node().shutdown());
     members.keySet().forEach(this::stop);
   }
 }

@@ -2,6 +2,8 @@ package dev.balsa.node;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
+import dev.balsa.core.ConsensusCore;
+import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.log.LogSettings;
@@ -62,7 +64,12 @@ public final class TurnedCluster implements AutoCloseable {
   private final SnapshotLimits snapshots;
   private final int entriesBetweenHashes;
   private final LongFunction<ListMachine> machines;
-  private final @Nullable HostLimits host;
+  private final CoreFactory cores;
+
+  /** Wraps the core of a member. A wrapper that is an idle policy is also used as one. */
+  public interface CoreFactory {
+    ConsensusCore create(NodeSettings settings, Raft raft, Transport transport);
+  }
 
   /** One member while it runs. */
   public record Member(
@@ -128,8 +135,7 @@ public final class TurnedCluster implements AutoCloseable {
         id -> new ListMachine());
   }
 
-  /** One of the groups of hosts with these limits. */
-  public TurnedCluster(Path directory, int size, long seed, HostLimits host) {
+  public TurnedCluster(Path directory, int size, long seed, CoreFactory cores) {
     this(
         directory,
         size,
@@ -137,7 +143,7 @@ public final class TurnedCluster implements AutoCloseable {
         SnapshotLimits.STANDARD,
         NodeSettings.ENTRIES_BETWEEN_HASHES_STANDARD,
         id -> new ListMachine(),
-        host);
+        cores);
   }
 
   public TurnedCluster(
@@ -147,7 +153,14 @@ public final class TurnedCluster implements AutoCloseable {
       SnapshotLimits snapshots,
       int entriesBetweenHashes,
       LongFunction<ListMachine> machines) {
-    this(directory, size, seed, snapshots, entriesBetweenHashes, machines, null);
+    this(
+        directory,
+        size,
+        seed,
+        snapshots,
+        entriesBetweenHashes,
+        machines,
+        (settings, raft, transport) -> raft);
   }
 
   private TurnedCluster(
@@ -157,8 +170,8 @@ public final class TurnedCluster implements AutoCloseable {
       SnapshotLimits snapshots,
       int entriesBetweenHashes,
       LongFunction<ListMachine> machines,
-      @Nullable HostLimits host) {
-    this.host = host;
+      CoreFactory cores) {
+    this.cores = cores;
     this.directory = directory;
     this.snapshots = snapshots;
     this.entriesBetweenHashes = entriesBetweenHashes;
@@ -190,7 +203,7 @@ public final class TurnedCluster implements AutoCloseable {
               id, began, times, LIMITS, snapshots, random.nextLong(), entriesBetweenHashes, SCRUB);
       ListMachine machine = machines.apply(id);
       Transport transport = network.transport(id);
-      HandTurned turned = new HandTurned(clock, host);
+      HandTurned turned = new HandTurned(clock, cores);
       RaftNode node =
           RaftNode.start(
               settings,

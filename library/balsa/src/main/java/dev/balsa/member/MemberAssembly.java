@@ -22,6 +22,7 @@ import dev.balsa.machine.CombinedMachine;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.PeerStore;
 import dev.balsa.net.TcpTransport;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.EntriesLostException;
@@ -136,7 +137,16 @@ public record MemberAssembly(
 
   @Override
   public CompletableFuture<@Nullable Void> retired() {
-    return keeper.retired();
+    CompletableFuture<@Nullable Void> retired = new CompletableFuture<>();
+    var unused =
+        keeper
+            .fenced()
+            .thenAccept(cause -> {
+              Kind kind = cause.isDirectoryGone() ? Kind.DIRECTORY_GONE : Kind.RETIRED;
+              retired.completeExceptionally(
+                  new BalsaStartException(kind, String.valueOf(cause.getMessage()), null));
+            });
+    return retired;
   }
 
   @Override
@@ -258,24 +268,12 @@ public record MemberAssembly(
   public void close() {
     closeQuietly(node);
     closeQuietly(keeper);
-    if (refuses(log)) {
+    // A thread that is stuck in the disk may still write to the log.
+    if (log.isClosed()) {
       closeQuietly(directory);
     }
     // A process that ends now would take the last lines with it.
     AsyncLogger.flush(LOG_FLUSH_MILLIS_MAX);
-  }
-
-  /**
-   * Whether nothing can be written to a log any more. A thread that is stuck in the disk may still
-   * have it.
-   */
-  private static boolean refuses(SegmentedLog log) {
-    try {
-      log.read(1, 1);
-      return false;
-    } catch (IOException e) {
-      return true;
-    }
   }
 
   static void closeQuietly(AutoCloseable part) {

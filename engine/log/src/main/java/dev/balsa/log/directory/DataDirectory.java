@@ -6,47 +6,28 @@ import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.disk.CachedFreeSpace;
 import dev.balsa.log.disk.FileDisk;
-import dev.balsa.log.journal.Journal;
 import dev.balsa.log.segments.SegmentHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The directory with all durable data of one member. Only one process can have it open. For one
  * thread, except {@link #disk} and {@link #identity}.
- *
- * <p>One idea: everything that a member stores is opened under one lock and one identity.
  */
 public final class DataDirectory implements AutoCloseable {
-  /** The folder for the groups' folders. */
-  static final String GROUPS = "groups";
-
-  /** The folder for the journal of all groups. */
-  static final String JOURNAL = "journal";
-
   /** The folder in which a restore or an import makes the files, until they are complete. */
   public static final String UNFINISHED = "unfinished";
 
-  private static final String MADE = ".made";
-  private static final String REFUSED = ".refused";
-
   private final Path directory;
-  private final CachedFreeSpace volume;
   private final DirectoryLock lock;
   private final FileDisk disk;
   private final IdentityFile identityFile;
-  private final Map<Integer, DamagedLogException> refusals = new HashMap<>();
-  private @Nullable Journal journal;
 
   /** The highest segment number seen so far. Guarded by this. */
   private long newestSegment;
@@ -54,7 +35,6 @@ public final class DataDirectory implements AutoCloseable {
   private DataDirectory(
       Path directory, DirectoryLock lock, FileDisk disk, IdentityFile identityFile) {
     this.directory = directory;
-    this.volume = new CachedFreeSpace(disk::freeBytes);
     this.lock = lock;
     this.disk = disk;
     this.identityFile = identityFile;
@@ -259,119 +239,13 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the log of one of many groups, in a folder of its own, and stores that it exists: a later
-   * start without it is refused. The groups share a {@link Journal}, so that one sync is enough for
-   * the writes of all groups. The first call opens it. Not for several groups at the same time.
-   *
-   * @param settings the group and this directory's id replace those in them
-   * @throws DataDirectoryException if the log of this group, or the journal, existed and is missing
-   * @throws IllegalArgumentException if the group is negative
-   * @throws DamagedLogException as {@link SegmentedLog#open} and {@link Journal#open}
-   * @throws IOException as {@link SegmentedLog#open}
-   */
-  public SegmentedLog openLog(int group, LogSettings settings) throws IOException {
-    LogSettings own = settings.withOwner(identity().directoryId()).withGroup(group);
-    Path folder = directory.resolve(GROUPS).resolve(Integer.toString(group));
-    String memory = memory(group, MADE);
-    Journal shared = journal();
-    FileDisk files = folder(folder, memory);
-    refuseIfTorn(group);
-    SegmentedLog log = shared.openLog(group, files, own);
-    boolean remembered = false;
-    try {
-      remember(memory);
-      remembered = true;
-      return log;
-    } finally {
-      if (!remembered) {
-        log.close();
-      }
-    }
-  }
-
-  private void refuseIfTorn(int group) throws DamagedLogException {
-    DamagedLogException why = refusals.get(group);
-    if (why != null) {
-      throw why;
-    }
-    if (Files.exists(directory.resolve(memory(group, REFUSED)))) {
-      throw new DamagedLogException(
-          GROUPS + "/" + group,
-          0,
-          1,
-          "at an earlier start a segment was not there of which the journal of the groups held a"
-              + " part, which is lost");
-    }
-  }
-
-  private Journal journal() throws IOException {
-    Journal opened = journal;
-    if (opened == null) {
-      FileDisk files = folder(directory.resolve(JOURNAL), JOURNAL + MADE);
-      LogSettings settings = LogSettings.STANDARD.withOwner(identity().directoryId());
-      opened = Journal.open(files, settings, new GroupDisks());
-      journal = opened;
-      remember(JOURNAL + MADE);
-    }
-    return opened;
-  }
-
-  /** The folders of the groups, for the journal. */
-  private final class GroupDisks implements Journal.Disks {
-    @Override
-    public @Nullable Disk of(int group) {
-      Path folder = directory.resolve(GROUPS).resolve(Integer.toString(group));
-      return Files.isDirectory(folder) ? FileDisk.at(folder, volume) : null;
-    }
-
-    @Override
-    public void refuses(int group, DamagedLogException why) throws IOException {
-      refusals.put(group, why);
-      remember(memory(group, REFUSED));
-    }
-  }
-
-  private static String memory(int group, String what) {
-    return "group-" + group + what;
-  }
-
-  /**
-   * Opens a folder with a log.
-   *
-   * @throws DataDirectoryException if the log existed before and is missing
-   */
-  private FileDisk folder(Path folder, String memory) throws IOException {
-    make(folder);
-    FileDisk files = FileDisk.at(folder, volume);
-    boolean made = Files.exists(directory.resolve(memory));
-    if (made && files.list().stream().noneMatch(name -> SegmentHeader.idOf(name) > 0)) {
-      throw new DataDirectoryException(folder, new DataDirectoryException.Problem.LogMissing());
-    }
-    return files;
-  }
-
-  private void remember(String memory) throws IOException {
-    if (!Files.exists(directory.resolve(memory))) {
-      disk.createEmpty(memory);
-      disk.sync();
-    }
-  }
-
-  /**
-   * Releases the directory for other processes. Close the logs first.
+   * Releases the directory for other processes. Close the log first.
    *
    * @throws IOException if the operating system reports an error
    */
   @Override
   public void close() throws IOException {
-    Journal shared = journal;
-    try {
-      if (shared != null) {
-        shared.close();
-      }
-    } finally {
-      lock.close();
-    }
+    lock.close();
   }
 
   /**

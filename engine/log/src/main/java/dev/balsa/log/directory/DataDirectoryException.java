@@ -52,7 +52,8 @@ public final class DataDirectoryException extends IOException {
   private final transient Path directory;
   private final transient Problem problem;
 
-  DataDirectoryException(Path directory, Problem problem) {
+  /** Creates an exception whose message describes the problem and the remedy. */
+  public DataDirectoryException(Path directory, Problem problem) {
     super("Data directory " + directory + " " + text(problem));
     this.directory = directory;
     this.problem = problem;

@@ -24,6 +24,12 @@ public final class FileFormats {
   private static final int VERSION_OFFSET = 12;
   private static final int PREFIX_BYTES = VERSION_OFFSET + Integer.BYTES;
 
+  /** The subdirectory in which a multi-group member keeps one directory per group. */
+  public static final String GROUPS = "groups";
+
+  /** The subdirectory in which a multi-group member keeps its journal. */
+  public static final String JOURNAL = "journal";
+
   private FileFormats() {}
 
   /**
@@ -34,8 +40,8 @@ public final class FileFormats {
    */
   public static void check(Path directory) throws IOException {
     checkFiles(directory);
-    checkFiles(directory.resolve(DataDirectory.JOURNAL));
-    Path groups = directory.resolve(DataDirectory.GROUPS);
+    checkFiles(directory.resolve(JOURNAL));
+    Path groups = directory.resolve(GROUPS);
     if (Files.isDirectory(groups)) {
       try (Stream<Path> folders = Files.list(groups)) {
         for (Path folder : folders.toList()) {

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The terms of all entries of a log, as runs of equal terms. For one thread. */
 public final class Terms {
+  public Terms() {}
+
   private final TermRuns runs = new TermRuns(List.of());
   private LogId start = LogId.ORIGIN;
   private long lastIndex;

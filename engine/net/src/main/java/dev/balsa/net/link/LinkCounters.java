@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * by any thread.
  */
 public final class LinkCounters {
+  public LinkCounters() {}
+
   private final AtomicLong framesOut = new AtomicLong();
   private final AtomicLong bytesOut = new AtomicLong();
   private final AtomicLong framesIn = new AtomicLong();

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #drain} at the same time get different messages, in no order between them.
  */
 public final class Outbox {
+  public Outbox() {}
+
   /*
    * A stack that is only ever emptied whole. The push that finds it empty knows that no wake-up is
    * under way, so each batch costs one wake-up, however many messages join it until the event loop

@@ -19,11 +19,11 @@ import dev.balsa.node.requests.OpenRequests;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.ApplierMail;
 import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.Quiescence;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.SnapshotMail;
 import java.util.ArrayList;
@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the core: drains the mailbox, reads the clock once, calls {@code step}, and hands each
@@ -61,7 +60,7 @@ public final class ConsensusLoop implements Agent {
   private final VoteRequests voteRequests = new VoteRequests();
   private final OpenRequests requests;
   private final DivergenceWatch divergence;
-  private final @Nullable Quiescence quiescence;
+  private final IdlePolicy idlePolicy;
   private final Supplier<MemberState> state;
   private final List<ConsensusMail> mail = new ArrayList<>();
   private final List<Effect.ToLog> toLog = new ArrayList<>();
@@ -79,6 +78,7 @@ public final class ConsensusLoop implements Agent {
   public ConsensusLoop(
       NodeSettings settings,
       ConsensusCore core,
+      IdlePolicy idlePolicy,
       NodeContext context,
       LongSupplier ids,
       StateMachine stateMachine,
@@ -98,7 +98,7 @@ public final class ConsensusLoop implements Agent {
             settings, transport, ids, stateMachine, MembershipView.of(status), toApplier);
     this.divergence = divergence;
     this.state = () -> MemberState.of(settings.member(), status, core.deadlineNanos());
-    this.quiescence = core instanceof Quiescence sleeper ? sleeper : null;
+    this.idlePolicy = idlePolicy;
   }
 
   @Override
@@ -113,8 +113,8 @@ public final class ConsensusLoop implements Agent {
     boolean onlyWaits = writes && nowNanos < deadlineNanos();
     for (int i = 0; i < mail.size(); i++) {
       onlyWaits &= mail.get(i).isProposal();
-      if (quiescence != null && mail.get(i) instanceof Request<?>) {
-        quiescence.stir(nowNanos);
+      if (mail.get(i) instanceof Request<?>) {
+        idlePolicy.requested(nowNanos);
       }
       take(nowNanos, mail.get(i));
     }
@@ -163,11 +163,7 @@ public final class ConsensusLoop implements Agent {
       case PeerMessage.ForwardedReadResponse response -> requests.answered(nowNanos, response);
       case PeerMessage.StateHashes hashes -> divergence.take(from, hashes);
       case PeerMessage.StateDiffers differs -> divergence.take(from, differs);
-      case PeerMessage.Quiesce told -> {
-        if (quiescence != null) {
-          quiescence.told(from, told);
-        }
-      }
+      case PeerMessage.Quiesce quiesce -> idlePolicy.received(from, quiesce);
       case PeerMessage.SnapshotWanted elsewhere -> {}
       case PeerMessage.SnapshotChunk elsewhere -> {}
       case PeerMessage.SnapshotChunkResponse elsewhere -> {}
@@ -205,9 +201,7 @@ public final class ConsensusLoop implements Agent {
     }
     requests.turned();
     handToApplier();
-    if (quiescence != null) {
-      quiescence.turned(transport);
-    }
+    idlePolicy.turned(transport);
     observers.turnEnded(nowNanos, state, taken, effects);
   }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Lets one thread sleep and others wake it, with one unpark for each sleep. Waking a thread that
  * does not sleep costs one read.
  */
-final class Parker {
+public final class Parker {
   /*
    * No wake-up is lost. The sleeper announces itself, checks for mail once more, and then parks; a
    * producer adds its mail first and wakes afterwards. Both write before they read, so at least
@@ -26,22 +26,22 @@ final class Parker {
   /**
    * Announces that the calling thread will sleep. It must check for mail once more before it does.
    */
-  void announce() {
+  public void announce() {
     sleeper = Thread.currentThread();
   }
 
   /** Tells that the calling thread does not sleep, or no longer. */
-  void revoke() {
+  public void revoke() {
     sleeper = null;
   }
 
   /** Sleeps until the thread is woken or the time has passed; may return early. */
-  void park(long nanos) {
+  public void park(long nanos) {
     LockSupport.parkNanos(this, nanos);
   }
 
   /** Wakes the sleeping thread, if there is one. */
-  void wake() {
+  public void wake() {
     Thread thread = sleeper;
     if (thread != null && SLEEPER.compareAndSet(this, thread, (Thread) null)) {
       try {

@@ -4,13 +4,12 @@ import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Raft;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
-import dev.balsa.node.RaftHost;
 import dev.balsa.node.Transport;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the agents of a node: on threads of its own, on those of a {@link RaftHost}, or by hand in a
+ * Runs the agents of a node: on dedicated threads, on shared threads, or step by step in a
  * simulator. One scheduler serves one node.
  */
 public interface Scheduler {
@@ -32,6 +31,11 @@ public interface Scheduler {
 
   /** The core that the node turns: the given one, or a wrapper. */
   ConsensusCore core(NodeSettings settings, Raft raft, Transport transport);
+
+  /** Returns the idle policy for the core that {@link #core} has returned. */
+  default IdlePolicy idlePolicy() {
+    return IdlePolicy.NONE;
+  }
 
   /** The agents of a node. */
   enum Duty {

@@ -33,6 +33,7 @@ import dev.balsa.node.divergence.DivergenceWatch;
 import dev.balsa.node.divergence.StateHashes;
 import dev.balsa.node.turns.ApplierMail;
 import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
@@ -77,6 +78,7 @@ class ConsensusLoopTest {
       new ConsensusLoop(
           NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7),
           core,
+          IdlePolicy.NONE,
           new NodeContext(
               mailboxes,
               transport,

@@ -1,12 +1,12 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.core.Entry;
+import dev.balsa.groups.journal.Journal;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.PrefixDisk;
 import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.journal.Journal;
 import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.BrokenProperty;

@@ -4,9 +4,10 @@ import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
 import dev.balsa.core.Raft;
-import dev.balsa.node.HostLimits;
+import dev.balsa.groups.HostLimits;
+import dev.balsa.groups.Quiescence;
 import dev.balsa.node.RaftNode;
-import dev.balsa.node.turns.Quiescence;
+import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.simulator.Plan;
 import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.World;
@@ -72,6 +73,10 @@ public final class QuiescentCore {
   /** The core that the node turns. */
   ConsensusCore core() {
     return quiescence == null ? core : quiescence;
+  }
+
+  IdlePolicy idlePolicy() {
+    return quiescence == null ? IdlePolicy.NONE : quiescence;
   }
 
   Raft raft() {

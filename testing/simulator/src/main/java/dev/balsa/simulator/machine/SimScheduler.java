@@ -7,6 +7,7 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.Transport;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
+import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.simulator.World;
@@ -69,6 +70,11 @@ final class SimScheduler implements Scheduler {
     QuiescentCore made = new QuiescentCore(world, machine, raft);
     quiescentCore = made;
     return made.core();
+  }
+
+  @Override
+  public IdlePolicy idlePolicy() {
+    return core().idlePolicy();
   }
 
   /** An agent that has mail is found by {@link Agent#hasMail}, so no thread need be woken. */

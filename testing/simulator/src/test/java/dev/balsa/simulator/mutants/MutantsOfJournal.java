@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Mistakes in the journal that the logs of many groups share. */
 final class MutantsOfJournal {
-  private static final String LOG = "engine/log/src/main/java/dev/balsa/log/";
+  private static final String GROUPS = "engine/groups/src/main/java/dev/balsa/groups/";
 
   private MutantsOfJournal() {}
 
@@ -15,7 +15,7 @@ final class MutantsOfJournal {
           usual(
               "J1",
               "the journal acknowledges unsynced writes",
-              LOG + "journal/Journal.java",
+              GROUPS + "journal/Journal.java",
               """
               entries);
                   sync();\
@@ -24,19 +24,19 @@ final class MutantsOfJournal {
           usual(
               "J2",
               "the journal forgets writes that no other file holds durably",
-              LOG + "journal/Checkpoint.java",
+              GROUPS + "journal/Checkpoint.java",
               "file.settle();",
               ""),
           usual(
               "J3",
               "nothing is redone",
-              LOG + "journal/JournalReplay.java",
+              GROUPS + "journal/JournalReplay.java",
               "file.write(record.position(), record.buffer());",
               ""),
           usual(
               "J4",
               "replayed writes are not synced",
-              LOG + "journal/JournalReplay.java",
+              GROUPS + "journal/JournalReplay.java",
               """
               for (Disk.File file : files.values()) {
                       file.sync();
@@ -46,7 +46,7 @@ final class MutantsOfJournal {
           usual(
               "J5",
               "the journal begins after writes that came while the files were synced",
-              LOG + "journal/Checkpoint.java",
+              GROUPS + "journal/Checkpoint.java",
               "LogId start = target;",
               "LogId start = new LogId(log.lastIndex(), Journal.TERM);"));
 }

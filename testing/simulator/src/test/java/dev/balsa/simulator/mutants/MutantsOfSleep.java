@@ -7,6 +7,7 @@ import java.util.List;
 /** Mistakes of groups that sleep while nothing happens. */
 final class MutantsOfSleep {
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
+  private static final String GROUPS = "engine/groups/src/main/java/dev/balsa/groups/";
 
   private MutantsOfSleep() {}
 
@@ -21,7 +22,7 @@ final class MutantsOfSleep {
           usual(
               "Q2",
               "message does not wake a sleeping group",
-              NODE + "turns/Quiescence.java",
+              GROUPS + "Quiescence.java",
               "if (events.isEmpty() && nowNanos < wakeNanos) {",
               "if (nowNanos < wakeNanos) {"));
 }

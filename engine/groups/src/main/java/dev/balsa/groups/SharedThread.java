@@ -1,0 +1,268 @@
+package dev.balsa.groups;
+
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.turns.Agent;
+import dev.balsa.node.turns.AgentRunner;
+import dev.balsa.node.turns.Lifecycle;
+import dev.balsa.node.turns.Parker;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A thread that turns the agents of many nodes. It turns an agent only when mail wakes it or its
+ * deadline comes, so idle agents cost nothing.
+ */
+final class SharedThread {
+  /*
+   * There are two ways to a turn. An agent that is woken enters the queue, once, however often it
+   * is woken. And each agent has one alarm in a heap. Each heartbeat moves a follower's deadline
+   * later, but its alarm stays; when the alarm goes off, the deadline is checked again. So the
+   * heap changes about once in an election timeout and not with each heartbeat. Only an earlier
+   * deadline needs a new alarm; the old one is recognised by its time and ignored.
+   *
+   * Deadlines are rounded up to a grid: the alarms of many agents go off together, their messages
+   * leave in one write, and the number of wake-ups does not grow with the number of agents.
+   *
+   * An agent that did some work is turned again after all others in the queue, so none delays the
+   * rest for longer than one turn. An exception of an agent ends only its own node.
+   */
+  private static final System.Logger LOGGER = AsyncLogger.of(SharedThread.class);
+
+  /** Turns between two checks of the alarms. */
+  private static final int TURNS_MAX = 256;
+
+  private final Thread thread;
+  private final NanoClock clock;
+  private final long gridNanos;
+  private final Parker parker = new Parker();
+  private final ConcurrentLinkedQueue<Runner> ready = new ConcurrentLinkedQueue<>();
+  private final PriorityQueue<Alarm> alarms =
+      new PriorityQueue<>(Comparator.comparingLong(Alarm::nanos));
+  private final AtomicInteger agents = new AtomicInteger();
+  private volatile boolean closing;
+
+  private record Alarm(long nanos, Runner runner) {}
+
+  /**
+   * Creates a thread.
+   *
+   * @param clock the clock of the agents' deadlines
+   * @param gridNanos deadlines are rounded up to multiples of this
+   */
+  SharedThread(String name, NanoClock clock, long gridNanos) {
+    this.clock = clock;
+    this.gridNanos = gridNanos;
+    this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Ends the thread after its last agent has ended. Returns at once. */
+  void close() {
+    closing = true;
+    parker.wake();
+  }
+
+  /** Waits until the thread has ended, at most for the given time. Returns whether it has. */
+  boolean join(long nanos) {
+    boolean interrupted = false;
+    long startNanos = System.nanoTime();
+    try {
+      while (thread.isAlive()) {
+        long leftMillis = (nanos - (System.nanoTime() - startNanos)) / 1_000_000L;
+        if (leftMillis <= 0) {
+          return false;
+        }
+        try {
+          thread.join(leftMillis);
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+      return true;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Whether the caller is this thread. */
+  boolean isCurrent() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  /** The number of its agents. */
+  int agents() {
+    return agents.get();
+  }
+
+  /** Adds an agent. */
+  Runner runner(Agent agent, Lifecycle lifecycle) {
+    agents.incrementAndGet();
+    return new Runner(agent, lifecycle);
+  }
+
+  private void run() {
+    while (true) {
+      if (turnDue(clock.nanos()) + turnReady() > 0) {
+        continue;
+      }
+      parker.announce();
+      try {
+        if (ready.isEmpty()) {
+          if (closing && agents.get() == 0) {
+            return;
+          }
+          Alarm next = alarms.peek();
+          long waitNanos = next == null ? Long.MAX_VALUE : next.nanos() - clock.nanos();
+          if (waitNanos > 0) {
+            parker.park(waitNanos);
+          }
+        }
+      } finally {
+        parker.revoke();
+      }
+    }
+  }
+
+  private int turnDue(long nowNanos) {
+    int due = 0;
+    for (Alarm alarm = alarms.peek();
+        alarm != null && alarm.nanos() <= nowNanos;
+        alarm = alarms.peek()) {
+      alarms.remove();
+      due += alarm.runner().alarm(alarm.nanos(), nowNanos) ? 1 : 0;
+    }
+    return due;
+  }
+
+  private int turnReady() {
+    int turned = 0;
+    while (turned < TURNS_MAX) {
+      Runner next = ready.poll();
+      if (next == null) {
+        break;
+      }
+      next.turn();
+      turned++;
+    }
+    return turned;
+  }
+
+  /** Turns one agent on this thread. */
+  final class Runner implements AgentRunner {
+    private final Agent agent;
+    private final Lifecycle lifecycle;
+    private final AtomicBoolean queued = new AtomicBoolean();
+    private volatile boolean closed;
+
+    /** The time of the valid alarm. */
+    private long alarmNanos = Long.MAX_VALUE;
+
+    private Runner(Agent agent, Lifecycle lifecycle) {
+      this.agent = agent;
+      this.lifecycle = lifecycle;
+    }
+
+    @Override
+    public void start() {
+      wake();
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return SharedThread.this.isCurrent();
+    }
+
+    @Override
+    public boolean isAlive() {
+      return !closed;
+    }
+
+    @Override
+    public String whereabouts() {
+      return AgentRunner.whereabouts(thread);
+    }
+
+    /** An idle agent may have no alarm, so it checks its deadline in a turn. */
+    @Override
+    public void deadlineChanged() {
+      wake();
+    }
+
+    @Override
+    public void wake() {
+      if (!queued.get() && queued.compareAndSet(false, true)) {
+        ready.add(this);
+        parker.wake();
+      }
+    }
+
+    private boolean alarm(long nanos, long nowNanos) {
+      if (nanos != alarmNanos || closed) {
+        return false;
+      }
+      alarmNanos = Long.MAX_VALUE;
+      if (lifecycle.isRunning() && agent.idleDeadlineNanos() > nowNanos) {
+        arm();
+        return false;
+      }
+      turn();
+      return true;
+    }
+
+    private void turn() {
+      // Mail from now on may be too late for this turn, and needs another one.
+      queued.set(false);
+      if (closed) {
+        return;
+      }
+      // Functions that clients chain to a future may interrupt this thread; see OwnThread.
+      if (Thread.interrupted()) {
+        LOGGER.log(System.Logger.Level.DEBUG, "an interrupt of {0} was ignored", thread.getName());
+      }
+      try {
+        if (!lifecycle.isRunning()) {
+          end();
+        } else if (agent.doWork() > 0) {
+          wake();
+        } else {
+          arm();
+        }
+      } catch (Throwable thrown) {
+        lifecycle.fail(thrown);
+        wake();
+      }
+    }
+
+    private void arm() {
+      long deadline = agent.idleDeadlineNanos();
+      if (deadline > Long.MAX_VALUE - gridNanos) {
+        return;
+      }
+      long nanos = Math.ceilDiv(deadline, gridNanos) * gridNanos;
+      if (nanos < alarmNanos) {
+        alarmNanos = nanos;
+        alarms.add(new Alarm(nanos, this));
+      }
+    }
+
+    private void end() {
+      closed = true;
+      try {
+        agent.close();
+      } catch (Throwable thrown) {
+        LOGGER.log(System.Logger.Level.ERROR, "closing an agent on " + thread.getName(), thrown);
+      } finally {
+        agents.decrementAndGet();
+      }
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.balsa.groups.journal;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.LogId;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.DiskFullException;
+import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotWriter;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Syncs the segment files whose writes are in the journal, some with each commit, and then deletes
+ * these writes from the journal. The steps are for the thread that commits; the other methods are
+ * safe for use by many threads.
+ */
+final class Checkpoint {
+  /** Segments of the journal after which a checkpoint begins. */
+  static final int SEGMENTS = 4;
+
+  /** A checkpoint ends after this part of the time until the next one begins. */
+  private static final int PACE = 2;
+
+  /** A snapshot needs a configuration; this one is never read. */
+  private static final Configuration NONE = new Configuration(List.of(1L));
+
+  private final SegmentedLog log;
+  private final long everyBytes;
+
+  private final Set<JournaledFile> unsynced = new LinkedHashSet<>();
+
+  private final Set<JournaledFile> closed = new HashSet<>();
+  private final ArrayDeque<JournaledFile> queue = new ArrayDeque<>();
+  private @Nullable JournaledFile syncing;
+  private LogId target = LogId.ORIGIN;
+  private long bytes;
+  private long bytesForEach;
+  private long credit;
+
+  Checkpoint(SegmentedLog log, int segmentBytes, long bytes) {
+    this.log = log;
+    this.everyBytes = (long) SEGMENTS * segmentBytes;
+    this.bytes = bytes;
+  }
+
+  /** The journal contains writes to a file. */
+  void wrote(JournaledFile file) {
+    synchronized (unsynced) {
+      unsynced.add(file);
+    }
+  }
+
+  /** Whether the owner may close a file now; if not, the checkpoint closes it later. */
+  boolean mayClose(JournaledFile file) {
+    synchronized (unsynced) {
+      if (unsynced.contains(file) || syncing == file) {
+        closed.add(file);
+        return false;
+      }
+      return true;
+    }
+  }
+
+  /** A segment was deleted, so its writes need no sync. */
+  void forget(int group, long segmentId) throws IOException {
+    JournaledFile found = null;
+    synchronized (unsynced) {
+      for (JournaledFile file : unsynced) {
+        if (file.group() == group && file.segmentId() == segmentId) {
+          found = file;
+        }
+      }
+      if (found == null) {
+        return;
+      }
+      unsynced.remove(found);
+      if (syncing == found || !closed.remove(found)) {
+        return;
+      }
+    }
+    found.release();
+  }
+
+  /**
+   * The journal has grown.
+   *
+   * @param moreBytes number of new bytes
+   */
+  void step(long moreBytes) throws IOException {
+    bytes += moreBytes;
+    if (target.index() == 0) {
+      if (bytes < everyBytes) {
+        return;
+      }
+      begin();
+    }
+    credit += moreBytes;
+    while (!queue.isEmpty() && credit >= bytesForEach) {
+      credit -= bytesForEach;
+      sync(queue.removeFirst());
+    }
+    if (queue.isEmpty()) {
+      shorten();
+    }
+  }
+
+  private void begin() {
+    synchronized (unsynced) {
+      queue.addAll(unsynced);
+    }
+    target = new LogId(log.lastIndex(), Journal.TERM);
+    bytes = 0;
+    credit = 0;
+    bytesForEach = everyBytes / PACE / Math.max(1, queue.size());
+  }
+
+  private void sync(JournaledFile file) throws IOException {
+    synchronized (unsynced) {
+      if (!unsynced.remove(file)) {
+        return;
+      }
+      syncing = file;
+    }
+    file.settle();
+    synchronized (unsynced) {
+      syncing = null;
+      if (!closed.remove(file)) {
+        return;
+      }
+    }
+    file.release();
+  }
+
+  private void shorten() throws IOException {
+    LogId start = target;
+    target = LogId.ORIGIN;
+    try (SnapshotWriter empty =
+        log.snapshots().create(new SnapshotMeta(start.index(), start.term(), NONE))) {
+      empty.commit();
+      log.append(null, start, List.of());
+      log.sync();
+    } catch (DiskFullException full) {
+      // The next checkpoint tries again. Meanwhile the journal only accepts writes for which it has
+      // room.
+    }
+  }
+
+  /** Closes the files that their owners have already left. */
+  void close() throws IOException {
+    Set<JournaledFile> all;
+    synchronized (unsynced) {
+      unsynced.clear();
+      all = Set.copyOf(closed);
+      closed.clear();
+    }
+    for (JournaledFile file : all) {
+      file.release();
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.balsa.groups.journal;
+
+import dev.balsa.core.Bytes;
+import java.nio.ByteBuffer;
+
+/**
+ * One entry of the {@link Journal}: a write to the segment of a group.
+ *
+ * @param group the group
+ * @param segmentId number of the segment
+ * @param position position in the file, in bytes
+ * @param part number of this write among those of one sync, from 0
+ * @param parts number of writes of that sync
+ * @param bytes the written bytes
+ */
+record JournalRecord(int group, long segmentId, int position, int part, int parts, Bytes bytes) {
+  /*
+   * Layout, big-endian: 0 group, 4 segment, 12 position, 16 part, 20 parts, 24 bytes.
+   */
+  static final int HEAD_BYTES = 24;
+
+  /** Encodes a write, with its bytes from a buffer; {@link #numbered} adds part and parts. */
+  static byte[] payload(int group, long segmentId, int position, ByteBuffer from, int length) {
+    byte[] payload = new byte[HEAD_BYTES + length];
+    from.get(payload, HEAD_BYTES, length);
+    ByteBuffer.wrap(payload).putInt(group).putLong(segmentId).putInt(position);
+    return payload;
+  }
+
+  /** Adds part and parts to an encoded write. */
+  static Bytes numbered(byte[] payload, int part, int parts) {
+    ByteBuffer.wrap(payload).putInt(16, part).putInt(20, parts);
+    return Bytes.wrap(payload);
+  }
+
+  /** Decodes an entry's payload. */
+  static JournalRecord decode(Bytes payload) {
+    ByteBuffer head = buffer(payload);
+    return new JournalRecord(
+        head.getInt(),
+        head.getLong(),
+        head.getInt(),
+        head.getInt(),
+        head.getInt(),
+        payload.slice(HEAD_BYTES, payload.length()));
+  }
+
+  /** The written bytes. */
+  ByteBuffer buffer() {
+    return buffer(bytes);
+  }
+
+  private static ByteBuffer buffer(Bytes bytes) {
+    return ByteBuffer.wrap(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
+  }
+}

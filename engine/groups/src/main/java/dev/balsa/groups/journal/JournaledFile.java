@@ -1,0 +1,99 @@
+package dev.balsa.groups.journal;
+
+import dev.balsa.log.Disk;
+import dev.balsa.log.DiskFullException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A segment file whose writes become durable in the {@link Journal} once it has its final name;
+ * before that, in the file itself. For one writing thread.
+ */
+final class JournaledFile implements Disk.File {
+  private final Disk.File file;
+  private final JournaledDisk disk;
+  private final Journal journal;
+  private final long segmentId;
+  private List<byte[]> unsynced = new ArrayList<>();
+  private volatile boolean counts;
+
+  JournaledFile(Disk.File file, JournaledDisk disk, Journal journal, long segmentId) {
+    this.file = file;
+    this.disk = disk;
+    this.journal = journal;
+    this.segmentId = segmentId;
+  }
+
+  int group() {
+    return disk.group();
+  }
+
+  /** The file has its final name. */
+  void named() {
+    counts = true;
+  }
+
+  long segmentId() {
+    return segmentId;
+  }
+
+  @Override
+  public long sizeBytes() throws IOException {
+    return file.sizeBytes();
+  }
+
+  @Override
+  public int read(long position, ByteBuffer into) throws IOException {
+    return file.read(position, into);
+  }
+
+  @Override
+  public void write(long position, ByteBuffer from) throws IOException {
+    ByteBuffer rest = from.duplicate();
+    file.write(position, from);
+    if (!counts || !disk.journals()) {
+      return;
+    }
+    for (int at = (int) position; rest.hasRemaining(); ) {
+      int length = Math.min(rest.remaining(), journal.recordBytesMax());
+      unsynced.add(JournalRecord.payload(group(), segmentId, at, rest, length));
+      at += length;
+    }
+  }
+
+  @Override
+  public void sync() throws IOException {
+    if (!counts || !disk.journals()) {
+      file.sync();
+      return;
+    }
+    List<byte[]> records = unsynced;
+    unsynced = new ArrayList<>();
+    try {
+      journal.write(this, records);
+    } catch (DiskFullException full) {
+      // The file has its blocks, so it can be synced without more room.
+      file.sync();
+    }
+  }
+
+  /** Syncs the file itself. For any thread. */
+  void settle() throws IOException {
+    file.sync();
+  }
+
+  /** Closes the file, now or when the journal does not need it any more. */
+  @Override
+  public void close() throws IOException {
+    if (journal.mayClose(this)) {
+      file.close();
+    }
+  }
+
+  /** Closes the file, which the journal does not need any more. */
+  void release() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,206 @@
+package dev.balsa.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.net.Members;
+import dev.balsa.net.NetListener;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.RaftNode;
+import dev.balsa.node.StateMachine;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three processes' worth of many groups: real threads, files and sockets. */
+@SystemTest
+class GroupsOverTcpTest {
+  private static final int GROUPS = 30;
+  private static final LogSettings LOG =
+      LogSettings.STANDARD.withSizes(64 << 10, 16 << 10).withMemory(16 << 10, 64 << 10);
+  private static final HostLimits LIMITS = HostLimits.STANDARD.withSleep(1_000, 600_000);
+  private static final Configuration VOTERS = new Configuration(List.of(1L, 2L, 3L));
+  private static final Bytes POISON = Bytes.utf8("poison");
+
+  @TempDir Path directory;
+  private final Members members = new Members(3);
+  private final Map<Long, Site> sites = new TreeMap<>();
+
+  /** What runs in one process. */
+  private record Site(MultiRaft groups, List<RaftNode> nodes) {}
+
+  private static final class Words implements StateMachine {
+    final List<String> applied = new CopyOnWriteArrayList<>();
+
+    @Override
+    public Bytes apply(Entry entry) {
+      if (entry.payload().equals(POISON)) {
+        throw new IllegalArgumentException("poisoned");
+      }
+      applied.add(entry.payload().utf8());
+      return entry.payload();
+    }
+  }
+
+  @AfterEach
+  void closeAll() throws Exception {
+    for (long member : List.copyOf(sites.keySet())) {
+      close(member);
+    }
+    Await.until("no thread is left", () -> threads() == 0);
+  }
+
+  private static long threads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread ->
+            thread.getName().matches("balsa-[123]-(consensus|log-.|applier|snapshots|segments)"))
+        .count();
+  }
+
+  private void open(long member) throws Exception {
+    DataDirectory data =
+        DataDirectory.open(
+            directory.resolve("member-" + member), Members.CLUSTER, member, Bootstrap.JOINING);
+    Site site =
+        new Site(
+            MultiRaft.start(
+                data,
+                members.settings(data.identity()),
+                LIMITS,
+                GroupLimits.STANDARD,
+                NetListener.NONE),
+            new ArrayList<>());
+    sites.put(member, site);
+    for (int group = 0; group < GROUPS; group++) {
+      site.nodes().add(node(site, member, group));
+    }
+  }
+
+  private static RaftNode node(Site site, long member, int group) throws Exception {
+    return site.groups()
+        .startGroup(group, Members.nodeSettings(member, 1_000 * member + group), LOG, new Words());
+  }
+
+  private void openAll() throws Exception {
+    for (long member : VOTERS.voters()) {
+      open(member);
+    }
+  }
+
+  private Site site(long member) {
+    return Objects.requireNonNull(sites.get(member));
+  }
+
+  private RaftNode node(long member, int group) {
+    return site(member).nodes().get(group);
+  }
+
+  private void close(long member) throws Exception {
+    Site site = Objects.requireNonNull(sites.remove(member));
+    // As when a process is killed: the others hear nothing but the end of the connections.
+    site.groups().transport().close();
+    site.groups().close();
+  }
+
+  private void writeToAll(long member, String word) throws Exception {
+    List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+    for (int group = 0; group < GROUPS; group++) {
+      answers.add(node(member, group).propose(Bytes.utf8(word + " in " + group)));
+    }
+    for (int group = 0; group < GROUPS; group++) {
+      assertThat(Await.result(answers.get(group)).utf8()).isEqualTo(word + " in " + group);
+    }
+  }
+
+  private void awaitSleep() {
+    Await.until(
+        "all groups sleep",
+        () -> sites.values().stream().allMatch(site -> site.groups().host().asleep() == GROUPS));
+  }
+
+  @Test
+  void writesAndSurvivesTheEndOfAProcessAwakeAndAsleep() throws Exception {
+    openAll();
+    writeToAll(1, "first");
+    writeToAll(2, "second");
+    awaitSleep();
+    long frames = site(1).groups().transport().status().get(2L).framesOut();
+    writeToAll(3, "third");
+    assertThat(site(1).groups().transport().status().get(2L).framesOut()).isGreaterThan(frames);
+    awaitSleep();
+    close(3);
+    // A write that is forwarded before the loss is noticed would have an unknown outcome.
+    Await.until(
+        "member 1 follows member 3 in no group",
+        () -> site(1).nodes().stream().noneMatch(node -> node.status().leader() == 3));
+    writeToAll(1, "fourth");
+    awaitSleep();
+    open(3);
+    Await.until(
+        "the third has caught up",
+        () -> {
+          for (int group = 0; group < GROUPS; group++) {
+            if (node(3, group).status().appliedIndex() < node(1, group).status().appliedIndex()) {
+              return false;
+            }
+          }
+          return true;
+        });
+    writeToAll(3, "fifth");
+    assertThat(site(2).groups().transport().groups()).isEqualTo(GROUPS);
+  }
+
+  @Test
+  void aGroupThatFailsLeavesTheOthers() throws Exception {
+    openAll();
+    writeToAll(1, "first");
+    CompletableFuture<Bytes> poisoned = node(2, 7).propose(POISON);
+    assertThat(Await.failure(poisoned)).isNotNull();
+    // Without a majority the last member never learns that the command is committed.
+    assertThat(Await.failure(node(2, 7).terminated())).hasMessageContaining("cannot apply entry");
+    assertThat(site(2).groups().transport().groups()).isEqualTo(GROUPS - 1);
+    for (int group = 0; group < GROUPS; group++) {
+      assertThat(node(2, group).status().phase())
+          .isEqualTo(group == 7 ? NodeStatus.Phase.FAILED : NodeStatus.Phase.RUNNING);
+    }
+    for (int group = 0; group < GROUPS; group++) {
+      if (group != 7) {
+        Await.result(node(3, group).propose(Bytes.utf8("second")));
+      }
+    }
+  }
+
+  @Test
+  void aLeaderThatEndsInOneGroupAloneIsReplacedThereThoughTheGroupSleeps() throws Exception {
+    openAll();
+    writeToAll(1, "first");
+    awaitSleep();
+    long leader = node(1, 5).status().leader();
+    long other = leader == 1 ? 2 : 1;
+    long elsewhere = node(1, 6).status().term();
+    // Its process and all connections stay; nothing is handed over because it is not closed.
+    site(leader).groups().transport().group(5).close();
+    Await.until(
+        "another leads",
+        () -> {
+          long now = node(other, 5).status().leader();
+          return now != 0 && now != leader;
+        });
+    assertThat(node(1, 6).status().term()).isEqualTo(elsewhere);
+  }
+}

@@ -1,0 +1,162 @@
+package dev.balsa.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.net.FencedException;
+import dev.balsa.net.Members;
+import dev.balsa.net.NetListener;
+import dev.balsa.node.ListMachine;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.RaftNode;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SystemTest
+class MultiRaftTest {
+  private static final LogSettings LOG = LogSettings.STANDARD.withSizes(64 << 10, 16 << 10);
+
+  @TempDir Path root;
+  private final Members members = new Members(2);
+  private final List<MultiRaft> started = new ArrayList<>();
+
+  @AfterEach
+  void closeAll() {
+    started.forEach(MultiRaft::close);
+  }
+
+  private DataDirectory open(String name, long member) throws IOException {
+    Bootstrap bootstrap = Bootstrap.of(Members.CLUSTER, List.of(1L, 2L));
+    return DataDirectory.open(root.resolve(name), Members.CLUSTER, member, bootstrap);
+  }
+
+  private MultiRaft start(DataDirectory directory) {
+    MultiRaft member = MultiRaft.start(directory, members.settings(directory.identity()));
+    started.add(member);
+    return member;
+  }
+
+  /** Starts a group in which the member is the only voter. */
+  private static RaftNode startGroup(MultiRaft member, long id, int group, ListMachine machine)
+      throws IOException {
+    NodeSettings settings =
+        NodeSettings.of(id, new Configuration(List.of(id)), group)
+            .withLimits(NodeLimits.STANDARD.withTimeouts(120_000, 120_000));
+    return member.startGroup(group, settings, LOG, machine);
+  }
+
+  private void copy(String from, String to) throws IOException {
+    try (Stream<Path> files = Files.walk(root.resolve(from))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, root.resolve(to).resolve(root.resolve(from).relativize(file)));
+      }
+    }
+  }
+
+  private static void awaitKnown(DataDirectory directory, DataDirectory peer) {
+    Await.until(
+        "the peer is recorded",
+        () ->
+            directory.knownPeers().stream()
+                .anyMatch(known -> known.bootCounter() == peer.identity().bootCounter()));
+  }
+
+  @Test
+  void aStaleCopyOfADirectoryIsFencedByAPeerThatHasRestarted() throws Exception {
+    DataDirectory one = open("one", 1);
+    DataDirectory two = open("two", 2);
+    start(one);
+    MultiRaft second = start(two);
+    awaitKnown(one, two);
+    awaitKnown(two, one);
+    second.close();
+    copy("two", "stale");
+    open("two", 2).close();
+    two = open("two", 2);
+    start(two);
+    awaitKnown(one, two);
+    closeAll();
+
+    MultiRaft stale = start(open("stale", 2));
+    RaftNode node = startGroup(stale, 2, 7, new ListMachine());
+    start(open("one", 1));
+
+    assertThat(Await.failure(stale.terminated()))
+        .isInstanceOf(FencedException.class)
+        .hasMessageContaining("older copy");
+    assertThat(node.isTerminated()).isTrue();
+    assertThatThrownBy(() -> open("stale", 2))
+        .isInstanceOfSatisfying(
+            DataDirectoryException.class,
+            e ->
+                assertThat(e.problem()).isInstanceOf(DataDirectoryException.Problem.Retired.class));
+  }
+
+  @Test
+  void allGroupsStopWhenTheDirectoryDisappears() throws Exception {
+    MultiRaft member = start(open("one", 1));
+    RaftNode node = startGroup(member, 1, 7, new ListMachine());
+    Files.move(root.resolve("one"), root.resolve("elsewhere"));
+    assertThat(Await.failure(member.terminated()))
+        .isInstanceOfSatisfying(
+            FencedException.class, e -> assertThat(e.isDirectoryGone()).isTrue());
+    assertThat(node.isTerminated()).isTrue();
+  }
+
+  @Test
+  void aGroupCanBeRestartedButNotStartedTwice() throws Exception {
+    MultiRaft member = start(open("one", 1));
+    RaftNode node = startGroup(member, 1, 7, new ListMachine());
+    assertThatThrownBy(() -> startGroup(member, 1, 7, new ListMachine()))
+        .isInstanceOf(IllegalStateException.class);
+    Await.result(node.propose(Bytes.utf8("kept")));
+    node.close();
+    ListMachine machine = new ListMachine();
+    assertThat(Await.result(startGroup(member, 1, 7, machine).read(machine::applied)))
+        .containsExactly("kept");
+  }
+
+  @Test
+  void aGroupOverTheLimitDoesNotKeepTheDirectoryLocked() throws Exception {
+    DataDirectory directory = open("one", 1);
+    try (MultiRaft member =
+        MultiRaft.start(
+            directory,
+            members.settings(directory.identity()),
+            HostLimits.STANDARD.withGroupsMax(1),
+            GroupLimits.STANDARD,
+            NetListener.NONE)) {
+      startGroup(member, 1, 7, new ListMachine());
+      assertThatThrownBy(() -> startGroup(member, 1, 8, new ListMachine()))
+          .hasMessageContaining("groupsMax is 1");
+    }
+    open("one", 1).close();
+  }
+
+  @Test
+  void aFailedStartReleasesTheDirectory() throws Exception {
+    try (ServerSocket occupied = new ServerSocket()) {
+      occupied.bind(members.address(1));
+      assertThatThrownBy(() -> start(open("one", 1))).isInstanceOf(UncheckedIOException.class);
+    }
+    open("one", 1).close();
+  }
+}

@@ -1,0 +1,230 @@
+package dev.balsa.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.turns.Agent;
+import dev.balsa.node.turns.GuardedAgent;
+import dev.balsa.node.turns.Lifecycle;
+import dev.balsa.node.turns.Mailbox;
+import dev.balsa.node.turns.Observers;
+import dev.balsa.testing.Await;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SharedThreadTest {
+  private static final long GRID_NANOS = 1_000_000;
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final NanoClock clock = NanoClock.system();
+  private final SharedThread thread = new SharedThread("test-shared", clock, GRID_NANOS);
+  private final List<Seated> all = new ArrayList<>();
+
+  /** An agent with a node of its own around it, and what became of it. */
+  private class Seated implements Agent {
+    final Lifecycle lifecycle = new Lifecycle(1, Observers.of());
+    final Mailbox<Runnable> mailbox = new Mailbox<>();
+    final AtomicInteger turns = new AtomicInteger();
+    final CountDownLatch ended = new CountDownLatch(1);
+    final SharedThread.Runner turner;
+    volatile long deadlineNanos = NEVER;
+
+    Seated() {
+      turner = thread.runner(new GuardedAgent(this, lifecycle, ended::countDown), lifecycle);
+      mailbox.wakes(turner);
+      lifecycle.wakes(List.of(turner));
+      all.add(this);
+      turner.start();
+    }
+
+    @Override
+    public int doWork() {
+      turns.incrementAndGet();
+      List<Runnable> mail = new ArrayList<>();
+      mailbox.drain(mail);
+      mail.forEach(Runnable::run);
+      return mail.size();
+    }
+
+    /** Returns when the agent has been turned for a new piece of mail. */
+    void call() throws InterruptedException {
+      CountDownLatch turned = new CountDownLatch(1);
+      mailbox.add(turned::countDown);
+      turned.await();
+    }
+
+    @Override
+    public boolean hasMail() {
+      return mailbox.hasMail();
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return deadlineNanos;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @AfterEach
+  void theThreadEndsWithItsLastAgent() {
+    all.forEach(each -> each.lifecycle.stop());
+    thread.close();
+    assertThat(thread.join(Await.TIMEOUT.toNanos())).isTrue();
+    assertThat(thread.agents()).isZero();
+    assertThat(all).allSatisfy(each -> assertThat(each.ended.getCount()).isZero());
+  }
+
+  private Seated started() throws InterruptedException {
+    Seated one = new Seated();
+    one.call();
+    return one;
+  }
+
+  @Test
+  void whoHasNothingToDoIsNotTurned() throws Exception {
+    thread.start();
+    List<Seated> idle = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      idle.add(started());
+    }
+    Seated busy = started();
+    int before = idle.stream().mapToInt(each -> each.turns.get()).sum();
+    for (int i = 0; i < 1_000; i++) {
+      busy.call();
+    }
+    int after = idle.stream().mapToInt(each -> each.turns.get()).sum();
+    // The second turn after the last call, which finds nothing, may come late.
+    assertThat(after - before).isLessThanOrEqualTo(1);
+    assertThat(busy.turns).hasValueGreaterThanOrEqualTo(1_000);
+  }
+
+  @Test
+  void aDeadlineTurnsItsAgentAndNoOther() throws Exception {
+    thread.start();
+    Seated other = started();
+    other.call();
+    int before = other.turns.get();
+    CountDownLatch reached = new CountDownLatch(5);
+    Seated due =
+        new Seated() {
+          @Override
+          public int doWork() {
+            deadlineNanos = clock.nanos() + 3 * GRID_NANOS;
+            reached.countDown();
+            return super.doWork();
+          }
+        };
+    reached.await();
+    // The turn after the call, which finds nothing, may come late.
+    assertThat(other.turns.get() - before).isLessThanOrEqualTo(1);
+    due.lifecycle.stop();
+    due.ended.await();
+  }
+
+  @Test
+  void aDeadlineThatMovesAwayIsNotReached() throws Exception {
+    thread.start();
+    Seated moving = new Seated();
+    for (int i = 0; i < 20; i++) {
+      moving.deadlineNanos = clock.nanos() + TimeUnit.SECONDS.toNanos(1_000);
+      moving.call();
+    }
+    assertThat(moving.turns.get()).isLessThanOrEqualTo(42);
+  }
+
+  @Test
+  void aDeadlineThatComesNearerIsKept() throws Exception {
+    thread.start();
+    CountDownLatch reached = new CountDownLatch(1);
+    Seated nearer =
+        new Seated() {
+          @Override
+          public int doWork() {
+            if (clock.nanos() >= deadlineNanos) {
+              deadlineNanos = NEVER;
+              reached.countDown();
+            }
+            return super.doWork();
+          }
+        };
+    nearer.deadlineNanos = clock.nanos() + TimeUnit.SECONDS.toNanos(1_000);
+    nearer.call();
+    nearer.deadlineNanos = clock.nanos() + 2 * GRID_NANOS;
+    nearer.call();
+    reached.await();
+  }
+
+  @Test
+  void whoAlwaysHasMoreToDoHoldsNobodyUp() throws Exception {
+    thread.start();
+    Seated greedy =
+        new Seated() {
+          @Override
+          public int doWork() {
+            turns.incrementAndGet();
+            return 1;
+          }
+        };
+    Seated modest = started();
+    for (int i = 0; i < 10; i++) {
+      modest.call();
+    }
+    Await.until("both are turned", () -> greedy.turns.get() > 1_000);
+    modest.call();
+  }
+
+  @Test
+  void whatOneAgentThrowsEndsItsNodeAndNoOther() throws Exception {
+    thread.start();
+    Seated good = started();
+    Seated bad = started();
+    IllegalStateException broken = new IllegalStateException("broken");
+    bad.mailbox.add(() -> {
+      throw broken;
+    });
+    bad.ended.await();
+    assertThat(bad.lifecycle.failure()).isSameAs(broken);
+    assertThat(bad.turner.isAlive()).isFalse();
+    good.call();
+    assertThat(good.lifecycle.isRunning()).isTrue();
+    assertThat(good.turner.isAlive()).isTrue();
+  }
+
+  @Test
+  void itsAgentsRunOnItsThread() throws Exception {
+    thread.start();
+    Seated one = started();
+    assertThat(one.turner.isCurrent()).isFalse();
+    CountDownLatch inside = new CountDownLatch(1);
+    one.mailbox.add(() -> {
+      if (one.turner.isCurrent() && one.turner.whereabouts().startsWith("test-shared is in ")) {
+        inside.countDown();
+      }
+    });
+    inside.await();
+  }
+
+  @Test
+  void anInterruptFlagIsNotHandedOn() throws Exception {
+    thread.start();
+    Seated one = started();
+    Seated other = started();
+    CountDownLatch clean = new CountDownLatch(1);
+    one.mailbox.add(() -> {
+      Thread.currentThread().interrupt();
+      other.mailbox.add(() -> {
+        if (!Thread.currentThread().isInterrupted()) {
+          clean.countDown();
+        }
+      });
+    });
+    clean.await();
+  }
+}

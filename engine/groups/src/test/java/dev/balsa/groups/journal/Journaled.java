@@ -1,0 +1,73 @@
+package dev.balsa.groups.journal;
+
+import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.Disk;
+import dev.balsa.log.PrefixDisk;
+import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.Workload;
+import dev.balsa.log.segments.SegmentHeader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The logs of two groups on one disk, with the journal that they share. */
+public final class Journaled implements AutoCloseable {
+  static final List<Integer> GROUPS = List.of(3, 4);
+  private static final String JOURNAL = "journal.";
+
+  public final Journal journal;
+  public final List<SegmentedLog> logs = new ArrayList<>();
+  private final Disk disk;
+
+  private Journaled(Disk disk) throws IOException {
+    this.disk = disk;
+    this.journal = Journal.open(PrefixDisk.of(disk, JOURNAL), Workload.SETTINGS, disks(disk));
+  }
+
+  public static Journaled open(Disk disk) throws IOException {
+    Journaled opened = new Journaled(disk);
+    for (int group : GROUPS) {
+      opened.logs.add(opened.openLog(group));
+    }
+    return opened;
+  }
+
+  /** The log of a group, once more. */
+  public SegmentedLog openLog(int group) throws IOException {
+    return journal.openLog(group, files(disk, group), Workload.SETTINGS);
+  }
+
+  /** The files of a group. */
+  static Disk files(Disk disk, int group) {
+    return PrefixDisk.of(disk, group + ".");
+  }
+
+  /** How many segments the journal has. */
+  public static long segments(Disk disk) throws IOException {
+    return PrefixDisk.of(disk, JOURNAL).list().stream()
+        .filter(name -> SegmentHeader.idOf(name) > 0)
+        .count();
+  }
+
+  private static Journal.Disks disks(Disk disk) {
+    return new Journal.Disks() {
+      @Override
+      public Disk of(int group) {
+        return files(disk, group);
+      }
+
+      @Override
+      public void refuses(int group, DamagedLogException why) {
+        throw new AssertionError("group " + group + " is whole", why);
+      }
+    };
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (SegmentedLog log : logs) {
+      log.close();
+    }
+    journal.close();
+  }
+}
