@@ -11,7 +11,7 @@ module dev.balsa.net {
   requires io.netty.transport.classes.epoll;
   requires io.netty.transport.unix.common;
 
-  exports dev.balsa.net.link;
+  exports dev.balsa.net.tcp;
   exports dev.balsa.net.tls;
   exports dev.balsa.net;
 }

@@ -5,6 +5,7 @@ module dev.balsa.node {
 
   exports dev.balsa.node.admission;
   exports dev.balsa.node.divergence;
+  exports dev.balsa.node.driver;
   exports dev.balsa.node.sessions;
   exports dev.balsa.node.timing;
   exports dev.balsa.node.transport;

@@ -7,7 +7,7 @@ import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.server.InProcessMember;
 import dev.balsa.core.HardState;
 import dev.balsa.faults.Launch;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.Server;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;

@@ -1,8 +1,8 @@
 package dev.balsa;
 
 import dev.balsa.core.Configuration;
-import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.machine.MachineTypes;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.Security;

@@ -4,7 +4,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
-import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.PeerMessage;

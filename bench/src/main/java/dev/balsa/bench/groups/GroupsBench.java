@@ -10,7 +10,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.core.HardState;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import dev.balsa.net.NetListener;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.NodeSettings;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

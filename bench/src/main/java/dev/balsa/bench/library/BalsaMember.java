@@ -11,9 +11,9 @@ import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
-import dev.balsa.net.TcpTransport;
+import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.NodeSettings;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.SegmentedLog;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.RequestException;

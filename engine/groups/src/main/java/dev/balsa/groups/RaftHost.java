@@ -2,13 +2,13 @@ package dev.balsa.groups;
 
 import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Raft;
-import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeSettings;
-import dev.balsa.node.RaftNode;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
 import dev.balsa.node.turns.IdlePolicy;

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.Workload;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.disk.CachedFreeSpace;
 import dev.balsa.log.segments.SegmentHeader;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.segments.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
-import dev.balsa.node.TurnedCluster;
+import dev.balsa.node.driver.TurnedCluster;
 import dev.balsa.node.turns.OwnThreads;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -246,7 +246,7 @@ class QuiescenceTest {
     assertThat(Quiescence.of(raft, usual, LIMITS, transport)).isNotNull();
     assertThat(Quiescence.of(raft, leases, LIMITS, transport)).isNull();
     assertThat(Quiescence.of(raft, usual, LIMITS.withSleep(0, 100), transport)).isNull();
-    assertThat(new OwnThreads(1).core(usual, raft, transport)).isNull();
+    assertThat(new OwnThreads(1).core(usual, raft, transport)).isSameAs(raft);
   }
 
   @Test

@@ -3,14 +3,14 @@ package dev.balsa.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.net.Members;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.NetSettings;
-import dev.balsa.net.Node;
 import dev.balsa.net.PeerConnectionStatus;
-import dev.balsa.net.RawPeer;
+import dev.balsa.net.tcp.Members;
+import dev.balsa.net.tcp.Node;
+import dev.balsa.net.tcp.RawPeer;
 import dev.balsa.net.wire.FragmentAssembler;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;

@@ -1,7 +1,6 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.auth.Access;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Caller;

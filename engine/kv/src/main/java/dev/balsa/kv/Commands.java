@@ -47,7 +47,7 @@ public final class Commands {
     if (wrong != null) {
       throw new KvException(wrong);
     }
-    Bytes encoded = encode(Command.of(request, limits, caller));
+    Bytes encoded = encode(command(request, limits, caller));
     if (encoded.length() > limits.commandBytesMax()) {
       throw new KvException(KvError.TOO_LARGE);
     }
@@ -118,5 +118,15 @@ public final class Commands {
           "is of format " + format + ", and this version reads format " + FORMAT + " only");
     }
     return in;
+  }
+
+  static Command command(Request request, StoreLimits limits, Caller caller) {
+    return new Command(
+        limits.storeBytesMax(),
+        limits.answerBytesMax(),
+        limits.visitedKeysMax(),
+        limits.historyBytesMax(),
+        caller,
+        request);
   }
 }

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.QuotaRequest;
+import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ public final class Leases {
     return next != null && next.expiryMillis() <= logTimeMillis ? next : null;
   }
 
-  long nextExpiryMillis() {
+  public long nextExpiryMillis() {
     Lease next = byExpiry.first();
     return next == null ? Long.MAX_VALUE : next.expiryMillis();
   }

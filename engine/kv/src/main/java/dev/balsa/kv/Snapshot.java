@@ -8,7 +8,6 @@ import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.tree.TreeBuilder;
 import dev.balsa.log.UnsupportedFormatException;
 import java.io.IOException;
@@ -40,12 +39,6 @@ public final class Snapshot {
   /** The version of the format; the rest may look different in another version. */
   static final int FORMAT = 3;
 
-  /**
-   * The longest key or value, in bytes: as long as any command can make one, as none is longer than
-   * 64 MiB and {@link PutSequentialRequest} adds its digits.
-   */
-  public static final int BYTES_MAX = (64 << 20) + PutSequentialRequest.DIGITS;
-
   /** The most pairs; a store can hold no more. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;
 
@@ -76,7 +69,8 @@ public final class Snapshot {
   /** Returns true, to be shown the next pair. */
   static boolean write(KeyValue pair, SnapshotOutput out) {
     Check.that(
-        pair.key().length() <= BYTES_MAX && pair.valueLength() <= BYTES_MAX,
+        pair.key().length() <= SnapshotInput.BYTES_MAX
+            && pair.valueLength() <= SnapshotInput.BYTES_MAX,
         "no command makes a key or value that a snapshot cannot hold");
     ByteWriter buffer = out.buffer();
     buffer.bytes(pair.key());

@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.kv.auth.AuthState;
+import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
@@ -35,8 +36,8 @@ public final class StoreBuilder {
    *     have it
    */
   public void put(KeyValue pair) {
-    Check.range("the length of a key", pair.key().length(), 1, Snapshot.BYTES_MAX);
-    Check.range("the length of a value", pair.valueLength(), 0, Snapshot.BYTES_MAX);
+    Check.range("the length of a key", pair.key().length(), 1, SnapshotInput.BYTES_MAX);
+    Check.range("the length of a value", pair.valueLength(), 0, SnapshotInput.BYTES_MAX);
     Check.range("createRevision", pair.createRevision(), 2, pair.modRevision());
     Check.range("version", pair.version(), 1, Long.MAX_VALUE);
     add(new Change(pair.modRevision(), pair.sub(), pair.key(), tree.find(pair.key()), pair));

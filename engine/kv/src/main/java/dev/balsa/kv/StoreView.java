@@ -15,6 +15,7 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.tree.ImmutableTreeMap;
 import dev.balsa.kv.tree.Tree;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
@@ -136,12 +137,14 @@ public final class StoreView implements FrozenState {
     return control.leases();
   }
 
-  /**
-   * Users, roles and tokens. Reads of a view check no permission; {@link dev.balsa.kv.auth.Access}
-   * does.
-   */
+  /** Users, roles and tokens. Reads of a view check no permission; {@link Access} does. */
   public AuthState auth() {
     return control.auth();
+  }
+
+  /** Returns whether log time must advance, because something in the store can expire. */
+  public boolean needsTicks() {
+    return control().needsTicks();
   }
 
   /** The raised alarms, the oldest first. */

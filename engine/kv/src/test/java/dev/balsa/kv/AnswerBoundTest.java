@@ -6,7 +6,6 @@ import static dev.balsa.kv.Some.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -59,9 +58,9 @@ class AnswerBoundTest {
     log.apply(put("a", "v".repeat(900)));
     DeleteRangeRequest delete = new DeleteRangeRequest(bytes("a"), KeyRange.NO_END, true);
     PutRequest replace = new PutRequest(bytes("a"), bytes("w"), 0, true, false, false);
-    assertThat(log.apply(Command.of(delete, limits))).isEqualTo(TOO_LARGE);
-    assertThat(log.apply(Command.of(replace, limits))).isEqualTo(TOO_LARGE);
-    assertThat(log.apply(Command.of(Some.delete("a", ""), limits)))
+    assertThat(log.apply(Some.command(delete, limits))).isEqualTo(TOO_LARGE);
+    assertThat(log.apply(Some.command(replace, limits))).isEqualTo(TOO_LARGE);
+    assertThat(log.apply(Some.command(Some.delete("a", ""), limits)))
         .isEqualTo(new DeleteRangeResponse(3, 1, List.of()));
   }
 
@@ -79,7 +78,7 @@ class AnswerBoundTest {
       for (int i = 0; i < 120; i++) {
         int answerBytesMax = random.nextInt(1500);
         Request request = requests.any();
-        Bytes command = Commands.encode(Command.of(request, Some.limits(answerBytesMax, 10_000)));
+        Bytes command = Commands.encode(Some.command(request, Some.limits(answerBytesMax, 10_000)));
         var entry = one.entry(command);
         Bytes answer = one.store.apply(entry);
         assertThat(other.apply(entry)).isEqualTo(answer);

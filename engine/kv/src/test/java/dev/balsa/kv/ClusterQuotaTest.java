@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
-import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.kv.requests.KvError;
@@ -90,7 +89,7 @@ class ClusterQuotaTest {
   }
 
   private Response apply(Request request) {
-    var command = Commands.encode(Command.of(request, LIMITS));
+    var command = Commands.encode(Some.command(request, LIMITS));
     return Commands.decodeResponse(
         store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command)));
   }

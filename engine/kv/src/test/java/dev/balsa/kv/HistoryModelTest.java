@@ -3,7 +3,6 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
@@ -102,11 +101,11 @@ class HistoryModelTest {
   void undoingCountsAgainstTheBudgetOfACommandButOneKeyIsCheap() {
     fill(3000);
     StoreLimits small = Some.limits(1 << 20, 1000);
-    assertThat(log.apply(Command.of(Some.txn(Some.put("a", ""), EVERYTHING.at(2)), small)))
+    assertThat(log.apply(Some.command(Some.txn(Some.put("a", ""), EVERYTHING.at(2)), small)))
         .isEqualTo(new ErrorResponse(KvError.TOO_MANY_KEYS));
     assertThat(
             log.apply(
-                Command.of(Some.txn(Some.put("a", ""), Some.range("k3999", "").at(2)), small)))
+                Some.command(Some.txn(Some.put("a", ""), Some.range("k3999", "").at(2)), small)))
         .isInstanceOf(TxnResponse.class);
   }
 

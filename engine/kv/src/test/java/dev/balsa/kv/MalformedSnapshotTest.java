@@ -7,6 +7,7 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthSnapshot;
 import dev.balsa.kv.auth.AuthState;
+import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
@@ -75,11 +76,11 @@ class MalformedSnapshotTest {
   @Test
   void aLengthBeyondTheLimitIsRefusedAndOneWithinItNeedsItsBytes() throws IOException {
     expectRefused(
-        made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX + 1L)),
+        made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, which is not 0 to 67108880",
         "at byte 29");
     expectRefused(
-        made(out -> head(out, 5, 9, 1).varint(Snapshot.BYTES_MAX)),
+        made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
         "ends in the middle of a key, 67108875 bytes short");
     expectRefused(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
   }

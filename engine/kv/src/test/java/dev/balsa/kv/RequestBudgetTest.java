@@ -46,7 +46,7 @@ class RequestBudgetTest {
   }
 
   private Response within(long visitedKeysMax, Request request) {
-    return log.apply(Command.of(request, Some.limits(1 << 20, visitedKeysMax)));
+    return log.apply(Some.command(request, Some.limits(1 << 20, visitedKeysMax)));
   }
 
   @Test
@@ -106,7 +106,7 @@ class RequestBudgetTest {
         boolean allowed = false;
         Response expected = free.apply(request);
         for (int keys = 1; keys <= 200; keys = keys * 2) {
-          Command command = Command.of(request, Some.limits(1 << 20, keys));
+          Command command = Some.command(request, Some.limits(1 << 20, keys));
           Response actual =
               new Changes(before.view(), RequestBudget.of(command)).run(command.request());
           if (actual.equals(TOO_MANY)) {
@@ -117,7 +117,7 @@ class RequestBudgetTest {
             allowed = true;
           }
         }
-        commands.add(Commands.encode(Command.of(request, StoreLimits.STANDARD)));
+        commands.add(Commands.encode(Some.command(request, StoreLimits.STANDARD)));
       }
     }
     assertThat(refused).isGreaterThan(200);

@@ -5,6 +5,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.ControlRequest;
@@ -27,14 +28,14 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /** Short ways to make what tests need, by hand or by chance from a seed. */
-final class Some {
+public final class Some {
   private Some() {}
 
   static Bytes bytes(String text) {
     return Bytes.utf8(text);
   }
 
-  static PutRequest put(String key, String value) {
+  public static PutRequest put(String key, String value) {
     return PutRequest.of(bytes(key), bytes(value));
   }
 
@@ -52,7 +53,7 @@ final class Some {
 
   /** A command of a member with a quota. */
   static Command command(long storeBytesMax, Request request) {
-    return Command.of(request, StoreLimits.STANDARD.withStoreBytes(storeBytesMax));
+    return command(request, StoreLimits.STANDARD.withStoreBytes(storeBytesMax));
   }
 
   /** Limits with others for the work of a request. */
@@ -62,15 +63,15 @@ final class Some {
   }
 
   /** Applies requests to a store as a node would. */
-  static final class Log {
-    final Store store = new Store();
+  public static final class Log {
+    public final Store store = new Store();
     private long index;
 
-    Response apply(Request request) {
-      return apply(Command.of(request, StoreLimits.STANDARD));
+    public Response apply(Request request) {
+      return apply(command(request, StoreLimits.STANDARD));
     }
 
-    Response apply(Command command) {
+    public Response apply(Command command) {
       return Commands.decodeResponse(store.apply(entry(Commands.encode(command))));
     }
 
@@ -208,5 +209,9 @@ final class Some {
     private <T> T one(T[] of) {
       return of[random.nextInt(of.length)];
     }
+  }
+
+  static Command command(Request request, StoreLimits limits) {
+    return Commands.command(request, limits, Caller.TRUSTED);
   }
 }

@@ -3,7 +3,6 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -145,6 +144,6 @@ class StoreQuotaTest {
   }
 
   private Response apply(Request request) {
-    return log.apply(Command.of(request, limits));
+    return log.apply(Some.command(request, limits));
   }
 }

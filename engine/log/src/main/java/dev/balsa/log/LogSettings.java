@@ -1,9 +1,6 @@
 package dev.balsa.log;
 
 import dev.balsa.core.Check;
-import dev.balsa.log.disk.Sectors;
-import dev.balsa.log.segments.BatchFrame;
-import dev.balsa.log.segments.LogRecord;
 
 /**
  * The sizes and limits of a log. Existing files contain their own sizes, so every value except
@@ -40,8 +37,7 @@ public record LogSettings(
    * Space in a segment beside one payload: the header, the end mark, and the heads of a batch and
    * of a record.
    */
-  private static final int ROOM_BYTES =
-      2 * Sectors.CONTENT_BYTES + BatchFrame.HEAD_BYTES + LogRecord.HEAD_BYTES;
+  private static final int ROOM_BYTES = 2 * Sectors.CONTENT_BYTES + 32 + 36;
 
   /** The longest segment file, in bytes. */
   public static final int SEGMENT_BYTES_MAX = 1 << 30;

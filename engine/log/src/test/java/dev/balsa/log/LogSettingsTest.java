@@ -3,6 +3,9 @@ package dev.balsa.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.log.segments.BatchFrame;
+import dev.balsa.log.segments.LogRecord;
+import dev.balsa.log.segments.SegmentHeader;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -35,5 +38,12 @@ class LogSettingsTest {
 
   private static void assertRefused(ThrowingCallable call, String why) {
     assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(why);
+  }
+
+  @Test
+  void theLargestRecordFillsASegmentExactly() {
+    int overhead =
+        SegmentHeader.BYTES + Sectors.CONTENT_BYTES + BatchFrame.HEAD_BYTES + LogRecord.HEAD_BYTES;
+    assertThat(LogSettings.recordBytesMost(4096) + overhead).isEqualTo(Sectors.contentBytes(4096));
   }
 }

@@ -54,7 +54,8 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
    *     standard 500
    * @param idleMillis a connection on which nothing has arrived for so long is dropped; twice
    *     {@code pingMillis} to 600,000, standard 3,000
-   * @param closeMillis time for {@link TcpTransport#close}; 10 to 60,000, standard 2,000
+   * @param closeMillis time for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 60,000,
+   *     standard 2,000
    */
   public record Times(
       int overtakeMillis,

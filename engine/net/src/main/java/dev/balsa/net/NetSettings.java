@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param groupId the Raft group that is served; all members of a group name the same
  * @param identity the identity of this member
  * @param bind where to listen; with port 0 the system chooses one, see {@link
- *     TcpTransport#boundAddress()}
+ *     dev.balsa.net.tcp.TcpTransport#boundAddress()}
  * @param peers the other members and where they listen. An entry for this member itself is left
  *     out, so that all members may share one list. An unresolved address is resolved anew each time
  *     it is dialled
@@ -72,7 +72,7 @@ public record NetSettings(
    *
    * @throws IllegalArgumentException as the constructor
    */
-  static Map<Long, InetSocketAddress> others(
+  public static Map<Long, InetSocketAddress> others(
       Identity identity, Map<Long, InetSocketAddress> peers) {
     Map<Long, InetSocketAddress> others = new TreeMap<>(peers);
     others.keySet().removeIf(member -> MemberId.isSameNumber(member, identity.memberId()));

@@ -12,14 +12,14 @@ import java.time.Instant;
 import java.util.List;
 
 /** Certificates of a test's members, in files. */
-final class Authority {
-  static final String CLUSTER = "my lab";
+public final class Authority {
+  public static final String CLUSTER = "my lab";
 
   private final Path folder;
   private final TrialAuthority authority;
   private int written;
 
-  Authority(Path folder) {
+  public Authority(Path folder) {
     this.folder = folder;
     Instant now = Instant.now();
     this.authority =
@@ -27,11 +27,11 @@ final class Authority {
     write(file("ca.crt"), () -> authority.write(file("ca.crt")));
   }
 
-  TrialAuthority trial() {
+  public TrialAuthority trial() {
     return authority;
   }
 
-  Path file(String name) {
+  public Path file(String name) {
     return folder.resolve(name);
   }
 
@@ -48,11 +48,11 @@ final class Authority {
     }
   }
 
-  TrialAuthority.Issued issue(long member) {
+  public TrialAuthority.Issued issue(long member) {
     return authority.issue("m" + member, CertificateNames.member(CLUSTER, member), List.of());
   }
 
-  TrialAuthority.Issued expired(long member) {
+  public TrialAuthority.Issued expired(long member) {
     Instant now = Instant.now();
     return authority.issue(
         "m" + member,
@@ -63,7 +63,7 @@ final class Authority {
   }
 
   /** The files of a certificate, under new names. */
-  TlsFiles files(TrialAuthority.Issued issued) {
+  public TlsFiles files(TrialAuthority.Issued issued) {
     written++;
     String name = "c" + written;
     replace(name, issued);
@@ -71,13 +71,13 @@ final class Authority {
   }
 
   /** Puts a certificate and its key in the place of former ones. */
-  void replace(String name, TrialAuthority.Issued issued) {
+  public void replace(String name, TrialAuthority.Issued issued) {
     write(file(name + ".crt"), () -> Files.deleteIfExists(file(name + ".key")));
     write(file(name + ".crt"), () -> issued.write(folder, name));
   }
 
   /** The files of a member's own certificate. */
-  TlsFiles member(long member) {
+  public TlsFiles member(long member) {
     return files(issue(member));
   }
 }

@@ -8,21 +8,21 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /** A disk that neither fails nor answers while a test wants that. */
-final class HangingDisk implements Disk {
+public final class HangingDisk implements Disk {
   private final Disk disk;
   private volatile @Nullable CountDownLatch released;
 
-  HangingDisk(Disk disk) {
+  public HangingDisk(Disk disk) {
     this.disk = disk;
   }
 
   /** From now on no sync returns. */
-  void hang() {
+  public void hang() {
     released = new CountDownLatch(1);
   }
 
   /** It goes on as if nothing had been. */
-  void release() {
+  public void release() {
     CountDownLatch gate = released;
     released = null;
     if (gate != null) {

@@ -16,7 +16,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.PeerMessage;
-import dev.balsa.node.divergence.StateHash;
+import dev.balsa.node.StateHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -32,7 +32,7 @@ public final class RandomMessages {
     random = new SplittableRandom(seed);
   }
 
-  PeerMessage next() {
+  public PeerMessage next() {
     return of(random.nextInt(KINDS));
   }
 

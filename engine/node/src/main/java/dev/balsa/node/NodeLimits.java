@@ -13,6 +13,9 @@ import dev.balsa.core.Check;
  * @param timeouts how long the node waits for what
  */
 public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
+  /** The bytes that each command counts toward {@code proposalBytesMax} beyond its length. */
+  public static final long PROPOSAL_OVERHEAD_BYTES = 128;
+
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;

@@ -2,7 +2,6 @@ package dev.balsa.node;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
-import dev.balsa.node.turns.Request;
 
 /**
  * The settings of a node.
@@ -50,13 +49,13 @@ public record NodeSettings(
           "member " + member + " is not among the voters " + configuration.voters());
     }
     if (limits.queues().proposalBytesMax()
-        < consensus.commandBytesMax() + Request.Proposal.OVERHEAD_BYTES) {
+        < consensus.commandBytesMax() + NodeLimits.PROPOSAL_OVERHEAD_BYTES) {
       throw new IllegalArgumentException(
           "proposalBytesMax is %s; it must exceed commandBytesMax, %s, by %s"
               .formatted(
                   limits.queues().proposalBytesMax(),
                   consensus.commandBytesMax(),
-                  Request.Proposal.OVERHEAD_BYTES));
+                  NodeLimits.PROPOSAL_OVERHEAD_BYTES));
     }
   }
 

@@ -44,11 +44,11 @@ public record NodeStatus(
   public enum Phase {
     /** The node runs. */
     RUNNING,
-    /** {@link RaftNode#close} stopped the node. */
+    /** {@link dev.balsa.node.driver.RaftNode#close} stopped the node. */
     STOPPED,
     /**
-     * An error stopped the node; {@link NodeEvent.Failed} and {@link RaftNode#terminated} have the
-     * cause.
+     * An error stopped the node; {@link NodeEvent.Failed} and {@link
+     * dev.balsa.node.driver.RaftNode#terminated} have the cause.
      */
     FAILED,
     /** The node stopped because the cluster has removed it. */

@@ -6,7 +6,6 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Refusal;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
-import dev.balsa.node.divergence.StateHash;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

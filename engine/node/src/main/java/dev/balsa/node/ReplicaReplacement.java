@@ -89,7 +89,8 @@ public final class ReplicaReplacement {
    *
    * @param status the present state of the node
    * @param successor the replacement that asks
-   * @param changeMembers asks the node for a change, as {@link RaftNode#changeMembers}
+   * @param changeMembers asks the node for a change, as {@link
+   *     dev.balsa.node.driver.RaftNode#changeMembers}
    */
   public void joinRequested(
       NodeStatus status,

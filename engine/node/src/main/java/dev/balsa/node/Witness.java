@@ -2,11 +2,6 @@ package dev.balsa.node;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
-import dev.balsa.node.RequestException.NotDone;
-import dev.balsa.node.divergence.HashedMachine;
-import dev.balsa.node.divergence.StateHashes;
-import dev.balsa.node.turns.Request;
-import dev.balsa.node.turns.Request.TakeSnapshot;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +24,7 @@ public final class Witness implements StateMachine {
    *
    * @throws IllegalArgumentException if it is a witness with a priority above 0
    */
-  static void check(NodeSettings settings, StateMachine machine) {
+  public static void check(NodeSettings settings, StateMachine machine) {
     int priority = settings.consensus().priority();
     if (machine instanceof Witness && priority != 0) {
       throw new IllegalArgumentException(
@@ -39,27 +34,6 @@ public final class Witness implements StateMachine {
               + priority
               + "; a witness must have priority 0");
     }
-  }
-
-  /**
-   * Wraps a state machine so that its state is compared with those of other members; a witness has
-   * none.
-   *
-   * @throws IllegalArgumentException as {@link #check}
-   */
-  static StateMachine compared(NodeSettings settings, StateMachine machine, StateHashes hashes) {
-    check(settings, machine);
-    return machine instanceof Witness
-        ? machine
-        : new HashedMachine(machine, settings.entriesBetweenHashes(), hashes);
-  }
-
-  /** The refusal that a witness gives to a request that needs a state. */
-  public static NotDone refusal(long member, Request<?> request) {
-    boolean snapshot = request instanceof TakeSnapshot;
-    return new NotDone(
-        snapshot ? NotDone.Reason.REFUSED : NotDone.Reason.NOT_LEADER,
-        "member " + member + " is a witness, which keeps the log and no state; ask another member");
   }
 
   @Override

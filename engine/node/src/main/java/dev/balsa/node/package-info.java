@@ -1,7 +1,7 @@
 /**
- * A running Raft node: the consensus loop, the log writer, the applier and the snapshotter work as
- * agents with mailboxes between them, on threads or in a simulator. Programs implement {@link
- * dev.balsa.node.StateMachine} and start a {@link dev.balsa.node.RaftNode}.
+ * The types that an application implements, configures, and receives when it runs a Raft node.
+ * Implement {@link dev.balsa.node.StateMachine}, and start a {@link
+ * dev.balsa.node.driver.RaftNode}.
  */
 @NullMarked
 package dev.balsa.node;

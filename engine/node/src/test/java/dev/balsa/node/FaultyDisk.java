@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class FaultyDisk implements Disk {
   private final Disk disk;
   public volatile @Nullable String syncError;
-  volatile @Nullable CountDownLatch syncHeld;
+  public volatile @Nullable CountDownLatch syncHeld;
   public volatile long freeBytes = Long.MAX_VALUE;
 
   /** Whether there is no room for new files and longer ones. */

@@ -46,7 +46,7 @@ public final class MemoryNetwork {
   }
 
   /** Passes every message from now on to a watcher, before it is received or lost. */
-  void watch(Consumer<PeerMessage> newWatcher) {
+  public void watch(Consumer<PeerMessage> newWatcher) {
     watcher = newWatcher;
   }
 

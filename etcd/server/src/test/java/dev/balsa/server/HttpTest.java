@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
-import dev.balsa.net.PeerCalls;
 import dev.balsa.net.Security;
+import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;

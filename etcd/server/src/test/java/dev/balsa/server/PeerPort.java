@@ -3,7 +3,7 @@ package dev.balsa.server;
 import dev.balsa.Balsa;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
-import dev.balsa.net.PeerCalls;
+import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;

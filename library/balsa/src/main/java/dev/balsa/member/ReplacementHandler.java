@@ -6,8 +6,8 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetListener;
-import dev.balsa.node.RaftNode;
 import dev.balsa.node.ReplicaReplacement;
+import dev.balsa.node.driver.RaftNode;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 

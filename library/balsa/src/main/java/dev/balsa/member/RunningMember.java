@@ -3,9 +3,9 @@ package dev.balsa.member;
 import dev.balsa.kv.Store;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.machine.CombinedMachine;
-import dev.balsa.net.TcpTransport;
+import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import dev.balsa.member.RunningMember;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.ClientSession;
 import dev.balsa.node.sessions.SessionCommand;
 import java.time.Duration;

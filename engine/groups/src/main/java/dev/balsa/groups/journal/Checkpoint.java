@@ -4,7 +4,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DiskFullException;
-import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import java.io.IOException;
 import java.util.ArrayDeque;

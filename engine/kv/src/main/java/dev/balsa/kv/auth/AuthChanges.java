@@ -12,7 +12,7 @@ public final class AuthChanges {
   private AuthChanges() {}
 
   /**
-   * The state after a request that {@link Access} has permitted.
+   * The state after a request that {@link dev.balsa.kv.Access} has permitted.
    *
    * @throws KvException if the request is refused
    */

@@ -1,9 +1,9 @@
 package dev.balsa.kv.auth;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.ImmutableTreeMap;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -204,7 +204,7 @@ public final class AuthState {
         enabled, revision, users, roles.without(role.name()), tokens, sums.add(-1, role));
   }
 
-  static <T> T found(@Nullable T value, KvError ifMissing) {
+  public static <T> T found(@Nullable T value, KvError ifMissing) {
     if (value == null) {
       throw new KvException(ifMissing);
     }

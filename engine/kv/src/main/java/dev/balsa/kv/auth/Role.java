@@ -44,7 +44,7 @@ public final class Role {
   }
 
   /** The longest range around a key that this role may READ or WRITE; null if it may not. */
-  @Nullable KeyRange around(Bytes key, Permission.Type type) {
+  public @Nullable KeyRange around(Bytes key, Permission.Type type) {
     var floor = (type == Permission.Type.READ ? readable : writable).floorEntry(key);
     return floor != null && floor.getValue().contains(key) ? floor.getValue() : null;
   }

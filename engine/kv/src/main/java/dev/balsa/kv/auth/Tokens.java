@@ -1,7 +1,7 @@
 package dev.balsa.kv.auth;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.ImmutableTreeMap;
+import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.balsa.kv.codec;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.Snapshot;
+import dev.balsa.kv.requests.PutSequentialRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -12,6 +12,12 @@ import java.util.zip.CRC32C;
  * memory before as many bytes have arrived.
  */
 public final class SnapshotInput {
+  /**
+   * The longest key or value, in bytes: as long as any command can make one, as none is longer than
+   * 64 MiB and {@link PutSequentialRequest} adds its digits.
+   */
+  public static final int BYTES_MAX = (64 << 20) + PutSequentialRequest.DIGITS;
+
   private final InputStream from;
   private final CRC32C checksum = new CRC32C();
   private final byte[] buffer = new byte[SnapshotOutput.BUFFER_BYTES];
@@ -84,8 +90,8 @@ public final class SnapshotInput {
 
   private Bytes bytes(String name, byte[] reused) throws IOException {
     long announced = varint();
-    if (announced < 0 || announced > Snapshot.BYTES_MAX) {
-      throw outOfRange("the length of " + name, announced, 0, Snapshot.BYTES_MAX);
+    if (announced < 0 || announced > BYTES_MAX) {
+      throw outOfRange("the length of " + name, announced, 0, BYTES_MAX);
     }
     int length = (int) announced;
     byte[] array = length <= reused.length ? reused : new byte[Math.min(length, buffer.length)];

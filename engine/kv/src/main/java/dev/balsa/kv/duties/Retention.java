@@ -8,7 +8,7 @@ import java.util.Deque;
  * Remembers which revision was current when, to find the oldest one that an {@link AutoCompaction}
  * keeps.
  */
-public final class Retention {
+final class Retention {
   /** The number of samples in the kept time. Up to one such part of it is kept too long. */
   private static final int SAMPLES = 50;
 

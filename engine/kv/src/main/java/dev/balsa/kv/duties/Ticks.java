@@ -4,7 +4,7 @@ import dev.balsa.kv.requests.TickRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Decides on the ticks of a leader, so that no lease ends early in real time. */
-public final class Ticks {
+final class Ticks {
   /*
    * Let S be TickRequest.ELAPSED_MILLIS_MAX, and let a renewal be committed at real time c and log
    * time L. The lease ends at L + TTL + S. So it is enough that no tick proposed at a time t aims

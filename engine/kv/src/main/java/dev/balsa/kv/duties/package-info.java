@@ -1,4 +1,4 @@
-/** The parts of {@link dev.balsa.kv.LeaderDuties}. */
+/** The commands that a leader proposes on its own: ticks of log time, and compactions. */
 @NullMarked
 package dev.balsa.kv.duties;
 

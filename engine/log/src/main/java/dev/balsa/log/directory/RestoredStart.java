@@ -4,7 +4,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.security.SecureRandom;

@@ -4,8 +4,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.disk.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The end of the log that is not written yet: encodes appended entries into batches, and decides
  * their segments and offsets. Uses no disk. For one thread.
  */
-public final class AppendBuffer {
+final class AppendBuffer {
   private static final int BUFFERS_KEPT = 4;
 
   private final LogSettings settings;

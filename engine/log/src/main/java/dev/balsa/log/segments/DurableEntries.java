@@ -4,13 +4,12 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.LogId;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
-import dev.balsa.log.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /** The durable entries of a log, and their places in the files. Safe for use by many threads. */
-public final class DurableEntries {
+final class DurableEntries {
   /*
    * Synced bytes are never written again, so a reader needs no lock while it reads a file. "lock"
    * guards only the table of offsets and the newest entries.
@@ -22,7 +21,7 @@ public final class DurableEntries {
   private long neededSegmentId;
 
   /** Begins with the recovered entries. */
-  public DurableEntries(Replay replay, long firstSegmentId) {
+  DurableEntries(Replay replay, long firstSegmentId) {
     this.index = replay.index();
     this.recentEntries = replay.recentEntries();
     this.start = replay.start();

@@ -2,8 +2,8 @@ package dev.balsa.log.segments;
 
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.Sectors;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.disk.Sectors;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

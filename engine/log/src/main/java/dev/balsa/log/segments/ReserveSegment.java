@@ -3,7 +3,7 @@ package dev.balsa.log.segments;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.disk.Sectors;
+import dev.balsa.log.Sectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.List;
  * A spare file as long as a segment. A start must copy the last segment (rule D6); on a full disk
  * it writes the copy into this file. For one thread.
  */
-public final class ReserveSegment {
+final class ReserveSegment {
   /*
    * The file that the copy replaces frees as many blocks as the reserve had, so a start on a full
    * disk ends with a reserve again. The reserve is filled and synced, because some file systems

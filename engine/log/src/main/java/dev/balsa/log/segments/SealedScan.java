@@ -1,13 +1,13 @@
 package dev.balsa.log.segments;
 
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.disk.Sectors;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a sealed segment piece by piece, with constant memory. For one thread. */
-public final class SealedScan {
+final class SealedScan {
   /*
    * This is a state machine for the bytes of a segment without the sectors' stamps. Each part (a
    * header, the head of a batch or of a record, a payload, the rest of a sector) determines the

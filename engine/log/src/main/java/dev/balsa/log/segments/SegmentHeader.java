@@ -2,8 +2,8 @@ package dev.balsa.log.segments;
 
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
+import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.disk.Sectors;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.balsa.log.segments;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.disk.Sectors;
+import dev.balsa.log.Sectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.balsa.log.segments;
 
+import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.disk.Sectors;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

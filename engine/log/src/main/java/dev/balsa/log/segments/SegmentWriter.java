@@ -2,14 +2,13 @@ package dev.balsa.log.segments;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
-import dev.balsa.log.NextSegment;
+import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.disk.Sectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Writes to the open segment, and begins the next one. For one thread. */
-public final class SegmentWriter {
+final class SegmentWriter {
   private final NextSegment next;
   private Disk.File file;
   private SegmentHeader header;

@@ -2,6 +2,7 @@ package dev.balsa.log.segments;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,7 +12,7 @@ import java.util.List;
  * The files of old segments, kept for new ones: their blocks are already allocated. Safe for use by
  * many threads.
  */
-public final class SpareSegments {
+final class SpareSegments implements Snapshots.SpareSpace {
   /*
    * A segment becomes a spare under the same conditions under which it could be deleted (decision
    * 0008), and its new name is durable before the next segment follows. When a spare is reused,
@@ -67,6 +68,7 @@ public final class SpareSegments {
   }
 
   /** Deletes all spares, because their room is needed. */
+  @Override
   public synchronized void release() throws IOException {
     while (!ids.isEmpty()) {
       disk.delete(SegmentHeader.spareName(ids.removeFirst()));

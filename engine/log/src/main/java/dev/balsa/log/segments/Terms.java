@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The terms of all entries of a log, as runs of equal terms. For one thread. */
 public final class Terms {
-  public Terms() {}
+  Terms() {}
 
   private final TermRuns runs = new TermRuns(List.of());
   private LogId start = LogId.ORIGIN;

@@ -2,7 +2,6 @@ package dev.balsa.log.snapshots;
 
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedSnapshotException;
-import dev.balsa.log.Snapshots;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,7 +5,6 @@ import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.Snapshots;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

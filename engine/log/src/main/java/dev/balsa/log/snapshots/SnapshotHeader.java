@@ -4,8 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.disk.Sectors;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

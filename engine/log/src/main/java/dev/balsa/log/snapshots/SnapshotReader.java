@@ -3,7 +3,6 @@ package dev.balsa.log.snapshots;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Disk;
-import dev.balsa.log.Snapshots;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,6 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.Snapshots;
 import dev.balsa.log.disk.ByteRange;
 import dev.balsa.log.disk.Checksum;
 import java.io.Closeable;

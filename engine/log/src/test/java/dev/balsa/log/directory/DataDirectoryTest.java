@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.State;
-import dev.balsa.log.Workload;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.segments.State;
+import dev.balsa.log.segments.Workload;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.log.Disk;
-import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.Workload;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.disk.Checksum;
 import dev.balsa.log.faults.Fate;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.segments.Workload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

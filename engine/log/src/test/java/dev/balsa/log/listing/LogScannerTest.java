@@ -1,18 +1,18 @@
 package dev.balsa.log.listing;
 
-import static dev.balsa.log.SegmentedLogTest.command;
+import static dev.balsa.log.segments.SegmentedLogTest.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
-import dev.balsa.log.DamageTest;
 import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.State;
-import dev.balsa.log.Workload;
 import dev.balsa.log.faults.MemoryDisk;
+import dev.balsa.log.segments.DamageTest;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.segments.State;
+import dev.balsa.log.segments.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

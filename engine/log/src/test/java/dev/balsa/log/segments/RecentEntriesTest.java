@@ -1,6 +1,6 @@
 package dev.balsa.log.segments;
 
-import static dev.balsa.log.SegmentedLogTest.command;
+import static dev.balsa.log.segments.SegmentedLogTest.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Entry;

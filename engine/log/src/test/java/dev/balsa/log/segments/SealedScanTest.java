@@ -1,14 +1,11 @@
 package dev.balsa.log.segments;
 
-import static dev.balsa.log.SegmentedLogTest.command;
+import static dev.balsa.log.segments.SegmentedLogTest.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.SnapshotsTest;
-import dev.balsa.log.Workload;
 import dev.balsa.log.faults.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.PeerMessage.StateDiffers;
 import dev.balsa.node.PeerMessage.StateHashes;
-import dev.balsa.node.divergence.StateHash;
+import dev.balsa.node.StateHash;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.TreeMap;

@@ -9,6 +9,7 @@ import dev.balsa.node.DivergedException;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.StateHash;
 import dev.balsa.node.Transport;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Observers;

@@ -1,5 +1,6 @@
 package dev.balsa.node.divergence;
 
+import dev.balsa.node.StateHash;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,11 +6,11 @@ import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
-import dev.balsa.node.RaftNode;
 import dev.balsa.node.ReadResult;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Witness;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
@@ -189,7 +189,7 @@ public final class RequestIntake {
 
   private <R extends Request<?>> boolean enqueue(Mailbox<? super R> mailbox, R request) {
     if (stateMachine instanceof Witness && request.needsState()) {
-      request.fail(Witness.refusal(settings.member(), request));
+      request.fail(witnessRejection(request));
       return false;
     }
     switch (mailbox.enqueue(Mailbox.Lane.CLIENT, request, request.cost())) {
@@ -213,5 +213,14 @@ public final class RequestIntake {
 
   private long deadlineNanos() {
     return clock.nanos() + settings.limits().timeouts().requestTimeoutMillis() * 1_000_000L;
+  }
+
+  private NotDone witnessRejection(Request<?> request) {
+    boolean snapshot = request instanceof Request.TakeSnapshot;
+    return new NotDone(
+        snapshot ? NotDone.Reason.REFUSED : NotDone.Reason.NOT_LEADER,
+        "member "
+            + settings.member()
+            + " is a witness, which keeps the log and no state; ask another member");
   }
 }

@@ -3,7 +3,7 @@ package dev.balsa.node.snapshots;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DamagedSnapshotException;
-import dev.balsa.log.Scrub;
+import dev.balsa.log.segments.Scrub;
 import dev.balsa.node.ScrubLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package dev.balsa.node.snapshots;
 
 import dev.balsa.core.HardState;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.Snapshots;
+import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.Witness;
 import dev.balsa.node.turns.Mailbox;

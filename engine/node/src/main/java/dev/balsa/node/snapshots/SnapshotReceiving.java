@@ -2,9 +2,9 @@ package dev.balsa.node.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
-import dev.balsa.log.SegmentedLog;
-import dev.balsa.log.Snapshots;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReceiver;
+import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.turns.Observers;

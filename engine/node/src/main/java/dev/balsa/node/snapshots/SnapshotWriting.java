@@ -1,7 +1,7 @@
 package dev.balsa.node.snapshots;
 
-import dev.balsa.log.Snapshots;
 import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.turns.SnapshotMail;
 import java.io.IOException;
 import java.io.OutputStream;

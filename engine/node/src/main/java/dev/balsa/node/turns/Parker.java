@@ -23,6 +23,9 @@ public final class Parker {
 
   private volatile @Nullable Thread sleeper;
 
+  /** Creates a parker on which no thread sleeps. */
+  public Parker() {}
+
   /**
    * Announces that the calling thread will sleep. It must check for mail once more before it does.
    */

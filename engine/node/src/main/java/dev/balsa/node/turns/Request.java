@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
+import dev.balsa.node.NodeLimits;
 import dev.balsa.node.ReadResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -75,9 +76,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
 
   /** A command on its way to being applied. */
   public static final class Proposal extends Request<Bytes> {
-    /** Bytes added to the length of each command. */
-    public static final long OVERHEAD_BYTES = 128;
-
     private final Bytes command;
     private final boolean needsState;
     private long term;
@@ -109,7 +107,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     }
 
     public static long costBytes(Bytes command) {
-      return OVERHEAD_BYTES + command.length();
+      return NodeLimits.PROPOSAL_OVERHEAD_BYTES + command.length();
     }
 
     public Bytes command() {

@@ -14,6 +14,7 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.PeerMessage.StateDiffers;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.RecordingTransport.Sent;
+import dev.balsa.node.StateHash;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Observers;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.node.FrozenState;
+import dev.balsa.node.StateHash;
 import dev.balsa.node.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

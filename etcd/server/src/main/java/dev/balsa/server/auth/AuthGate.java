@@ -2,8 +2,8 @@ package dev.balsa.server.auth;
 
 import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.auth.Access;
 import dev.balsa.kv.auth.Token;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;

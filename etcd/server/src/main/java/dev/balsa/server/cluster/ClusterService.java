@@ -14,7 +14,7 @@ import dev.balsa.etcd.rpc.MemberRemoveResponse;
 import dev.balsa.etcd.rpc.MemberUpdateRequest;
 import dev.balsa.etcd.rpc.MemberUpdateResponse;
 import dev.balsa.kv.requests.MemberAttributes;
-import dev.balsa.net.PeerCalls;
+import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.MembershipView;
 import dev.balsa.server.cluster.ClusterChange.Kind;
 import dev.balsa.server.error.ApiError;

@@ -4,7 +4,7 @@ import dev.balsa.etcd.health.HealthCheckRequest;
 import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.health.HealthCheckResponse.ServingStatus;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.MethodTable;
 

@@ -2,7 +2,7 @@ package dev.balsa.server.lease;
 
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
-import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.Access;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RequestListener;

@@ -2,8 +2,8 @@ package dev.balsa.server.rpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.auth.Access;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.server.limits.ClientAccount;

@@ -3,7 +3,7 @@ package dev.balsa.server.rpc;
 import com.google.protobuf.Message;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.error.ApiError;
 import java.util.Set;

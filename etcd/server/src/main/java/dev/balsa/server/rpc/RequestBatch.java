@@ -3,7 +3,7 @@ package dev.balsa.server.rpc;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,10 +4,10 @@ import dev.balsa.Balsa;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
-import dev.balsa.net.PeerCalls;
 import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CurrentCertificates;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.events.EventHub;
 import java.util.Collection;
 import java.util.Optional;
@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * @param limits what its clients may ask for
  * @param links the state of its connections to the others; called from any thread
  * @param events its events; must be among its node's observers
- * @param calls as {@link dev.balsa.net.TcpTransport#calls}
- * @param peerCertificates as {@link dev.balsa.net.TcpTransport#pollCertificates}
+ * @param calls as {@link dev.balsa.net.tcp.TcpTransport#calls}
+ * @param peerCertificates as {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
  */
 public record ServedMember(
     Supplier<Identity> who,

@@ -2,9 +2,9 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.ResponseHeader;
+import dev.balsa.kv.Access;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.auth.Access;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;

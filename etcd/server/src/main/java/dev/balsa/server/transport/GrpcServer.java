@@ -1,7 +1,7 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;

@@ -1,8 +1,8 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.net.link.AcceptErrors;
-import dev.balsa.net.link.EventLoops;
+import dev.balsa.net.tcp.AcceptErrors;
+import dev.balsa.net.tcp.EventLoops;
 import dev.balsa.server.limits.Connections;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest.FilterType;
-import dev.balsa.kv.auth.Access;
+import dev.balsa.kv.Access;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;

@@ -6,7 +6,7 @@ import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.PrefixDisk;
-import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.BrokenProperty;

@@ -6,7 +6,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.Raft;
 import dev.balsa.groups.HostLimits;
 import dev.balsa.groups.Quiescence;
-import dev.balsa.node.RaftNode;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.simulator.Plan;
 import dev.balsa.simulator.SimMarks;

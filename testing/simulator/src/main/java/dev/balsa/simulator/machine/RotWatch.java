@@ -1,7 +1,7 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.Scrub;
+import dev.balsa.log.segments.Scrub;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.simulator.Plan;
 import dev.balsa.simulator.World;

@@ -2,9 +2,9 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.MembershipView;
-import dev.balsa.node.RaftNode;
 import dev.balsa.node.ReplicaReplacement;
 import dev.balsa.node.RequestException;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.World;
 import dev.balsa.simulator.invariants.BrokenProperty;

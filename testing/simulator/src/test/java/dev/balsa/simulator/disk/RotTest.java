@@ -10,7 +10,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.SegmentedLog;
+import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -50,7 +50,7 @@ final class MutantsOfLeadership {
           usual(
               "L4",
               "freshness counted from the answer",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "staleness.confirmed(query.askedNanos());",
               "staleness.confirmed(clock.nanos());"),
           usual(

@@ -17,7 +17,7 @@ final class MutantsOfMembers {
           hard(
               "M30a",
               "snapshot names the members that the cluster began with",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "configuration = entry.configuration();",
               "entry.configuration();"),
           hard(

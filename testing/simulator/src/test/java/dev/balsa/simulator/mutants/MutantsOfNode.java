@@ -15,13 +15,13 @@ final class MutantsOfNode {
           usual(
               "M26",
               "applies beyond the commit index",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "log.read(from, commitIndex, settings.limits().applyBytesMax());",
               "log.read(from, Long.MAX_VALUE, settings.limits().applyBytesMax());"),
           usual(
               "M27",
               "entries found in the log at a restart are applied twice",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "        result = stateMachine.apply(entry);",
               """
               if (entry.index() <= log.recovered().lastIndex()) {
@@ -32,7 +32,7 @@ final class MutantsOfNode {
           usual(
               "M28",
               "index counts as applied before its data is",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "if (ready.readIndex() <= appliedIndex.get()) {",
               "if (ready.readIndex() <= commitIndex) {"),
           usual(
@@ -71,13 +71,13 @@ final class MutantsOfNode {
           usual(
               "R20",
               "reads answered from whatever was applied last",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "if (ready.readIndex() <= appliedIndex.get()) {",
               "if (ready.readIndex() >= 0) {"),
           usual(
               "N1",
               "commands still wait for a write of a leader that was deposed",
-              NODE + "agents/ConsensusLoop.java",
+              NODE + "driver/ConsensusLoop.java",
               "turned.role() == RoleName.LEADER\n            && ",
               "(writes && turned.role() != RoleName.LEADER)\n            || "),
           usual(

@@ -37,7 +37,7 @@ final class MutantsOfReturn {
           usual(
               "W4",
               "member that is heard taken for gone",
-              NODE + "agents/Contacts.java",
+              NODE + "driver/Contacts.java",
               "all.put(each.member, millisSince(each.nanos, nowNanos))",
               "all.put(each.member, millisSince(0, nowNanos))"),
           usual(

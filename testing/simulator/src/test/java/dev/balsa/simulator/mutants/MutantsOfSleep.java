@@ -16,7 +16,7 @@ final class MutantsOfSleep {
           usual(
               "Q1",
               "sleeping follower does not wake when its leader's process is gone",
-              NODE + "agents/ConsensusLoop.java",
+              NODE + "driver/ConsensusLoop.java",
               "events.add(new Event.Disconnected(connection.member()));",
               ""),
           usual(

@@ -58,7 +58,7 @@ final class MutantsOfSnapshots {
           usual(
               "M31c",
               "log discarded before the name of the snapshot is synced",
-              LOG + "Snapshots.java",
+              LOG + "snapshots/Snapshots.java",
               """
               disk.rename(draftName, SnapshotHeader.fileName(meta));
                     disk.sync();\
@@ -73,7 +73,7 @@ final class MutantsOfSnapshots {
           usual(
                   "M33",
                   "snapshot overwritten in place",
-                  LOG + "Snapshots.java",
+                  LOG + "snapshots/Snapshots.java",
                   "      disk.rename(draftName, SnapshotHeader.fileName(meta));",
                   """
                   if (before != null) {
@@ -86,7 +86,7 @@ final class MutantsOfSnapshots {
           usual(
               "S2",
               "snapshot not restored at a start",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               """
               restore(startsFrom);
                     startsFrom = null;\
@@ -95,7 +95,7 @@ final class MutantsOfSnapshots {
           usual(
               "S3",
               "snapshot of the leader not restored",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "case ApplierMail.Restore restore -> restore(restore.meta());",
               "case ApplierMail.Restore restore -> commitIndex = Math.max(commitIndex, 0);"),
           usual(
@@ -107,7 +107,7 @@ final class MutantsOfSnapshots {
           usual(
               "S5",
               "snapshot says that it stands for more than was applied",
-              NODE + "agents/Applier.java",
+              NODE + "driver/Applier.java",
               "new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);",
               "new SnapshotMeta(commitIndex, appliedTerm, configuration);"),
           usual(

@@ -16,13 +16,13 @@ final class MutantsOfSpace {
           usual(
               "F1",
               "entries acknowledged that a full disk refused",
-              NODE + "agents/LogWriter.java",
+              NODE + "driver/LogWriter.java",
               "        stuck = true;",
               "        settle();"),
           usual(
               "F2",
               "refused writes never tried again",
-              NODE + "agents/LogWriter.java",
+              NODE + "driver/LogWriter.java",
               "boolean again = full && clock.nanos() >= againNanos;",
               "boolean again = false;"),
           usual(
@@ -34,7 +34,7 @@ final class MutantsOfSpace {
           usual(
               "F4",
               "member ends when its disk is full",
-              NODE + "agents/LogWriter.java",
+              NODE + "driver/LogWriter.java",
               "} catch (DiskFullException noRoom) {",
               "} catch (java.nio.file.NoSuchFileException noRoom) {"));
 }

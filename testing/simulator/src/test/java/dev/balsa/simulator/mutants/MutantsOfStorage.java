@@ -17,7 +17,7 @@ final class MutantsOfStorage {
           hard(
               "M25",
               "tail cut in one write and the new one appended in the next",
-              NODE + "agents/LogWriter.java",
+              NODE + "driver/LogWriter.java",
               "          log.append(write.hardState(), write.start(), write.entries());",
               """
               long cut = write.entries().isEmpty() ? 0 : write.entries().get(0).index();
@@ -31,7 +31,7 @@ final class MutantsOfStorage {
           usual(
               "D1",
               "data read again are not checked",
-              LOG + "Scrub.java",
+              LOG + "segments/Scrub.java",
               "checking.isSound() ? null : SegmentImage.of(file);",
               "checking.isSound() ? null : null;"),
           usual(

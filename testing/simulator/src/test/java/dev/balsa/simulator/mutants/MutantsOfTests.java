@@ -49,7 +49,7 @@ final class MutantsOfTests {
                   LOG + "segments/SegmentWriter.java",
                   "batch.finished(checksum, sectors, syncedBytes)",
                   "batch.finished(checksum, sectors, writtenBytes)"),
-              "engine/log/src/test/java/dev/balsa/log/DurabilityRulesTest.java",
+              "engine/log/src/test/java/dev/balsa/log/segments/DurabilityRulesTest.java",
               "d2APowerCutBetweenTheBatchesOfOneSyncLeavesATornTail"),
           new Tested(
               usual(
@@ -58,7 +58,7 @@ final class MutantsOfTests {
                   LOG + "segments/SegmentScan.java",
                   "later.syncedBytes() > offset",
                   "later.syncedBytes() >= offset"),
-              "engine/log/src/test/java/dev/balsa/log/DurabilityRulesTest.java",
+              "engine/log/src/test/java/dev/balsa/log/segments/DurabilityRulesTest.java",
               "d2APowerCutBetweenTheBatchesOfOneSyncLeavesATornTail"),
           new Tested(
               usual(
@@ -67,7 +67,7 @@ final class MutantsOfTests {
                   LOG + "segments/Replay.java",
                   "resets || each.index() <= next.index()",
                   "each.index() <= next.index()"),
-              "engine/log/src/test/java/dev/balsa/log/LogConfigurationsTest.java",
+              "engine/log/src/test/java/dev/balsa/log/segments/LogConfigurationsTest.java",
               "aSnapshotInThePlaceOfTheLogTakesLaterConfigurationsAway"),
           new Tested(
               usual(
@@ -100,16 +100,16 @@ final class MutantsOfTests {
               usual(
                   "U7",
                   "commit does not wake the applier if other mail follows it",
-                  NODE + "agents/ConsensusLoop.java",
+                  NODE + "driver/ConsensusLoop.java",
                   "urgent |= !(",
                   "urgent = !("),
-              "engine/node/src/test/java/dev/balsa/node/agents/ConsensusLoopTest.java",
+              "engine/node/src/test/java/dev/balsa/node/driver/ConsensusLoopTest.java",
               "aCommitWakesTheApplierWhateverIsHandedOverWithIt"),
           new Tested(
               usual(
                   "U8",
                   "clock read before the mail, so a read is served on a lease that is over",
-                  NODE + "agents/ConsensusLoop.java",
+                  NODE + "driver/ConsensusLoop.java",
                   """
                   int drained = inbox.drain(mail);
                       long nowNanos = clock.nanos();\
@@ -118,7 +118,7 @@ final class MutantsOfTests {
                   long nowNanos = clock.nanos();
                       int drained = inbox.drain(mail);\
                   """),
-              "engine/node/src/test/java/dev/balsa/node/agents/ConsensusLoopTest.java",
+              "engine/node/src/test/java/dev/balsa/node/driver/ConsensusLoopTest.java",
               "whatComesAfterTheClockWasReadIsNotOfTheTimeBefore"),
           new Tested(
               usual(
@@ -160,7 +160,7 @@ final class MutantsOfTests {
               usual(
                   "U12",
                   "next connection begins with the rest of a long message",
-                  NET + "link/Sender.java",
+                  NET + "tcp/Sender.java",
                   """
                   if (fragmented != null) {
                         fragmented.release();
@@ -168,7 +168,7 @@ final class MutantsOfTests {
                       }\
                   """,
                   ""),
-              "engine/net/src/test/java/dev/balsa/net/CongestionTest.java",
+              "engine/net/src/test/java/dev/balsa/net/tcp/CongestionTest.java",
               "afterAConnectionBreaksInsideALongMessageTheNextOneBeginsWithAWholeMessage"),
           new Tested(
               usual(

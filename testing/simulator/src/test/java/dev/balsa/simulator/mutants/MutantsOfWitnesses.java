@@ -27,7 +27,7 @@ final class MutantsOfWitnesses {
           usual(
               "V2",
               "state of a witness compared with that of others",
-              NODE + "Witness.java",
+              NODE + "divergence/HashedMachine.java",
               "return machine instanceof Witness\n",
               "return machine instanceof Witness && hashes == null\n"));
 }

@@ -1,0 +1,185 @@
+package dev.balsa.kv;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.auth.AuthState;
+import dev.balsa.kv.auth.Role;
+import dev.balsa.kv.auth.User;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.AuthRequest;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Permission;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of one caller's permissions in one state of the store. A check that fails throws a
+ * {@link KvException} with etcd's error. Safe for use by many threads.
+ */
+public record Access(StoreView view, Caller caller) {
+  /** Whether every check passes: authentication is off, or the caller is trusted. */
+  public boolean isUnchecked() {
+    return !view.auth().enabled() || caller instanceof Caller.Trusted;
+  }
+
+  /** The error of some checks, or null if they pass. */
+  public @Nullable KvError refusal(Consumer<Access> checks) {
+    try {
+      checks.accept(this);
+      return null;
+    } catch (KvException refused) {
+      return refused.error();
+    }
+  }
+
+  /** Checks a request. Both branches of a transaction count, and a compare is a read. */
+  public void check(Request request) {
+    if (!isUnchecked()) {
+      // A transaction may name a lease with many keys many times.
+      Set<Long> leases = new TreeSet<>();
+      check(request, leases);
+      leases.forEach(lease -> checkLease(Permission.Type.WRITE, lease));
+    }
+  }
+
+  private void check(Request request, Set<Long> leases) {
+    checkLogin();
+    switch (request) {
+      case RangeRequest range -> checkRead(range.key(), range.rangeEnd());
+      case PutRequest put -> {
+        checkWrite(put.key(), Bytes.EMPTY, put.prevKv());
+        leases.add(put.lease());
+      }
+      case DeleteRangeRequest delete ->
+          checkWrite(delete.key(), delete.rangeEnd(), delete.prevKv());
+      case TxnRequest txn -> {
+        txn.compare().forEach(compare -> checkRead(compare.key(), compare.rangeEnd()));
+        txn.success().forEach(op -> check(op, leases));
+        txn.failure().forEach(op -> check(op, leases));
+      }
+      case LeaseGrantRequest grant -> {}
+      case LeaseRevokeRequest revoke -> leases.add(revoke.id());
+      case LeaseRenewRequest renew -> leases.addAll(renew.ids());
+      case AlarmRequest alarm when alarm.action() == AlarmRequest.Action.GET -> {}
+      case AuthRequest.Authenticate login -> throw new KvException(KvError.PERMISSION_DENIED);
+      case AuthRequest.TokenRenew renew -> throw new KvException(KvError.PERMISSION_DENIED);
+      default -> checkRoot();
+    }
+  }
+
+  /** Checks that the caller is a user, with any roles. */
+  public void checkLogin() {
+    if (!isUnchecked()) {
+      user(KvError.PERMISSION_DENIED);
+    }
+  }
+
+  /** Checks that the caller has the role root. */
+  public void checkRoot() {
+    if (!isUnchecked() && !user(KvError.USER_NOT_FOUND).has(AuthState.ROOT)) {
+      throw new KvException(KvError.PERMISSION_DENIED);
+    }
+  }
+
+  /** The caller, for a check that is not {@linkplain #isUnchecked skipped}. */
+  public User user() {
+    return user(KvError.USER_NOT_FOUND);
+  }
+
+  /**
+   * The caller by name, for a call that has been admitted and may outlive its token. Only
+   * permissions end such a call.
+   */
+  public Caller admitted() {
+    return isUnchecked() ? caller : new Caller.Named(user().name());
+  }
+
+  private User user(KvError ifUnknown) {
+    String name =
+        switch (caller) {
+          case Caller.Trusted trusted -> AuthState.ROOT;
+          case Caller.Anonymous anonymous -> throw new KvException(KvError.USER_EMPTY);
+          case Caller.Bearer bearer ->
+              AuthState.found(view.auth().token(bearer.tokenHash()), KvError.INVALID_AUTH_TOKEN)
+                  .user();
+          case Caller.Named named -> named.user();
+          case Caller.Signed signed -> signed.user();
+        };
+    User user = view.auth().user(name);
+    checkSignedSince(user == null ? view.auth().revision() : user.passwordRevision());
+    return AuthState.found(user, ifUnknown);
+  }
+
+  /** Checks that the caller may READ or WRITE all keys of a lease. */
+  public void checkLease(Permission.Type type, long lease) {
+    if (!isUnchecked() && !user(KvError.PERMISSION_DENIED).has(AuthState.ROOT)) {
+      for (Bytes key : view.leases().keys(lease)) {
+        checkRange(type, KeyRange.of(key, Bytes.EMPTY));
+      }
+    }
+  }
+
+  /** Checks that the caller's roles together may READ or WRITE a whole range. */
+  public void checkRange(Permission.Type type, KeyRange range) {
+    if (!isUnchecked()) {
+      checkSignedSince(view.auth().revision());
+      User user = user(KvError.PERMISSION_DENIED);
+      if (!user.has(AuthState.ROOT) && !covers(user, type, range)) {
+        throw new KvException(KvError.PERMISSION_DENIED);
+      }
+    }
+  }
+
+  private void checkRead(Bytes key, Bytes rangeEnd) {
+    checkRange(Permission.Type.READ, KeyRange.of(key, rangeEnd));
+  }
+
+  private void checkWrite(Bytes key, Bytes rangeEnd, boolean alsoRead) {
+    checkRange(Permission.Type.WRITE, KeyRange.of(key, rangeEnd));
+    if (alsoRead) {
+      checkRead(key, rangeEnd);
+    }
+  }
+
+  private void checkSignedSince(long authRevision) {
+    if (caller instanceof Caller.Signed signed && signed.authRevision() < authRevision) {
+      throw new KvException(KvError.AUTH_OLD_REVISION);
+    }
+  }
+
+  /** An empty range needs the permission for its first key, as in etcd. */
+  private boolean covers(User user, Permission.Type type, KeyRange range) {
+    Bytes next = range.from();
+    do {
+      KeyRange permitted = around(user, type, next);
+      if (permitted == null) {
+        return false;
+      }
+      next = permitted.to();
+    } while (next != null && range.contains(next));
+    return true;
+  }
+
+  private @Nullable KeyRange around(User user, Permission.Type type, Bytes key) {
+    for (String name : user.roles()) {
+      Role role = view.auth().role(name);
+      KeyRange permitted = role == null ? null : role.around(key, type);
+      if (permitted != null) {
+        return permitted;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,165 @@
+package dev.balsa.kv.duties;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.kv.AutoCompaction;
+import dev.balsa.kv.Some;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.ControlRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.TickRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LeaderDutiesTest {
+  private static final long MILLI = 1_000_000;
+  private static final StoreLimits AS_ETCD =
+      StoreLimits.STANDARD.withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+
+  private final Some.Log log = new Some.Log();
+  private long nowMillis;
+
+  /**
+   * Three members each believe at times that they lead, see old views, and have their ticks delayed
+   * and repeated.
+   */
+  @Test
+  void logTimeNeverGainsMoreOnRealTimeThanLeasesAllowFor() {
+    long closest = Long.MAX_VALUE;
+    for (int seed = 0; seed < 100; seed++) {
+      long spare = TickRequest.ELAPSED_MILLIS_MAX - greatestGain(new Random(seed));
+      assertThat(spare).as("seed %d", seed).isNotNegative();
+      closest = Math.min(closest, spare);
+    }
+    assertThat(closest).as("the runs reach the bound").isZero();
+  }
+
+  private static long greatestGain(Random random) {
+    Some.Log log = new Some.Log();
+    log.apply(new LeaseGrantRequest(1, 1_000_000));
+    LeaderDuties[] members = new LeaderDuties[1 + random.nextInt(3)];
+    Arrays.setAll(members, i -> new LeaderDuties(AutoCompaction.OFF, AS_ETCD));
+    StoreView[] seen = new StoreView[members.length];
+    Arrays.fill(seen, log.store.view());
+    List<ControlRequest> underWay = new ArrayList<>();
+    long now = 0;
+    long greatestLag = 0;
+    long gain = 0;
+    for (int step = 0; step < 2000; step++) {
+      now += random.nextInt(random.nextInt(20) == 0 ? 1500 : 40);
+      greatestLag = Math.max(greatestLag, now - log.store.view().logTimeMillis());
+      int member = random.nextInt(members.length);
+      seen[member] = random.nextInt(4) == 0 ? seen[member] : log.store.view();
+      underWay.addAll(
+          members[member].poll(
+              seen[member], random.nextInt(50) > 0, (now - member * 77_777L) * MILLI));
+      while (!underWay.isEmpty() && random.nextInt(3) == 0) {
+        int at = random.nextInt(underWay.size());
+        log.apply(random.nextInt(4) == 0 ? underWay.get(at) : underWay.remove(at));
+      }
+      gain = Math.max(gain, greatestLag - (now - log.store.view().logTimeMillis()));
+    }
+    return gain;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 5, 3600})
+  void aLeaseEndsWithinASecondAfterItsTimeThoughTicksTakeTimeToCommit(long ttlSeconds) {
+    LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, AS_ETCD);
+    log.apply(new LeaseGrantRequest(1, ttlSeconds));
+    while (!log.store.view().leases().isEmpty() && nowMillis < 2000 * ttlSeconds) {
+      run(duties, true, LeaderDuties.POLL_MILLIS);
+    }
+    assertThat(nowMillis - 1000 * ttlSeconds).isBetween(0L, 700L);
+    assertThat(run(duties, true, 5000)).isEmpty();
+  }
+
+  @Test
+  void logTimeStandsStillWithoutALeaderAndALostTickIsReplaced() {
+    LeaderDuties duties = new LeaderDuties(AutoCompaction.STANDARD, StoreLimits.STANDARD);
+    assertThat(duties.isNeeded(log.store.view())).isFalse();
+    log.apply(new LeaseGrantRequest(1, 5));
+    StoreView view = log.store.view();
+    assertThat(duties.isNeeded(view)).isTrue();
+    assertThat(run(duties, false, 60_000)).isEmpty();
+    assertThat(duties.poll(view, true, 60_000 * MILLI)).isEmpty();
+    assertThat(duties.poll(view, true, 60_200 * MILLI)).containsExactly(new TickRequest(0, 200));
+    assertThat(duties.poll(view, true, 60_600 * MILLI)).isEmpty();
+    assertThat(duties.poll(view, true, 60_700 * MILLI)).containsExactly(new TickRequest(0, 500));
+  }
+
+  @Test
+  void manyLeasesEndInSeveralTicksThatFollowAtOnce() {
+    for (int id = 1; id <= 2500; id++) {
+      log.apply(new LeaseGrantRequest(id, 1));
+    }
+    log.apply(new TickRequest(0, 1500));
+    LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, AS_ETCD);
+    List<Integer> left = new ArrayList<>();
+    for (int millis = 0; millis < 3; millis++) {
+      duties.poll(log.store.view(), true, millis * MILLI).forEach(log::apply);
+      left.add(log.store.view().leases().size());
+    }
+    assertThat(left).containsExactly(1500, 500, 0);
+  }
+
+  @Test
+  void periodicCompactionKeepsItsTimeAlsoUnderANewLeader() {
+    LeaderDuties duties =
+        new LeaderDuties(AutoCompaction.periodic(Duration.ofSeconds(10)), AS_ETCD);
+    for (int second = 0; second < 100; second++) {
+      write(1);
+      run(duties, second >= 30, 1000);
+      if (second >= 30) {
+        assertThat(log.store.revision() - log.store.view().compactRevision()).isBetween(10L, 20L);
+      }
+    }
+  }
+
+  @Test
+  void compactionByRevisionComesEveryFiveMinutes() {
+    LeaderDuties duties = new LeaderDuties(AutoCompaction.revisions(10), AS_ETCD);
+    write(99);
+    assertThat(run(duties, true, 300_000)).isEmpty();
+    assertThat(run(duties, true, 900_000)).containsExactly(new CompactionRequest(90));
+  }
+
+  @Test
+  void historyThatFillsTheQuotaIsCompactedUnlessItIsYoungOrShallBeKept() {
+    write(11_999);
+    StoreLimits full = AS_ETCD.withStoreBytes(log.store.sizeBytes());
+    assertThat(run(new LeaderDuties(AutoCompaction.OFF, AS_ETCD), true, 400_000)).isEmpty();
+    assertThat(
+            run(new LeaderDuties(AutoCompaction.OFF.keepingHistoryAtQuota(), full), true, 400_000))
+        .isEmpty();
+    LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, full);
+    assertThat(run(duties, true, 300_000)).isEmpty();
+    assertThat(run(duties, true, 100_000)).containsExactly(new CompactionRequest(2000));
+  }
+
+  private void write(int revisions) {
+    for (int i = 0; i < revisions; i++) {
+      log.apply(Some.put("k", "v"));
+    }
+  }
+
+  /** Each request shows only at the next poll. */
+  private List<ControlRequest> run(LeaderDuties duties, boolean isLeader, long millis) {
+    List<ControlRequest> all = new ArrayList<>();
+    for (long end = nowMillis + millis; nowMillis < end; nowMillis += LeaderDuties.POLL_MILLIS) {
+      for (ControlRequest request : duties.poll(log.store.view(), isLeader, nowMillis * MILLI)) {
+        log.apply(request);
+        all.add(request);
+      }
+    }
+    return all;
+  }
+}

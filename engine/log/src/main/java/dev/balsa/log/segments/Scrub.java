@@ -1,0 +1,229 @@
+package dev.balsa.log.segments;
+
+import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.Disk;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.Sectors;
+import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.log.snapshots.Snapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads durable data again, in small steps, to find rot while other members still have a good copy:
+ * the sealed segments and the newest snapshot. For one thread, in parallel to those that use the
+ * log.
+ */
+public final class Scrub implements AutoCloseable {
+  /*
+   * Sealed segments and complete snapshots are never written again, so no lock is needed to read
+   * them. The open segment is left out: it is being written, and its data is recent. A round reads
+   * the segments in their order, then the snapshot.
+   *
+   * A segment is checked while it is read, one buffer at a time. If something is wrong, the whole
+   * segment is read into memory and checked as at a start. That check decides, and finds the
+   * position of the damage.
+   */
+
+  /** Size of the buffer, and the most that one step reads, in bytes. */
+  public static final int BUFFER_BYTES = 64 << 10;
+
+  private final Disk disk;
+  private final LogSettings settings;
+  private final DurableEntries durable;
+  private final Snapshots snapshots;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private Disk.@Nullable File segment;
+  private @Nullable SealedScan scan;
+  private long segmentBytes;
+  private long segmentAt;
+  private @Nullable SnapshotReader snapshot;
+  private @Nullable InputStream content;
+
+  /** The present or next segment; 0 between two rounds. */
+  private long segmentId;
+
+  private long lastIndex;
+
+  Scrub(Disk disk, LogSettings settings, DurableEntries durable, Snapshots snapshots) {
+    this.disk = disk;
+    this.settings = settings;
+    this.durable = durable;
+    this.snapshots = snapshots;
+  }
+
+  /** Whether the next step begins a new round. */
+  public boolean isBetweenRounds() {
+    return segmentId == 0;
+  }
+
+  /**
+   * Reads the next bytes, and checks each part that is complete.
+   *
+   * @param bytesMax bytes to read, at least 1 and at most {@link #BUFFER_BYTES}, which also
+   *     replaces larger values
+   * @return number of bytes read; 0 at the end of a round
+   * @throws DamagedLogException if data that the log needs has changed
+   * @throws DamagedSnapshotException if the snapshot has changed, and the log still has all of its
+   *     entries
+   * @throws IOException if the disk cannot be read
+   */
+  public int step(int bytesMax) throws IOException {
+    if (snapshot == null && segment == null && !openSegment() && !openSnapshot()) {
+      segmentId = 0;
+      return 0;
+    }
+    int most = Math.min(bytesMax, BUFFER_BYTES);
+    return snapshot == null ? readSegment(most) : readSnapshot(most);
+  }
+
+  private boolean openSegment() throws IOException {
+    segmentId = Math.max(segmentId, durable.neededSegmentId());
+    while (segmentId < durable.openSegmentId()) {
+      try {
+        Disk.File opened = disk.open(SegmentHeader.fileName(segmentId));
+        segment = opened;
+        segmentBytes = Math.min(opened.sizeBytes(), LogSettings.SEGMENT_BYTES_MAX + 1L);
+        segmentAt = 0;
+        scan = new SealedScan(settings, segmentId, segmentBytes);
+        return true;
+      } catch (NoSuchFileException gone) {
+        if (segmentId >= durable.neededSegmentId()) {
+          throw damaged(0, "the segment is missing", durable.start().index() + 1);
+        }
+        segmentId = durable.neededSegmentId();
+      }
+    }
+    return false;
+  }
+
+  private int readSegment(int bytesMax) throws IOException {
+    Disk.File file = Objects.requireNonNull(segment);
+    SealedScan checking = Objects.requireNonNull(scan);
+    int length = (int) Math.min(bytesMax, segmentBytes - segmentAt);
+    ByteBuffer piece = ByteBuffer.wrap(buffer, 0, length);
+    int read = Math.max(file.read(segmentAt, piece), 0);
+    checking.add(piece.flip());
+    segmentAt += read;
+    if (read == 0 || segmentAt == segmentBytes) {
+      SegmentImage whole = checking.isSound() ? null : SegmentImage.of(file);
+      close();
+      if (whole != null && segmentId >= durable.neededSegmentId()) {
+        check(whole);
+      }
+      segmentId++;
+    }
+    return read;
+  }
+
+  private void check(SegmentImage file) throws DamagedLogException {
+    String complaint = file.complaint();
+    if (complaint != null) {
+      throw damaged(0, complaint, durable.start().index() + 1);
+    }
+    SegmentHeader header = SegmentHeader.decode(file.content());
+    if (header.id() != segmentId
+        || header.owner() != settings.owner()
+        || header.group() != settings.group()) {
+      throw damaged(0, "the file holds another segment", header.firstIndex());
+    }
+    lastIndex = header.firstIndex() - 1;
+    SegmentScan.End end =
+        new SegmentScan(header, file)
+            .run((record, all) -> {
+              lastIndex = record.kind() == LogRecord.ENTRY ? record.index() : lastIndex;
+              return null;
+            });
+    switch (end) {
+      case SegmentScan.End.Sealed sealed -> {
+        if (sealed.nextId() != segmentId + 1) {
+          throw damaged(
+              sealed.offset(), "its end mark names segment " + sealed.nextId(), lastIndex + 1);
+        }
+      }
+      case SegmentScan.End.Damaged damage ->
+          throw damaged(damage.offset(), damage.why(), lastIndex + 1);
+      case SegmentScan.End.Torn torn ->
+          throw damaged(torn.offset(), "the segment's end mark is missing", lastIndex + 1);
+      case SegmentScan.End.Open open ->
+          throw damaged(open.offset(), "the segment's end mark is missing", lastIndex + 1);
+    }
+  }
+
+  private DamagedLogException damaged(int offset, String why, long index) {
+    return new DamagedLogException(
+        SegmentHeader.fileName(segmentId), Sectors.position(offset), index, why);
+  }
+
+  private boolean openSnapshot() throws IOException {
+    if (snapshots.newest() == null) {
+      return false;
+    }
+    try {
+      SnapshotReader opened = snapshots.openNewest();
+      snapshot = opened;
+      content = opened.content();
+      return true;
+    } catch (DamagedSnapshotException damage) {
+      segmentId = 0;
+      throw needed(damage);
+    }
+  }
+
+  private int readSnapshot(int bytesMax) throws IOException {
+    SnapshotReader reader = Objects.requireNonNull(snapshot);
+    InputStream from = Objects.requireNonNull(content);
+    int total = 0;
+    boolean over = !reader.meta().equals(snapshots.newest());
+    try {
+      while (!over && total < bytesMax) {
+        int some = from.read(buffer, 0, bytesMax - total);
+        over = some < 0;
+        total += Math.max(some, 0);
+      }
+    } catch (DamagedSnapshotException damage) {
+      over = true;
+      if (reader.meta().equals(snapshots.newest())) {
+        throw needed(damage);
+      }
+    } finally {
+      if (over) {
+        segmentId = 0;
+        close();
+      }
+    }
+    return total;
+  }
+
+  /** Decides, as at a start, whether the log needs the damaged snapshot. */
+  private IOException needed(DamagedSnapshotException damage) {
+    DamagedLogException complaint =
+        new Snapshots.Found(null, 0, List.of(damage)).complaint(durable.start());
+    return complaint == null ? damage : complaint;
+  }
+
+  /**
+   * Closes the present file.
+   *
+   * @throws IOException if the operating system reports an error
+   */
+  @Override
+  public void close() throws IOException {
+    if (segment != null) {
+      segment.close();
+      segment = null;
+      scan = null;
+    }
+    if (snapshot != null) {
+      snapshot.close();
+      snapshot = null;
+      content = null;
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package dev.balsa.log.segments;
+
+import static dev.balsa.log.segments.SegmentedLogTest.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Entry;
+import dev.balsa.core.HardState;
+import dev.balsa.log.DiskFullException;
+import dev.balsa.log.FailedLogException;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.Sectors;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.faults.MemoryDisk;
+import dev.balsa.log.faults.Operation;
+import dev.balsa.testing.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Segments that another thread makes ahead. */
+class NextSegmentTest {
+  private static final LogSettings SETTINGS = Workload.SETTINGS;
+
+  private final MemoryDisk disk = new MemoryDisk();
+  private long written;
+
+  private SegmentedLog open() throws IOException {
+    SegmentedLog log = SegmentedLog.open(disk, SETTINGS);
+    log.append(new HardState(1, 1), List.of());
+    return log;
+  }
+
+  private void write(SegmentedLog log) throws IOException {
+    log.append(null, List.of(command(++written, 1, "x".repeat(900))));
+    log.sync();
+  }
+
+  @Test
+  void theLogWritesOnlyItsHeaderIntoASegmentThatWasMadeAhead() throws IOException {
+    try (SegmentedLog log = open()) {
+      NextSegment next = log.nextSegment();
+      next.leaveToMaker(() -> {});
+      assertThat(next.isWanted()).isFalse();
+      write(log);
+      assertThat(next.isWanted()).isTrue();
+      assertThat(next.makePiece()).isTrue();
+      assertThat(next.isWanted()).isFalse();
+      assertThat(next.makePiece()).isFalse();
+      List<Integer> writes = new ArrayList<>();
+      disk.listen(operation -> {
+        if (operation instanceof Operation.Write write) {
+          writes.add(write.bytes().length());
+        }
+      });
+      int segments = DamageTest.segments(disk).size();
+      while (DamageTest.segments(disk).size() == segments) {
+        write(log);
+      }
+      assertThat(writes).contains(Sectors.SECTOR_BYTES).allMatch(bytes -> bytes < 1500);
+      assertThat(next.isWanted()).as("the one after it").isTrue();
+    }
+  }
+
+  /** Rule D5: what the disk holds of the new segment is unknown then, and so it is never used. */
+  @Test
+  void anErrorWhileItIsMadeStopsTheLog() throws IOException {
+    try (SegmentedLog log = open()) {
+      NextSegment next = log.nextSegment();
+      next.leaveToMaker(() -> {});
+      write(log);
+      disk.listen(operation -> {
+        if (operation instanceof Operation.Sync sync) {
+          disk.forgetUnsynced(sync.file());
+          throw new IOException("input/output error");
+        }
+      });
+      assertThatThrownBy(next::makePiece).hasMessage("input/output error");
+      disk.listen(operation -> {});
+      assertThat(next.isWanted()).isFalse();
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 5; i++) {
+                  write(log);
+                }
+              })
+          .isInstanceOf(FailedLogException.class)
+          .hasMessageContaining("input/output error");
+    }
+  }
+
+  @Test
+  void ifThereIsNoRoomTheLogSaysSoAndTriesAgainItself() throws IOException {
+    try (SegmentedLog log = open()) {
+      NextSegment next = log.nextSegment();
+      next.leaveToMaker(() -> {});
+      write(log);
+      disk.listen(operation -> {
+        if (operation instanceof Operation.Create) {
+          throw new DiskFullException("no space left");
+        }
+      });
+      assertThat(log.isFull()).isFalse();
+      assertThat(next.makePiece()).isTrue();
+      assertThat(next.isWanted()).isFalse();
+      assertThat(log.isFull()).isTrue();
+      assertThat(log.makeRoom()).isFalse();
+      disk.listen(operation -> {});
+      assertThat(log.makeRoom()).isTrue();
+      assertThat(log.isFull()).isFalse();
+      write(log);
+    }
+  }
+
+  /**
+   * Threads that wait for a monitor may lose it again and again to the one that has just left it.
+   */
+  @Test
+  void theLogWaitsForOnePieceAtMost() throws Exception {
+    try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS.withSizes(12 << 20, 1800))) {
+      log.append(new HardState(1, 1), List.of());
+      NextSegment next = log.nextSegment();
+      next.leaveToMaker(() -> {});
+      while (!next.isWanted()) {
+        write(log);
+      }
+      AtomicInteger pieces = new AtomicInteger();
+      CountDownLatch begun = new CountDownLatch(1);
+      Thread writer = Thread.currentThread();
+      AtomicBoolean finishing = new AtomicBoolean();
+      disk.listen(operation -> {
+        if (operation instanceof Operation.Sync) {
+          if (pieces.incrementAndGet() == 1) {
+            begun.countDown();
+            Await.until(
+                "the writer waits for the monitor",
+                () -> finishing.get() && writer.getState() == Thread.State.BLOCKED);
+          }
+        }
+      });
+      CompletableFuture<Void> making =
+          CompletableFuture.runAsync(() -> {
+            try {
+              while (next.makePiece()) {}
+            } catch (IOException e) {
+              throw new AssertionError(e);
+            }
+          });
+      begun.await();
+      finishing.set(true);
+      next.finish(2);
+      assertThat(pieces).hasValueLessThanOrEqualTo(2);
+      making.get();
+      disk.listen(operation -> {});
+    }
+  }
+
+  /** With a real disk and two threads that do not wait for each other. */
+  @Test
+  void twoThreadsAtOnceLoseNothing(@TempDir Path directory) throws Exception {
+    LogSettings settings = SETTINGS.withSizes(1 << 14, 1800);
+    List<Entry> entries = new ArrayList<>();
+    try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), settings)) {
+      NextSegment next = log.nextSegment();
+      next.leaveToMaker(() -> {});
+      log.append(new HardState(1, 1), List.of());
+      CompletableFuture<Void> writing =
+          CompletableFuture.runAsync(() -> {
+            try {
+              for (int i = 1; i <= 1000; i++) {
+                entries.add(command(i, 1, "x".repeat(i % 1500)));
+                log.append(null, List.of(entries.getLast()));
+                log.sync();
+              }
+            } catch (IOException e) {
+              throw new AssertionError(e);
+            }
+          });
+      while (!writing.isDone()) {
+        next.makePiece();
+      }
+      writing.get();
+    }
+    try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), settings)) {
+      assertThat(SegmentedLogTest.readAll(log)).isEqualTo(entries);
+    }
+  }
+}

@@ -1,0 +1,416 @@
+package dev.balsa.net.tcp;
+
+import dev.balsa.net.NetEvent;
+import dev.balsa.net.NetEvent.Direction;
+import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.PeerConnectionStatus.State;
+import dev.balsa.net.wire.Frame;
+import dev.balsa.net.wire.FrameType;
+import dev.balsa.net.wire.HelloFrame;
+import dev.balsa.net.wire.RefusalFrame;
+import dev.balsa.net.wire.RefusedException;
+import dev.balsa.net.wire.WireFormatException;
+import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.Verdict;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Another member as this one sends to it: dials it, makes the handshake, keeps the connection
+ * alive, dials again when it is lost. Used by the event loop, except where it says otherwise.
+ *
+ * <p>One idea: the connection to one member, from the first dial to its end.
+ */
+public final class Peer implements Connection.Owner {
+  /*
+   * Each side dials for what it sends, and only the dialler decides when to dial again. So there is
+   * no question which of two simultaneous connections survives, and no state that both sides would
+   * have to agree on. An inbound connection shows that the member runs: a waiting dial is made at
+   * once, so a restarted member is reached within milliseconds, also after long waits.
+   */
+
+  private final NetContext net;
+  private final long member;
+  private final Sender sender;
+  private final LinkCounters counters = new LinkCounters();
+  private final SendQuota quota;
+  private final Connector connector;
+  private final Backoff backoff;
+  private final Timer timer;
+  private final DialAddress address;
+
+  private volatile State state = State.WAITING;
+  private volatile @Nullable Instant connectedSince;
+  private volatile @Nullable String lastError;
+  private @Nullable Connection connection;
+  private @Nullable HelloFrame theirs;
+  private boolean unreachableTold;
+  private boolean gone;
+  private boolean refused;
+  private long connectedNanos;
+
+  Peer(NetContext net, long member, DialAddress address) {
+    this.net = net;
+    this.member = member;
+    this.address = address;
+    this.quota = new SendQuota(member, net.limits(), counters, this::overloaded);
+    this.connector = new Connector(net);
+    this.timer = new Timer(net.loop());
+    this.backoff = new Backoff(net.limits(), new SplittableRandom());
+    long overtakeNanos = TimeUnit.MILLISECONDS.toNanos(net.limits().times().overtakeMillis());
+    this.sender = new Sender(overtakeNanos, quota::release);
+  }
+
+  long member() {
+    return member;
+  }
+
+  public LinkCounters counters() {
+    return counters;
+  }
+
+  /** The state of the connection. By any thread. */
+  public PeerConnectionStatus link(boolean inbound) {
+    return new PeerConnectionStatus(
+        member,
+        address.current(),
+        state,
+        connectedSince,
+        inbound,
+        lastError,
+        quota.lastDrop(),
+        counters.framesOut(),
+        counters.bytesOut(),
+        counters.framesIn(),
+        counters.bytesIn(),
+        counters.dropped(),
+        quota.waitingBytes(),
+        counters.roundTripMicros(),
+        counters.roundTrips());
+  }
+
+  /** Whether messages can be sent. By any thread. */
+  public boolean isConnected() {
+    return state == State.CONNECTED;
+  }
+
+  /** The queue limits of this member. By any thread. */
+  public SendQuota quota() {
+    return quota;
+  }
+
+  /** Finds room for a message, or counts it as dropped. By any thread. */
+  public boolean take(Outgoing message) {
+    return quota.take(message, state);
+  }
+
+  /** Takes a message for which room was found. */
+  void add(Outgoing message) {
+    State now = state;
+    if (now != State.CONNECTED && now != State.CONNECTING) {
+      quota.release(message);
+      counters.drop();
+      return;
+    }
+    HelloFrame other = theirs;
+    if (now == State.CONNECTED && other != null && message.bytes > other.messageBytesMax()) {
+      quota.tooLarge(message.bytes, other.messageBytesMax());
+      quota.release(message);
+      return;
+    }
+    sender.add(message);
+  }
+
+  /** Tells the member that a group is not served any more. */
+  public void leave(long group) {
+    Connection current = connection;
+    if (current != null && state == State.CONNECTED) {
+      current.sendNoGroup(group);
+    }
+  }
+
+  /** Sends waiting messages, as far as the connection accepts them. */
+  public void drain() {
+    try {
+      sender.drain();
+    } catch (RuntimeException e) {
+      failed("sending to member " + member + " failed", e);
+      close("internal error: " + e);
+    }
+  }
+
+  private void overloaded(String text) {
+    net.execute(() -> net.tell(new NetEvent.Overloaded(member, text)));
+  }
+
+  /** Dials now. */
+  public void dial() {
+    if (gone || net.isClosed() || connection != null) {
+      return;
+    }
+    timer.cancel();
+    state = State.CONNECTING;
+    refused = false;
+    Connection dialled = net.connection(this);
+    connection = dialled;
+    connector.dial(address.current(), dialled, cause -> closed(dialled, cause));
+  }
+
+  /** The member has just shown that it runs. */
+  void wake() {
+    if (state == State.WAITING || state == State.REFUSED) {
+      backoff.reset();
+      dial();
+    }
+  }
+
+  /** The member has restarted: connections to its earlier process are dead. */
+  void restarted(long bootCounter) {
+    HelloFrame other = theirs;
+    if (other != null && other.hello().identity().bootCounter() < bootCounter) {
+      close("member " + member + " has restarted");
+    }
+  }
+
+  /**
+   * The member is at another address from now on. A working connection stays, since it belongs to
+   * the member; the new address is dialled when it ends.
+   *
+   * @param newOther dialled in turn with the new address until one of them answers, or null
+   */
+  void moved(InetSocketAddress newAddress, @Nullable InetSocketAddress newOther) {
+    if (!address.move(newAddress, newOther)) {
+      return;
+    }
+    unreachableTold = false;
+    backoff.reset();
+    Connection stale = connection;
+    if (state == State.CONNECTING && stale != null) {
+      stale.close("member " + member + " has moved");
+      closed(stale, "member " + member + " has moved");
+    }
+    if (state == State.WAITING || state == State.REFUSED) {
+      dial();
+    }
+  }
+
+  @Override
+  public void opened(Connection opened) {
+    if (opened != connection || gone || net.isClosed()) {
+      opened.close("no longer needed");
+      return;
+    }
+    opened.send(FrameType.HELLO, net.hello(member)::encode);
+    int millis = net.limits().times().handshakeMillis();
+    timer.set(
+        millis,
+        () ->
+            refuse(
+                opened,
+                new RefusalFrame(
+                    RefusalReason.TIMEOUT, "no answer to the handshake within " + millis + " ms")));
+  }
+
+  @Override
+  public void frame(Connection from, Frame frame) throws WireFormatException {
+    if (from != connection) {
+      return;
+    }
+    boolean connected = state == State.CONNECTED;
+    switch (frame.type()) {
+      case WELCOME -> {
+        FrameRules.expect(!connected, frame);
+        welcome(from, frame);
+      }
+      case REFUSED -> refusedByPeer(from, RefusalFrame.decode(frame.body()));
+      case PONG -> {
+        FrameRules.expect(connected && frame.body().length == 8, frame);
+        counters.roundTrip((System.nanoTime() - ByteBuffer.wrap(frame.body()).getLong()) / 1000);
+      }
+      case PING -> {
+        FrameRules.expect(connected && frame.body().length == 8, frame);
+        from.send(FrameType.PONG, out -> out.writeBytes(frame.body()));
+      }
+      case NO_GROUP -> {
+        FrameRules.expect(connected, frame);
+        FrameRules.noGroup(net, frame);
+        net.noGroup(frame.groupId(), member);
+      }
+      case HELLO, MESSAGE, FRAGMENT, CALL, REPLY -> FrameRules.expect(false, frame);
+    }
+  }
+
+  private void welcome(Connection from, Frame frame) throws WireFormatException {
+    HelloFrame welcome;
+    Verdict.Admit admitted;
+    try {
+      welcome = HelloFrame.decode(frame.body());
+      admitted = net.admitAnswer(member, welcome.hello(), from);
+    } catch (RefusedException e) {
+      refuse(from, e.refusal());
+      return;
+    }
+    timer.cancel();
+    unreachableTold = false;
+    theirs = welcome;
+    connectedNanos = System.nanoTime();
+    connectedSince = Instant.now();
+    from.establish(HelloFrame.BODY_BYTES_MAX, counters);
+    state = State.CONNECTED;
+    net.tell(new NetEvent.Connected(member, Direction.OUTBOUND, from.remote()));
+    if (admitted.restarted()) {
+      net.memberRestarted(welcome.hello().identity());
+    }
+    sender.attach(from, Math.min(welcome.frameBytesMax(), net.limits().sizes().frameBytesMax()));
+    drain();
+  }
+
+  private void refuse(Connection from, RefusalFrame refusal) {
+    if (from == connection && !from.isClosing()) {
+      refused = !refusal.reason().passes();
+      net.refused(Direction.OUTBOUND, false, member, from, refusal);
+      from.closeAfter(refusal);
+    }
+  }
+
+  private void refusedByPeer(Connection from, RefusalFrame refusal) {
+    if (state != State.CONNECTED) {
+      refused = !refusal.reason().passes();
+      net.refused(Direction.OUTBOUND, true, member, from, refusal);
+      net.heardRefusal(refusal);
+    }
+    from.close("member " + member + " says: " + refusal.text());
+  }
+
+  @Override
+  public RefusalFrame malformed(Connection from, WireFormatException cause) {
+    RefusalFrame refusal =
+        new RefusalFrame(RefusalReason.MALFORMED, WireFormatException.text(cause));
+    failedHandshake(from, refusal);
+    return refusal;
+  }
+
+  @Override
+  public void untrusted(Connection from, String text) {
+    failedHandshake(from, new RefusalFrame(RefusalReason.NOT_TRUSTED, text));
+  }
+
+  private void failedHandshake(Connection from, RefusalFrame refusal) {
+    if (from == connection && state != State.CONNECTED) {
+      refused = true;
+      net.refused(Direction.OUTBOUND, false, member, from, refusal);
+    }
+  }
+
+  @Override
+  public void writable(Connection from) {
+    if (from == connection) {
+      drain();
+    }
+  }
+
+  @Override
+  public void closed(Connection from, String reason) {
+    if (from != connection) {
+      return;
+    }
+    timer.cancel();
+    boolean wasConnected = state == State.CONNECTED;
+    connection = null;
+    theirs = null;
+    connectedSince = null;
+    lastError = reason;
+    if (gone || net.isClosed()) {
+      state = State.CLOSED;
+      empty();
+      return;
+    }
+    state = refused ? State.REFUSED : State.WAITING;
+    empty();
+    if (wasConnected) {
+      // A connection that ends as soon as it is made must not be made again and again without a
+      // wait.
+      if (System.nanoTime() - connectedNanos
+          > TimeUnit.MILLISECONDS.toNanos(net.limits().retries().reconnectMillisMax())) {
+        backoff.reset();
+      }
+      net.tell(new NetEvent.Disconnected(member, Direction.OUTBOUND, reason));
+      net.disconnected(member);
+    } else if (!refused && !unreachableTold) {
+      unreachableTold = true;
+      InetSocketAddress dialled = address.current();
+      net.tell(new NetEvent.Unreachable(member, dialled, reason));
+    }
+    if (!wasConnected) {
+      address.failed();
+    }
+    timer.set(backoff.nextMillis(refused), this::dial);
+  }
+
+  private void empty() {
+    sender.detach();
+    sender.clear();
+  }
+
+  @Override
+  public void failed(String text, Throwable cause) {
+    net.failed(text, cause);
+  }
+
+  /** Looks for a sign of life and asks for the next. */
+  void tick(long nowNanos) {
+    Connection current = connection;
+    if (current == null || state != State.CONNECTED || current.isClosing()) {
+      return;
+    }
+    if (current.silentNanos(nowNanos)
+        > TimeUnit.MILLISECONDS.toNanos(net.limits().times().idleMillis())) {
+      close(
+          "nothing heard from member "
+              + member
+              + " for "
+              + net.limits().times().idleMillis()
+              + " ms");
+      return;
+    }
+    sender.ping();
+    drain();
+  }
+
+  /** This process has slept: silence is no evidence. */
+  void forgive() {
+    if (connection != null) {
+      connection.forgive();
+    }
+  }
+
+  /** Ends the connection, if there is one. */
+  void close(String reason) {
+    if (connection != null) {
+      connection.close(reason);
+    }
+  }
+
+  /** The transport closes, or the member is no peer any more. */
+  public void stop(String why) {
+    gone = true;
+    timer.cancel();
+    Connection current = connection;
+    if (current == null) {
+      state = State.CLOSED;
+      empty();
+    } else {
+      boolean wasConnected = state == State.CONNECTED;
+      current.close(why);
+      closed(current, why);
+      if (wasConnected && !net.isClosed()) {
+        net.tell(new NetEvent.Disconnected(member, Direction.OUTBOUND, why));
+        net.disconnected(member);
+      }
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.balsa.net.tcp;
+
+import dev.balsa.net.NetLimits;
+import dev.balsa.net.PeerConnectionStatus.State;
+import dev.balsa.node.turns.Quota;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes that may wait for one member. Safe for use by many threads. */
+final class SendQuota {
+  private final long member;
+  private final LinkCounters counters;
+  private final Consumer<String> overloadedNow;
+  private final Quota urgentBytes;
+  private final Quota bulkBytes;
+  private volatile boolean overloaded;
+  private volatile @Nullable String lastDrop;
+
+  /**
+   * Nothing waits yet.
+   *
+   * @param overloadedNow told when messages begin to be dropped, by the thread that sends
+   */
+  SendQuota(long member, NetLimits limits, LinkCounters counters, Consumer<String> overloadedNow) {
+    this.member = member;
+    this.counters = counters;
+    this.urgentBytes = new Quota(limits.sizes().urgentBytesMax());
+    this.bulkBytes = new Quota(limits.sizes().bulkBytesMax());
+    this.overloadedNow = overloadedNow;
+  }
+
+  /** Finds room for a message, or counts it as dropped. */
+  boolean take(Outgoing message, State state) {
+    boolean reachable =
+        state == State.CONNECTED || (state == State.CONNECTING && message.isUrgent());
+    if (reachable && fits(message)) {
+      return true;
+    }
+    counters.drop();
+    return false;
+  }
+
+  private boolean fits(Outgoing message) {
+    Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
+    GroupSendQuota groupQuota = message.groupQuota;
+    if (groupQuota != null && !groupQuota.take(message)) {
+      lastDrop =
+          "messages of group " + message.groupId() + " for member " + member + " fill its share";
+      return false;
+    }
+    if (waiting.take(message.weight())) {
+      return true;
+    }
+    if (groupQuota != null) {
+      groupQuota.release(message);
+    }
+    if (!overloaded) {
+      overloaded = true;
+      String kind = message.isUrgent() ? "urgent messages" : "messages with payloads";
+      String text =
+          kind
+              + " for member "
+              + member
+              + " are dropped: more than "
+              + waiting.most()
+              + " bytes are waiting";
+      lastDrop = text;
+      overloadedNow.accept(text);
+    }
+    return false;
+  }
+
+  /** Counts a message that no limit lets through as dropped. */
+  public void tooLarge(long bytes, long most) {
+    lastDrop =
+        "a message of "
+            + bytes
+            + " bytes for member "
+            + member
+            + " was dropped; the most is "
+            + most;
+    counters.drop();
+  }
+
+  /** Gives back the room of a message that does not wait any more. */
+  void release(Outgoing message) {
+    GroupSendQuota groupQuota = message.groupQuota;
+    if (groupQuota != null) {
+      groupQuota.release(message);
+    }
+    Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
+    if (waiting.give(message.weight()) == 0) {
+      overloaded = false;
+    }
+  }
+
+  long waitingBytes() {
+    return urgentBytes.taken() + bulkBytes.taken();
+  }
+
+  /** Why the last message was dropped for its size or for want of room, or null. */
+  @Nullable String lastDrop() {
+    return lastDrop;
+  }
+}

@@ -1,0 +1,463 @@
+package dev.balsa.net.tcp;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Message;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.directory.KnownPeer;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.NetEvent;
+import dev.balsa.net.NetListener;
+import dev.balsa.net.NetSettings;
+import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.CertificateFilesException;
+import dev.balsa.net.tls.CertificateNames;
+import dev.balsa.net.tls.Certificates;
+import dev.balsa.net.tls.CurrentCertificates;
+import dev.balsa.net.wire.MessageCodec;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.Transport;
+import dev.balsa.node.admission.Admission;
+import dev.balsa.node.admission.MemberAddresses;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages between members over TCP: for each pair one connection in each direction, made by the
+ * side that sends on it. Safe for use by many threads.
+ *
+ * <p>Messages of one member arrive in the order in which one thread sent them, except that when a
+ * connection is full those without payloads (heartbeats, votes, answers) overtake those with. A
+ * message is dropped, and counted in {@link PeerConnectionStatus}, if its member is not connected
+ * or too much waits for it.
+ *
+ * <p>One idea: the whole transport, as a node and an operator see it.
+ */
+public final class TcpTransport implements Transport {
+  private static final System.Logger LOGGER = AsyncLogger.of(TcpTransport.class);
+
+  private final NetSettings settings;
+  private final NetListener listener;
+  private final HostResolver hostResolver;
+  private final Groups groups;
+  private final Outbox outbox = new Outbox();
+  private final Admission admission;
+  private volatile @Nullable Running running;
+  private volatile boolean closed;
+  private volatile Set<Long> cutOff = Set.of();
+
+  /** The parts that exist between start and close. */
+  private record Running(NetContext net, Acceptor acceptor, InetSocketAddress address) {}
+
+  private TcpTransport(
+      NetSettings settings, NetListener listener, HostResolver hostResolver, Groups groups) {
+    this.settings = settings;
+    this.listener = listener;
+    this.hostResolver = hostResolver;
+    this.groups = groups;
+    this.admission =
+        new Admission(
+            settings.identity(),
+            settings.groupId(),
+            settings.peers(),
+            settings.known(),
+            KnownPeer.MAX);
+  }
+
+  /** A transport without a listener, not started yet. */
+  public static TcpTransport of(NetSettings settings) {
+    return of(settings, NetListener.NONE);
+  }
+
+  /** A transport that is not started yet. */
+  public static TcpTransport of(NetSettings settings, NetListener listener) {
+    return of(settings, listener, InetAddress::getByName);
+  }
+
+  /** With names that are looked up in another way. */
+  static TcpTransport of(NetSettings settings, NetListener listener, HostResolver hostResolver) {
+    return new TcpTransport(settings, listener, hostResolver, Groups.one());
+  }
+
+  /**
+   * Starts connections that carry the messages of many groups; see {@link #serve}.
+   *
+   * @throws UncheckedIOException as {@link #start}
+   */
+  public static TcpTransport startMultiplexed(
+      NetSettings settings, NetListener listener, int groupsMax) {
+    TcpTransport transport =
+        new TcpTransport(settings, listener, InetAddress::getByName, Groups.many(groupsMax));
+    transport.open();
+    return transport;
+  }
+
+  /**
+   * Listens and begins to dial the other members.
+   *
+   * @throws UncheckedIOException with a {@link BindException} that names the next step if the
+   *     address cannot be used
+   * @throws UncheckedIOException with a {@link CertificateFilesException} if there are no usable
+   *     certificates
+   * @throws IllegalStateException if it was started or closed before
+   */
+  @Override
+  public synchronized void start(Receiver receiver) {
+    checkNew();
+    groups.add(settings.groupId(), uncut(receiver));
+    open();
+  }
+
+  private void checkNew() {
+    if (closed || running != null) {
+      throw new IllegalStateException(
+          "the transport was " + (closed ? "closed" : "started") + " before; make a new one");
+    }
+  }
+
+  /** Listens and begins to dial, as {@link #start}. */
+  private synchronized void open() {
+    checkNew();
+    Certificates certificates = certificates();
+    EventLoops loops = EventLoops.named("balsa-net-" + settings.identity().memberId());
+    NetContext net =
+        new NetContext(settings, listener, groups, loops, hostResolver, certificates, admission);
+    Map<Long, Peer> peers = net.peers();
+    Acceptor acceptor =
+        new Acceptor(net, member -> Objects.requireNonNull(peers.get(member)).counters());
+    net.wire(acceptor);
+    try {
+      running = new Running(net, acceptor, acceptor.listen(settings.bind()));
+    } catch (BindException e) {
+      if (certificates != null) {
+        certificates.close();
+      }
+      loops
+          .group()
+          .shutdownGracefully(0, settings.limits().times().closeMillis(), TimeUnit.MILLISECONDS);
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+    KeepAliveCheck keepAlive = new KeepAliveCheck(net, peers, acceptor);
+    int ping = settings.limits().times().pingMillis();
+    net.loop().execute(() -> peers.values().forEach(Peer::dial));
+    net.loop().scheduleWithFixedDelay(keepAlive::tick, ping, ping, TimeUnit.MILLISECONDS);
+  }
+
+  private @Nullable Certificates certificates() {
+    if (!(settings.security() instanceof Security.Tls tls)) {
+      return null;
+    }
+    String own =
+        CertificateNames.member(
+            settings.cluster(), MemberId.number(settings.identity().memberId()));
+    // A longer handshake timeout also gives a slow volume more time, in the default proportion.
+    int readTimeoutMillis =
+        Math.max(
+            Certificates.DEFAULT_READ_TIMEOUT_MILLIS,
+            settings.limits().times().handshakeMillis() * 2 / 5);
+    try {
+      return Certificates.load(
+          tls.files(),
+          tls.namesMembers() ? own : null,
+          new Certificates.Watcher() {
+            @Override
+            public void loaded(String text) {
+              listener.on(new NetEvent.CertificatesLoaded(text));
+            }
+
+            @Override
+            public void kept(String text) {
+              listener.on(new NetEvent.CertificatesKept(text));
+            }
+          },
+          readTimeoutMillis);
+    } catch (CertificateFilesException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the certificates of the peer port, as by {@link Certificates#poll}; empty without TLS.
+   */
+  public Optional<CurrentCertificates> pollCertificates() {
+    return Optional.ofNullable(running)
+        .map(now -> now.net().certificates())
+        .map(Certificates::poll);
+  }
+
+  /**
+   * Delivers the messages of a group to a receiver.
+   *
+   * @throws IllegalStateException if the transport is closed, already serves this group, or serves
+   *     its maximum number of groups
+   */
+  public void serve(long group, Receiver receiver) {
+    if (closed) {
+      throw new IllegalStateException("the transport was closed; make a new one");
+    }
+    groups.add(group, uncut(receiver));
+  }
+
+  /** Stops serving a group, and notifies the other members. */
+  public void leave(long group) {
+    change(() -> admission.left(group));
+    Running now = running;
+    if (groups.remove(group) && now != null && !closed) {
+      now.net().execute(() -> now.net().peers().values().forEach(peer -> peer.leave(group)));
+    }
+  }
+
+  /** Returns the number of groups that are served. */
+  public int groups() {
+    return groups.size();
+  }
+
+  /** A receiver that hears nothing from members that are cut off. */
+  private Receiver uncut(Receiver receiver) {
+    return new Receiver() {
+      @Override
+      public void received(long from, PeerMessage message) {
+        if (!cutOff.contains(from)) {
+          receiver.received(from, message);
+        }
+      }
+
+      @Override
+      public void disconnected(long member) {
+        receiver.disconnected(member);
+      }
+    };
+  }
+
+  /**
+   * Breaks the network on purpose, for tests and lessons: from now on messages to and from these
+   * members are lost. Connections stay, as they do when a network goes silent.
+   *
+   * @param members the members that cannot be reached any more; empty heals
+   */
+  public void cutOff(Set<Long> members) {
+    cutOff = Set.copyOf(members);
+  }
+
+  /**
+   * Sets the other members: dials new ones, disconnects those that are left out, and dials moved
+   * ones at their new address. Working connections stay, also that of a moved member, for a
+   * connection belongs to a member and not to an address. Returns at once.
+   *
+   * @param members all of them with where they listen; as in {@link NetSettings#peers}
+   * @throws IllegalArgumentException if a member id is not positive or two members share an address
+   */
+  public void peers(Map<Long, InetSocketAddress> members) {
+    Map<Long, InetSocketAddress> others = NetSettings.others(settings.identity(), members);
+    change(() -> admission.addresses(others));
+  }
+
+  /**
+   * {@inheritDoc} An address in the log comes before one in the settings. A removed member may
+   * still connect, to be told of its removal, unless another member has its address now.
+   */
+  @Override
+  public void members(Configuration configuration) {
+    members(settings.groupId(), configuration);
+  }
+
+  /** As {@link #members(Configuration)}, for the given group. */
+  public void members(long group, Configuration configuration) {
+    for (Configuration.Address each : configuration.addresses()) {
+      if (MemberAddresses.parsed(each.address()) == null) {
+        LOGGER.log(
+            System.Logger.Level.WARNING,
+            "member "
+                + each.member()
+                + " has the address '"
+                + each.address()
+                + "', which is not host:port; change it with 'balsa member move'");
+      }
+    }
+    change(() -> admission.configured(group, configuration));
+  }
+
+  /** Before the start by the caller; after it only the event loop may use {@link #admission}. */
+  private synchronized void change(Runnable change) {
+    Running now = running;
+    if (now == null) {
+      change.run();
+    } else {
+      now.net()
+          .execute(() -> {
+            change.run();
+            now.net().settle();
+          });
+    }
+  }
+
+  /**
+   * {@inheritDoc} A member without an address, as one that was just removed, cannot be reached.
+   *
+   * @throws IllegalArgumentException if the member is this one, or the message names another sender
+   *     or receiver
+   * @throws IllegalStateException if the transport was not started
+   */
+  @Override
+  public void send(long to, PeerMessage message) {
+    send(settings.groupId(), null, to, message);
+  }
+
+  /** Sends a message for a group, subject to its share of the queue unless that is null. */
+  public void send(long group, @Nullable GroupSendQuota groupQuota, long to, PeerMessage message) {
+    Running now = started();
+    if (to == settings.identity().memberId()) {
+      throw new IllegalArgumentException("a message from member " + to + " to itself");
+    }
+    if (message instanceof PeerMessage.Consensus consensus) {
+      checkAddressee(to, consensus.message());
+    }
+    Peer peer = now.net().peers().get(to);
+    if (peer == null || cutOff.contains(to)) {
+      return;
+    }
+    long bytes = MessageCodec.measure(message);
+    if (bytes > settings.limits().sizes().messageBytesMax()) {
+      peer.quota().tooLarge(bytes, settings.limits().sizes().messageBytesMax());
+      return;
+    }
+    Outgoing outgoing = new Outgoing(peer, group, groupQuota, message, (int) bytes);
+    if (!closed && peer.take(outgoing) && outbox.push(outgoing)) {
+      now.net().execute(this::drain, outbox::deliver);
+    }
+  }
+
+  /**
+   * {@inheritDoc} It takes a connection in each direction: one for the request and one for the
+   * answer.
+   */
+  @Override
+  public boolean isConnected(long member) {
+    Running now = running;
+    Peer peer = now == null ? null : now.net().peers().get(member);
+    return now != null
+        && peer != null
+        && peer.isConnected()
+        && now.acceptor().hasConnectionFrom(member);
+  }
+
+  private void checkAddressee(long to, Message message) {
+    long own = settings.identity().memberId();
+    if (message.to() != to || message.from() != own) {
+      throw new IllegalArgumentException(
+          "a message from member "
+              + message.from()
+              + " to "
+              + message.to()
+              + " cannot go from member "
+              + own
+              + " to "
+              + to);
+    }
+  }
+
+  private void drain() {
+    Running now = running;
+    if (now == null) {
+      return;
+    }
+    outbox.deliver();
+    for (Peer peer : now.net().peers().values()) {
+      peer.drain();
+    }
+  }
+
+  /**
+   * Where this member listens, with the port the system chose.
+   *
+   * @throws IllegalStateException if the transport was not started
+   */
+  public InetSocketAddress boundAddress() {
+    return started().address();
+  }
+
+  /**
+   * Listens at a further address.
+   *
+   * @throws BindException if the address cannot be used
+   * @throws dev.balsa.net.InsecureListenException if it is not fit for the security
+   * @throws IllegalStateException if the transport was not started
+   */
+  public void listen(InetSocketAddress address) throws BindException {
+    settings.security().check(address, "the other members");
+    started().acceptor().listen(address);
+  }
+
+  /**
+   * Answers the calls of other processes from now on, and returns the means to call them.
+   *
+   * @throws IllegalStateException if the transport was not started
+   */
+  public PeerCalls calls(PeerCalls.Handler handler) {
+    started().acceptor().calls(handler);
+    return new PeerCalls(settings.security(), MemberId.number(settings.identity().memberId()));
+  }
+
+  private Running started() {
+    Running now = running;
+    if (now == null) {
+      throw new IllegalStateException("the transport is not started");
+    }
+    return now;
+  }
+
+  /** The state of the connection to each other member; empty before the start. */
+  public Map<Long, PeerConnectionStatus> status() {
+    Running now = running;
+    Map<Long, PeerConnectionStatus> links = new TreeMap<>();
+    if (now != null) {
+      now.net()
+          .peers()
+          .forEach((member, peer) ->
+              links.put(member, peer.link(now.acceptor().hasConnectionFrom(member))));
+    }
+    return Collections.unmodifiableMap(links);
+  }
+
+  /**
+   * {@inheritDoc} Returns after {@code closeMillis} at the latest, and at once if called by the
+   * transport's own thread.
+   */
+  @Override
+  public void close() {
+    Running now;
+    synchronized (this) {
+      closed = true;
+      now = running;
+    }
+    if (now == null) {
+      return;
+    }
+    NetContext net = now.net();
+    net.close();
+    Certificates certificates = net.certificates();
+    if (certificates != null) {
+      certificates.close();
+    }
+    net.execute(() -> {
+      now.acceptor().stop();
+      drain();
+      net.peers().values().forEach(peer -> peer.stop("this member stops"));
+    });
+    int millis = settings.limits().times().closeMillis();
+    var terminated = net.loops().group().shutdownGracefully(0, millis, TimeUnit.MILLISECONDS);
+    if (!net.loop().inEventLoop()) {
+      terminated.awaitUninterruptibly(millis, TimeUnit.MILLISECONDS);
+    }
+  }
+}

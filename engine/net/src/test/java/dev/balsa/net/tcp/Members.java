@@ -1,0 +1,144 @@
+package dev.balsa.net.tcp;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.Message.AppendEntries;
+import dev.balsa.core.Settings;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.NetLimits;
+import dev.balsa.net.NetSettings;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.Ports;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Members of one cluster for tests: identities, addresses on free ports, messages. */
+public final class Members {
+  public static final long CLUSTER = 0xba15aL;
+
+  /** The longest value that {@link NetLimits.Times} accepts for most timeouts. */
+  static final int MINUTE_MILLIS = 60_000;
+
+  static final int ELECTION_TIMEOUT_MILLIS = 5_000;
+
+  private static final int IDLE_MILLIS = 600_000;
+
+  /** Frequent pings and retries, and timeouts that a paused JVM does not reach. */
+  static final NetLimits QUICK =
+      new NetLimits(
+          NetLimits.STANDARD.sizes(),
+          times(10, 50),
+          new NetLimits.Retries(10, 100, 50),
+          NetLimits.STANDARD.handshakes());
+
+  /** Returns times in which every timeout has its longest value. */
+  public static NetLimits.Times times(int overtakeMillis, int pingMillis) {
+    return new NetLimits.Times(
+        overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, pingMillis, IDLE_MILLIS, MINUTE_MILLIS);
+  }
+
+  /** Returns times with the given idle timeout. */
+  static NetLimits.Times idleTimeout(int overtakeMillis, int idleMillis) {
+    return new NetLimits.Times(
+        overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, 50, idleMillis, MINUTE_MILLIS);
+  }
+
+  /** Returns times with the given handshake timeout. */
+  static NetLimits.Times handshakeTimeout(int millis) {
+    return new NetLimits.Times(10, MINUTE_MILLIS, millis, 50, IDLE_MILLIS, MINUTE_MILLIS);
+  }
+
+  /** {@link #QUICK} with other times. */
+  static NetLimits quick(NetLimits.Times times) {
+    return new NetLimits(QUICK.sizes(), times, QUICK.retries(), QUICK.handshakes());
+  }
+
+  /** {@link #QUICK} with other waits before connecting again. */
+  static NetLimits quick(NetLimits.Retries retries) {
+    return new NetLimits(QUICK.sizes(), QUICK.times(), retries, QUICK.handshakes());
+  }
+
+  /** {@link #QUICK} with other bounds on handshakes. */
+  static NetLimits quick(NetLimits.Handshakes handshakes) {
+    return new NetLimits(QUICK.sizes(), QUICK.times(), QUICK.retries(), handshakes);
+  }
+
+  private final Map<Long, InetSocketAddress> addresses = new TreeMap<>();
+
+  public Members(int count) {
+    for (long member = 1; member <= count; member++) {
+      addresses.put(
+          member, new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve()));
+    }
+  }
+
+  Map<Long, InetSocketAddress> addresses() {
+    return addresses;
+  }
+
+  public InetSocketAddress address(long member) {
+    return addresses.get(member);
+  }
+
+  public static Identity identity(long member, long bootCounter) {
+    return new Identity(CLUSTER, member, 0xd00 + member, bootCounter);
+  }
+
+  public NetSettings settings(long member) {
+    return settings(identity(member, 1));
+  }
+
+  public NetSettings settings(Identity identity) {
+    InetSocketAddress own = address(MemberId.number(identity.memberId()));
+    return NetSettings.of(identity, own, addresses).withLimits(QUICK);
+  }
+
+  /** Settings of a member that shows a certificate, in a cluster with this name. */
+  public NetSettings settings(long member, TlsFiles files, String cluster) {
+    return new NetSettings(
+        0,
+        identity(member, 1),
+        address(member),
+        addresses,
+        QUICK,
+        new Security.Tls(files),
+        cluster,
+        List.of());
+  }
+
+  /** Returns the settings of a node of members 1 to 3 in which a paused JVM causes no election. */
+  public static NodeSettings nodeSettings(long member, long seed) {
+    return NodeSettings.of(member, new Configuration(List.of(1L, 2L, 3L)), seed)
+        .withConsensus(Settings.STANDARD.withTimes(ELECTION_TIMEOUT_MILLIS, 100))
+        .withLimits(NodeLimits.STANDARD.withTimeouts(2 * MINUTE_MILLIS, 2 * MINUTE_MILLIS));
+  }
+
+  public Node node(long member) {
+    return new Node(settings(member));
+  }
+
+  public static PeerMessage heartbeat(long from, long to, long round) {
+    return new PeerMessage.Consensus(new AppendEntries(from, to, 1, 0, 0, List.of(), 0, round));
+  }
+
+  public static PeerMessage bulk(long from, long to, long round, int bytes) {
+    Entry entry = new Entry(1, 1, EntryKind.COMMAND, Bytes.wrap(new byte[bytes]));
+    return new PeerMessage.Consensus(
+        new AppendEntries(from, to, 1, 0, 0, List.of(entry), 0, round));
+  }
+
+  /** The round of an AppendEntries. */
+  public static long round(PeerMessage message) {
+    return ((AppendEntries) ((PeerMessage.Consensus) message).message()).round();
+  }
+}

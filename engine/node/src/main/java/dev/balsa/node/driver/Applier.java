@@ -1,0 +1,359 @@
+package dev.balsa.node.driver;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.node.FrozenState;
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.StateMachine;
+import dev.balsa.node.Witness;
+import dev.balsa.node.requests.PendingProposals;
+import dev.balsa.node.requests.StalenessTracker;
+import dev.balsa.node.requests.WaitingReads;
+import dev.balsa.node.snapshots.SnapshotFetching;
+import dev.balsa.node.snapshots.SnapshotPolicy;
+import dev.balsa.node.turns.Agent;
+import dev.balsa.node.turns.ApplierMail;
+import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.Lifecycle;
+import dev.balsa.node.turns.Mailbox;
+import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.Observers;
+import dev.balsa.node.turns.RefusalText;
+import dev.balsa.node.turns.Request;
+import dev.balsa.node.turns.Request.Query;
+import dev.balsa.node.turns.SnapshotMail;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the state machine: applies committed entries, completes the requests that wait for them, and
+ * runs reads. Futures complete on this agent's thread, and so do the functions that clients chain
+ * to them. A slow state machine or client delays the answers of this member, never its heartbeats,
+ * votes and acknowledgements.
+ */
+final class Applier implements Agent {
+  /** Checks for expired requests in the time of one request timeout. */
+  private static final int LOOKS_PER_TIMEOUT = 20;
+
+  private final NodeSettings settings;
+  private final SegmentedLog log;
+  private final StateMachine stateMachine;
+  private final Mailbox<ApplierMail> inbox;
+  private final Mailbox<ConsensusMail> consensus;
+  private final Mailbox<SnapshotMail> snapshotter;
+  private final Observers observers;
+  private final NanoClock clock;
+  private final Lifecycle lifecycle;
+  private final PendingProposals pending = new PendingProposals();
+  private final WaitingReads reads = new WaitingReads();
+  private final StalenessTracker staleness = new StalenessTracker();
+  private final AtomicLong appliedIndex = new AtomicLong();
+  private final List<ApplierMail> mail = new ArrayList<>();
+  private final SnapshotPolicy policy;
+  private final @Nullable SnapshotFetching fetching;
+  private @Nullable SnapshotMeta startsFrom;
+
+  /** As of the last applied entry; a snapshot of that state stores it. */
+  private Configuration configuration;
+
+  private long commitIndex;
+  private long appliedTerm;
+  private long expiryNanos;
+
+  /**
+   * Begins with the first entry after a snapshot.
+   *
+   * @param startsFrom the snapshot, or null if there is none
+   */
+  Applier(
+      NodeSettings settings,
+      @Nullable SnapshotMeta startsFrom,
+      SegmentedLog log,
+      StateMachine stateMachine,
+      NodeContext context) {
+    this.settings = settings;
+    this.startsFrom = startsFrom;
+    this.configuration = settings.configuration();
+    this.log = log;
+    this.stateMachine = stateMachine;
+    this.inbox = context.mailboxes().applier();
+    this.consensus = context.mailboxes().consensus();
+    this.snapshotter = context.mailboxes().snapshotter();
+    this.observers = context.observers();
+    this.clock = context.clock();
+    this.lifecycle = context.lifecycle();
+    this.policy =
+        new SnapshotPolicy(
+            settings.snapshots(),
+            log.snapshots()::freeBytes,
+            log.snapshots()::recentBytes,
+            clock.nanos());
+    this.fetching =
+        stateMachine instanceof Witness
+            ? new SnapshotFetching(settings, log.snapshots(), policy, snapshotter, clock.nanos())
+            : null;
+    this.expiryNanos = clock.nanos() + pauseNanos();
+  }
+
+  /**
+   * Applies committed entries.
+   *
+   * @throws IllegalStateException if the state machine cannot apply an entry
+   * @throws UncheckedIOException if the log cannot be read
+   */
+  @Override
+  public int doWork() {
+    int done = 0;
+    if (startsFrom != null) {
+      restore(startsFrom);
+      startsFrom = null;
+      done++;
+    }
+    done += inbox.drain(mail);
+    for (int i = 0; i < mail.size(); i++) {
+      take(mail.get(i));
+    }
+    mail.clear();
+    if (appliedIndex.get() < commitIndex) {
+      long startNanos = clock.nanos();
+      done += apply();
+      observers.timings().applies().record(clock.nanos() - startNanos);
+    }
+    long nowNanos = clock.nanos();
+    if (policy.findsScarcity(nowNanos)) {
+      snapshotter.add(new SnapshotMail.Discard(appliedIndex.get()));
+      snapshotIfDue();
+    }
+    if (fetching != null) {
+      fetching.goOn(appliedIndex.get(), configuration.members(), nowNanos);
+    }
+    if (nowNanos >= expiryNanos) {
+      expire();
+    }
+    return done;
+  }
+
+  private void take(ApplierMail piece) {
+    switch (piece) {
+      case ApplierMail.Filed filed ->
+          pending.file(filed.firstIndex(), filed.term(), filed.proposals());
+      case ApplierMail.Committed committed ->
+          commitIndex = Math.max(commitIndex, committed.index());
+      case ApplierMail.Restore restore -> restore(restore.meta());
+      case ApplierMail.Ready ready -> {
+        if (ready.readIndex() <= appliedIndex.get()) {
+          ready.queries().forEach(this::confirmed);
+        } else {
+          reads.add(ready.readIndex(), ready.queries());
+        }
+      }
+      case ApplierMail.Ended ended -> ended.requests().forEach(over -> over.fail(ended.cause()));
+      case ApplierMail.Succeeded<?> over -> over.tell();
+      case Query<?> query -> answerAlone(query);
+      case Request.TakeSnapshot wish -> snapshot(wish);
+      case Request.MemberChange change ->
+          throw new IllegalStateException("a change of the members is for the consensus thread");
+      case Request.TransferLeadership handover ->
+          throw new IllegalStateException("a handover comes to the applier only with its end");
+      case Request.Proposal proposal ->
+          throw new IllegalStateException("a proposal comes to the applier only when it is filed");
+    }
+  }
+
+  /**
+   * Answers a local or bounded read if the state is fresh enough. Otherwise the consensus loop must
+   * confirm the read.
+   */
+  private void answerAlone(Query<?> query) {
+    long nowNanos = clock.nanos();
+    if (staleness.suffices(query.consistency(), nowNanos)) {
+      query.ask(staleness.staleMillis(query, nowNanos));
+    } else if (!consensus.add(query)) {
+      query.drop(lifecycle.reason());
+    }
+  }
+
+  private void confirmed(Query<?> query) {
+    staleness.confirmed(query.askedNanos());
+    query.ask(staleness.staleMillis(query, clock.nanos()));
+  }
+
+  /** Restores the newest snapshot, which is the wanted one or a later one. */
+  private void restore(SnapshotMeta wanted) {
+    SnapshotMeta meta;
+    try (SnapshotReader reader = log.snapshots().openNewest()) {
+      meta = reader.meta();
+      Check.that(meta.index() >= wanted.index(), "a snapshot is there when it is restored");
+      if (meta.index() <= appliedIndex.get()) {
+        return;
+      }
+      stateMachine.restore(reader.content());
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "the snapshot of entry " + wanted.index() + " cannot be restored: " + e.getMessage(), e);
+    }
+    appliedIndex.lazySet(meta.index());
+    appliedTerm = meta.term();
+    configuration = meta.configuration();
+    commitIndex = Math.max(commitIndex, meta.index());
+    policy.begin();
+    if (fetching != null) {
+      fetching.restored(meta.index());
+    }
+    observers.restored(meta);
+    pending.restored(meta.index(), meta.term());
+    reads.take(meta.index()).forEach(this::confirmed);
+  }
+
+  /** The state is frozen between two entries; another thread writes it. */
+  private void snapshotIfDue() {
+    // A member that waits to be added does not know the first configuration, which a snapshot
+    // needs.
+    if (fetching == null && policy.isDue() && !configuration.isNone()) {
+      snapshot();
+    }
+  }
+
+  /** Returns whether the state machine takes snapshots. */
+  private boolean snapshot() {
+    policy.begin();
+    FrozenState state = stateMachine.freeze();
+    if (state == null) {
+      return false;
+    }
+    SnapshotMeta meta = new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);
+    snapshotter.add(new SnapshotMail.Take(meta, state, policy.keptBytes()));
+    return true;
+  }
+
+  private void snapshot(Request.TakeSnapshot wish) {
+    if (appliedIndex.get() == 0 || configuration.isNone()) {
+      wish.fail(new NotDone(NotDone.Reason.REFUSED, "nothing has been applied here yet"));
+    } else if (snapshot()) {
+      wish.succeed(appliedIndex.get());
+    } else {
+      wish.fail(new NotDone(NotDone.Reason.REFUSED, "the state machine takes no snapshots"));
+    }
+  }
+
+  private int apply() {
+    List<Entry> entries;
+    long from = appliedIndex.get() + 1;
+    try {
+      entries = log.read(from, commitIndex, settings.limits().applyBytesMax());
+    } catch (IOException e) {
+      throw new UncheckedIOException("entry " + from + " cannot be read: " + e.getMessage(), e);
+    }
+    if (entries.isEmpty()) {
+      throw new IllegalStateException("entry " + from + " is committed, but not in the log");
+    }
+    int done = 0;
+    for (Entry entry : entries) {
+      if (!lifecycle.isRunning()) {
+        break;
+      }
+      apply(entry);
+      done++;
+    }
+    log.applied(appliedIndex.get());
+    snapshotIfDue();
+    return done;
+  }
+
+  private void apply(Entry entry) {
+    Check.that(entry.index() == appliedIndex.get() + 1, "entries are applied one after the other");
+    Bytes result = Bytes.EMPTY;
+    if (entry.kind() == EntryKind.NO_OP) {
+      stateMachine.termStarted(entry);
+    }
+    if (entry.kind() == EntryKind.COMMAND) {
+      try {
+        result = stateMachine.apply(entry);
+      } catch (RuntimeException e) {
+        throw new IllegalStateException(
+            "the state machine cannot apply entry "
+                + entry.index()
+                + " of term "
+                + entry.term()
+                + ": "
+                + (e.getMessage() == null ? e : e.getMessage()),
+            e);
+      }
+    } else if (entry.kind() == EntryKind.CONFIGURATION) {
+      configuration = entry.configuration();
+    }
+    appliedIndex.lazySet(entry.index());
+    appliedTerm = entry.term();
+    policy.applied(entry.sizeBytes());
+    observers.applied(entry, result);
+    pending.applied(entry.index(), entry.term(), result);
+    reads.take(entry.index()).forEach(this::confirmed);
+  }
+
+  private void expire() {
+    long nowNanos = clock.nanos();
+    pending.expire(nowNanos);
+    reads.expire(
+        nowNanos,
+        new NotDone(
+            NotDone.Reason.OVERLOADED,
+            "this member has not caught up with the leader in time to answer the read"));
+    expiryNanos = nowNanos + pauseNanos();
+  }
+
+  private long pauseNanos() {
+    return Math.max(
+        1_000_000L * settings.limits().timeouts().requestTimeoutMillis() / LOOKS_PER_TIMEOUT, 1);
+  }
+
+  /** Index of the last applied entry. For any thread. */
+  public long appliedIndex() {
+    return appliedIndex.get();
+  }
+
+  @Override
+  public boolean hasMail() {
+    return appliedIndex.get() < commitIndex || inbox.hasMail();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Math.min(Math.min(expiryNanos, policy.deadlineNanos()), fetchNanos());
+  }
+
+  @Override
+  public long idleDeadlineNanos() {
+    boolean noneWaits = pending.count() == 0 && reads.isEmpty();
+    return noneWaits ? Math.min(policy.idleDeadlineNanos(), fetchNanos()) : deadlineNanos();
+  }
+
+  private long fetchNanos() {
+    return fetching == null ? Long.MAX_VALUE : fetching.deadlineNanos();
+  }
+
+  @Override
+  public void close() {
+    mail.addAll(inbox.close());
+    mail.forEach(piece -> piece.drop(lifecycle.reason()));
+    abandon();
+  }
+
+  /** Ends all waiting requests, because the thread of this agent is stuck. For any thread. */
+  public void abandon() {
+    inbox.close().forEach(piece -> piece.drop(lifecycle.reason()));
+    pending.failAll(RefusalText.stoppedAfterAppend(lifecycle.reason()));
+    reads.failAll(RefusalText.stopped(lifecycle.reason()));
+  }
+}

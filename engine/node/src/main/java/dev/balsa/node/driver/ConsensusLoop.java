@@ -1,0 +1,301 @@
+package dev.balsa.node.driver;
+
+import dev.balsa.core.Check;
+import dev.balsa.core.ConsensusCore;
+import dev.balsa.core.CoreStatus;
+import dev.balsa.core.Effect;
+import dev.balsa.core.Event;
+import dev.balsa.core.HardState;
+import dev.balsa.core.MemberState;
+import dev.balsa.core.RoleName;
+import dev.balsa.node.MembershipView;
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.StateMachine;
+import dev.balsa.node.Transport;
+import dev.balsa.node.divergence.DivergenceWatch;
+import dev.balsa.node.requests.OpenRequests;
+import dev.balsa.node.turns.Agent;
+import dev.balsa.node.turns.ApplierMail;
+import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.IdlePolicy;
+import dev.balsa.node.turns.Lifecycle;
+import dev.balsa.node.turns.Mailbox;
+import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.Observers;
+import dev.balsa.node.turns.Request;
+import dev.balsa.node.turns.SnapshotMail;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Turns the core: drains the mailbox, reads the clock once, calls {@code step}, and hands each
+ * effect to the agent that carries it out. It never waits for the disk, the network or the state
+ * machine, so these never delay heartbeats.
+ */
+final class ConsensusLoop implements Agent {
+  /*
+   * The effects of a turn are handed over in this order. First the status, so that a reader never
+   * sees a higher applied index than commit index. Then the writes, so that the disk works while
+   * messages are sent. Then the messages. Last the applier's mail, in which the index of a
+   * proposal (Filed) comes before a commit index that includes it.
+   */
+  private static final Predicate<ConsensusMail> WAITS_FOR_WRITE = ConsensusMail::isProposal;
+
+  private final ConsensusCore core;
+  private final Mailbox<ConsensusMail> inbox;
+  private final Mailbox<Effect.ToLog> logWriter;
+  private final Mailbox<ApplierMail> applier;
+  private final Mailbox<SnapshotMail> snapshotter;
+  private final Transport transport;
+  private final Observers observers;
+  private final NanoClock clock;
+  private final Lifecycle lifecycle;
+  private final Contacts contacts = new Contacts();
+  private final VoteRequests voteRequests = new VoteRequests();
+  private final OpenRequests requests;
+  private final DivergenceWatch divergence;
+  private final IdlePolicy idlePolicy;
+  private final Supplier<MemberState> state;
+  private final List<ConsensusMail> mail = new ArrayList<>();
+  private final List<Effect.ToLog> toLog = new ArrayList<>();
+  private final List<ApplierMail> toApplier = new ArrayList<>();
+  private List<Event> events = new ArrayList<>();
+
+  /** Whether this member leads and has a write in flight. */
+  private boolean writes;
+
+  private boolean led;
+
+  /** The state of the core after the last turn, for other threads. */
+  private volatile CoreStatus status;
+
+  ConsensusLoop(
+      NodeSettings settings,
+      ConsensusCore core,
+      IdlePolicy idlePolicy,
+      NodeContext context,
+      LongSupplier ids,
+      StateMachine stateMachine,
+      DivergenceWatch divergence) {
+    this.core = core;
+    this.inbox = context.mailboxes().consensus();
+    this.logWriter = context.mailboxes().logWriter();
+    this.applier = context.mailboxes().applier();
+    this.snapshotter = context.mailboxes().snapshotter();
+    this.transport = context.transport();
+    this.observers = context.observers();
+    this.clock = context.clock();
+    this.lifecycle = context.lifecycle();
+    this.status = core.status();
+    this.requests =
+        new OpenRequests(
+            settings, transport, ids, stateMachine, MembershipView.of(status), toApplier);
+    this.divergence = divergence;
+    this.state = () -> MemberState.of(settings.member(), status, core.deadlineNanos());
+    this.idlePolicy = idlePolicy;
+  }
+
+  @Override
+  public int doWork() {
+    // The clock is read after the mail is taken. Otherwise, if this thread was delayed in between,
+    // a read that came later would seem to come from a time when a lease still held.
+    int drained = inbox.drain(mail);
+    long nowNanos = clock.nanos();
+    if (drained == 0 && nowNanos < deadlineNanos()) {
+      return 0;
+    }
+    boolean onlyWaits = writes && nowNanos < deadlineNanos();
+    for (int i = 0; i < mail.size(); i++) {
+      onlyWaits &= mail.get(i).isProposal();
+      if (mail.get(i) instanceof Request<?>) {
+        idlePolicy.requested(nowNanos);
+      }
+      take(nowNanos, mail.get(i));
+    }
+    mail.clear();
+    requests.expire(nowNanos);
+    requests.dispatch(nowNanos, events);
+    if (onlyWaits && events.isEmpty()) {
+      return drained;
+    }
+    turn(nowNanos);
+    // Commands that waited for the end of a write, or for this member to lead, go into this same
+    // turn.
+    requests.dispatch(nowNanos, events);
+    if (!events.isEmpty()) {
+      turn(nowNanos);
+    }
+    divergence.turned(nowNanos);
+    return drained + 1;
+  }
+
+  private void take(long nowNanos, ConsensusMail piece) {
+    switch (piece) {
+      case Request<?> request -> requests.add(request, events);
+      case ConsensusMail.Done done -> {
+        requests.told(done.event());
+        events.add(done.event());
+      }
+      case ConsensusMail.Arrived arrived -> {
+        requests.heard(arrived.from());
+        take(nowNanos, arrived.from(), arrived.message());
+      }
+      case ConsensusMail.Lost connection -> {
+        requests.disconnected(connection.member());
+        divergence.disconnected(connection.member());
+        events.add(new Event.Disconnected(connection.member()));
+      }
+    }
+  }
+
+  private void take(long nowNanos, long from, PeerMessage piece) {
+    switch (piece) {
+      case PeerMessage.Consensus consensus -> events.add(new Event.Received(consensus.message()));
+      case PeerMessage.ForwardedProposal request -> requests.add(from, request, events);
+      case PeerMessage.ForwardedRead request -> requests.add(from, request, events);
+      case PeerMessage.ForwardedProposalResponse response -> requests.answered(nowNanos, response);
+      case PeerMessage.ForwardedReadResponse response -> requests.answered(nowNanos, response);
+      case PeerMessage.StateHashes hashes -> divergence.take(from, hashes);
+      case PeerMessage.StateDiffers differs -> divergence.take(from, differs);
+      case PeerMessage.Quiesce quiesce -> idlePolicy.received(from, quiesce);
+      case PeerMessage.SnapshotWanted elsewhere -> {}
+      case PeerMessage.SnapshotChunk elsewhere -> {}
+      case PeerMessage.SnapshotChunkResponse elsewhere -> {}
+    }
+  }
+
+  private void turn(long nowNanos) {
+    List<Event> taken = Collections.unmodifiableList(events);
+    events = new ArrayList<>();
+    List<Effect> effects = core.step(nowNanos, taken);
+    Check.that(
+        core.deadlineNanos() > nowNanos,
+        "the core's deadline lies in the future after a turn, or it would be turned for ever");
+    CoreStatus turned = core.status();
+    contacts.turned(nowNanos, turned.term(), taken);
+    voteRequests.turned(nowNanos, turned.leader() != HardState.NONE, taken, effects);
+    status = turned;
+    writes =
+        turned.role() == RoleName.LEADER
+            && turned.durableIndex() < turned.lastIndex()
+            && !turned.diskFull();
+    requests.writes(writes);
+    inbox.hold(writes ? WAITS_FOR_WRITE : null);
+    for (int i = 0; i < effects.size(); i++) {
+      if (effects.get(i) instanceof Effect.ToLog write) {
+        toLog.add(write);
+      }
+    }
+    if (!toLog.isEmpty()) {
+      logWriter.addAll(toLog, true);
+      toLog.clear();
+    }
+    for (int i = 0; i < effects.size(); i++) {
+      route(nowNanos, effects.get(i));
+    }
+    requests.turned();
+    handToApplier();
+    idlePolicy.turned(transport);
+    observers.turnEnded(nowNanos, state, taken, effects);
+  }
+
+  /** The state of the core after the last turn. For any thread. */
+  public CoreStatus status() {
+    return status;
+  }
+
+  /** The times of the last messages from other members. For any thread. */
+  public Contacts contacts() {
+    return contacts;
+  }
+
+  /** Returns the vote requests that await a response. Thread-safe. */
+  public VoteRequests voteRequests() {
+    return voteRequests;
+  }
+
+  private void route(long nowNanos, Effect effect) {
+    switch (effect) {
+      case Effect.ToLog handedOn -> {}
+      case Effect.Send send ->
+          transport.send(send.message().to(), new PeerMessage.Consensus(send.message()));
+      case Effect.SendSnapshot send -> snapshotter.add(new SnapshotMail.Send(send.to()));
+      case Effect.RestoreSnapshot restore -> toApplier.add(new ApplierMail.Restore(restore.meta()));
+      case Effect.Commit commit -> toApplier.add(new ApplierMail.Committed(commit.index()));
+      case Effect.ReadReady ready -> requests.ready(ready.id(), ready.readIndex());
+      case Effect.Proposed proposed ->
+          requests.proposed(proposed.id(), proposed.firstIndex(), proposed.term());
+      case Effect.Refused refused ->
+          requests.refused(nowNanos, refused.id(), refused.reason(), refused.leader());
+      case Effect.Transferred transferred -> requests.transferred(transferred);
+      case Effect.RoleChanged changed -> {
+        requests.changed(nowNanos, changed);
+        divergence.changed(changed);
+        if (changed.role() != RoleName.LEADER && led) {
+          snapshotter.add(SnapshotMail.Deposed.DEPOSED);
+        }
+        led = changed.role() == RoleName.LEADER;
+      }
+      case Effect.LeaderChanged changed -> {
+        requests.changed(nowNanos, changed);
+        divergence.changed(changed);
+      }
+      case Effect.ConfigurationChanged changed -> {
+        transport.members(changed.configuration());
+        requests.changed(changed);
+        divergence.changed(changed);
+      }
+      case Effect.Removed removed -> lifecycle.removed(removed.index());
+      case Effect.EntriesLost lost -> lifecycle.entriesLost(lost);
+      case Effect.Noted noted -> {}
+    }
+  }
+
+  private void handToApplier() {
+    if (toApplier.isEmpty()) {
+      return;
+    }
+    boolean urgent = false;
+    for (int i = 0; i < toApplier.size(); i++) {
+      urgent |= !(toApplier.get(i) instanceof ApplierMail.Filed);
+    }
+    if (!applier.addAll(toApplier, urgent)) {
+      toApplier.forEach(piece -> piece.drop(lifecycle.reason()));
+    }
+    toApplier.clear();
+  }
+
+  @Override
+  public boolean hasMail() {
+    return inbox.hasMail();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Math.min(core.deadlineNanos(), requests.deadlineNanos());
+  }
+
+  /**
+   * Ends the requests that have not reached the applier. The applier informs their clients, if it
+   * still runs.
+   */
+  @Override
+  public void close() {
+    mail.addAll(inbox.close());
+    for (ConsensusMail piece : mail) {
+      if (piece instanceof Request.TransferLeadership || piece instanceof Request.MemberChange) {
+        ((Request<?>) piece).drop(lifecycle.reason());
+      } else if (piece instanceof Request<?> request) {
+        requests.add(request, events);
+      }
+    }
+    requests.close(lifecycle.reason());
+    handToApplier();
+  }
+}

@@ -1,0 +1,191 @@
+package dev.balsa.node.driver;
+
+import dev.balsa.core.Effect;
+import dev.balsa.core.Event;
+import dev.balsa.core.Message;
+import dev.balsa.core.Settings;
+import dev.balsa.log.DiskFullException;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.Transport;
+import dev.balsa.node.turns.Agent;
+import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.Mailbox;
+import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.Observers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes to the log in groups: the entries that arrived during one sync become the next write with
+ * one sync. The slower the disk, the larger the group; there is no timer to tune.
+ */
+final class LogWriter implements Agent {
+  /*
+   * Messages that confirm a durable write are sent from here, right after the sync and without a
+   * detour through the consensus loop.
+   *
+   * A disk error ends the node (rule D5): after a failed sync the content of the disk is unknown,
+   * so no later write may be acknowledged, and another attempt would only hide the error. A full
+   * disk is different, as long as it is noticed before a sync: the writes that do not fit wait
+   * here, unacknowledged, and are tried again at intervals. The core learns of it early, while
+   * there is still room for terms, votes and entries on their way, and then accepts only entries
+   * that fit.
+   *
+   * Old entries are read after the writes of their group. So the answer may contain newer entries
+   * than the log had at the request; the core checks the term before the first entry in any case.
+   */
+  /** Election timeouts between two attempts to write while the disk is full. */
+  private static final long PAUSE_TIMEOUTS = 2;
+
+  /**
+   * Entries may use one part in this many of the remaining room; the rest is for terms, votes and
+   * frames.
+   */
+  private static final int SPARE_PART = 4;
+
+  private final SegmentedLog log;
+  private final Mailbox<Effect.ToLog> inbox;
+  private final Mailbox<ConsensusMail> consensus;
+  private final Transport transport;
+  private final Observers observers;
+  private final NanoClock clock;
+  private final long pauseNanos;
+  private final List<Effect.ToLog> group = new ArrayList<>();
+  private final List<Effect.Persist> unsettled = new ArrayList<>();
+  private boolean full;
+  private boolean stuck;
+  private long againNanos;
+
+  /**
+   * Creates the agent for a log.
+   *
+   * @param pauseNanos time between two attempts while the disk is full
+   */
+  LogWriter(SegmentedLog log, NodeContext context, long pauseNanos) {
+    this.log = log;
+    this.inbox = context.mailboxes().logWriter();
+    this.consensus = context.mailboxes().consensus();
+    this.transport = context.transport();
+    this.observers = context.observers();
+    this.clock = context.clock();
+    this.pauseNanos = pauseNanos;
+    tellOfRoom(log.isFull());
+  }
+
+  /** Time between two attempts while the disk is full. */
+  public static long pauseNanos(Settings settings) {
+    return PAUSE_TIMEOUTS * settings.electionTimeoutMillis() * 1_000_000L;
+  }
+
+  /**
+   * Writes the waiting entries.
+   *
+   * @throws UncheckedIOException if the disk fails; then no write of the group is acknowledged
+   */
+  @Override
+  public int doWork() {
+    int done = inbox.drain(group);
+    boolean again = full && clock.nanos() >= againNanos;
+    if (done == 0 && !again) {
+      return 0;
+    }
+    try {
+      append();
+      if (again) {
+        againNanos = clock.nanos() + pauseNanos;
+        stuck &= !log.makeRoom();
+      }
+      if (!stuck) {
+        write();
+      }
+      read();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the log cannot be written or read: " + e.getMessage(), e);
+    }
+    group.clear();
+    return Math.max(done, 1);
+  }
+
+  private void append() throws IOException {
+    for (int i = 0; i < group.size(); i++) {
+      if (group.get(i) instanceof Effect.Persist write) {
+        if (write.hardState() != null || write.start() != null || !write.entries().isEmpty()) {
+          log.append(write.hardState(), write.start(), write.entries());
+        }
+        unsettled.add(write);
+      }
+    }
+  }
+
+  private void write() throws IOException {
+    if (!unsettled.isEmpty()) {
+      try {
+        long startNanos = clock.nanos();
+        log.sync();
+        observers.timings().logSyncs().record(clock.nanos() - startNanos);
+        settle();
+      } catch (DiskFullException noRoom) {
+        stuck = true;
+      }
+    }
+    tellOfRoom(stuck || log.isFull());
+  }
+
+  private void settle() {
+    for (int i = 0; i < unsettled.size(); i++) {
+      Effect.Persist write = unsettled.get(i);
+      observers.persisted(write);
+      for (Message message : write.thenSend()) {
+        transport.send(message.to(), new PeerMessage.Consensus(message));
+      }
+    }
+    consensus.add(new ConsensusMail.Done(new Event.Persisted(unsettled.getLast().sequence())));
+    unsettled.clear();
+  }
+
+  private void tellOfRoom(boolean fullNow) {
+    if (fullNow) {
+      long spareBytes = stuck ? 0 : log.roomBytes() / SPARE_PART;
+      consensus.add(new ConsensusMail.Done(new Event.DiskFull(spareBytes)));
+    } else if (full) {
+      consensus.add(new ConsensusMail.Done(new Event.DiskHasRoom()));
+    }
+    if (fullNow == full) {
+      return;
+    }
+    full = fullNow;
+    againNanos = clock.nanos() + pauseNanos;
+    observers.diskFull(full);
+  }
+
+  private void read() throws IOException {
+    for (int i = 0; i < group.size(); i++) {
+      if (group.get(i) instanceof Effect.ReadLog read) {
+        consensus.add(
+            new ConsensusMail.Done(
+                new Event.LogRead(
+                    read.to(), read.fromIndex(), log.read(read.fromIndex(), read.bytesMax()))));
+      }
+    }
+  }
+
+  @Override
+  public boolean hasMail() {
+    return inbox.hasMail();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return full ? againNanos : Long.MAX_VALUE;
+  }
+
+  /** Drops the waiting writes; none of them was acknowledged. */
+  @Override
+  public void close() {
+    inbox.close();
+  }
+}

@@ -1,0 +1,45 @@
+package dev.balsa.node.driver;
+
+import static dev.balsa.node.Requests.assertAnswer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.node.driver.TurnedCluster.Member;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How many messages a cluster of three needs for a write, when one follows the other. */
+class MessagesPerWriteTest {
+  private static final int WRITES = 100;
+
+  @TempDir Path directory;
+
+  @Test
+  void aWriteAtTheLeaderTakesFour() {
+    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711)) {
+      assertThat(messages(cluster, cluster.leader())).isEqualTo(4 * WRITES);
+    }
+  }
+
+  @Test
+  void aWriteAtAFollowerTakesEightAtMost() {
+    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711)) {
+      assertThat(messages(cluster, cluster.follower())).isLessThanOrEqualTo(8 * WRITES);
+    }
+  }
+
+  private static int messages(TurnedCluster cluster, Member member) {
+    cluster.pass(100);
+    AtomicInteger sent = new AtomicInteger();
+    cluster.network.watch(message -> sent.incrementAndGet());
+    for (int i = 1; i <= WRITES; i++) {
+      CompletableFuture<Bytes> write = member.propose("x");
+      cluster.settle();
+      assertAnswer(write, Integer.toString(i));
+    }
+    return sent.get();
+  }
+}

@@ -1,0 +1,41 @@
+package dev.balsa.node.driver;
+
+import dev.balsa.core.Message;
+import dev.balsa.core.Settings;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.Await;
+import java.util.Collection;
+import java.util.List;
+
+/** Timeouts for nodes on real threads, long enough that a paused JVM causes no election. */
+public final class RealTimers {
+  /** For tests that need no election timeout. Use {@link #elect} to get the first leader. */
+  public static final Settings STABLE_LEADER = Settings.STANDARD.withTimes(60_000, 100);
+
+  /** For tests that wait for an election timeout. */
+  static final Settings FAILOVER = Settings.STANDARD.withTimes(5_000, 100);
+
+  public static final int TIMEOUT_MILLIS = 120_000;
+
+  public static final NodeLimits LIMITS =
+      NodeLimits.STANDARD.withTimeouts(TIMEOUT_MILLIS, TIMEOUT_MILLIS).withHandOver(60_000);
+
+  private RealTimers() {}
+
+  /**
+   * Makes a member the first leader of a new group without waiting for an election timeout. The
+   * member receives the messages with which a leader of term 1 would transfer leadership to it.
+   */
+  public static void elect(RaftNode candidate, Collection<RaftNode> group) {
+    long to = candidate.settings().member();
+    long from = to == 1 ? 2 : 1;
+    candidate.received(
+        from,
+        new PeerMessage.Consensus(new Message.AppendEntries(from, to, 1, 0, 0, List.of(), 0, 0)));
+    candidate.received(from, new PeerMessage.Consensus(new Message.TimeoutNow(from, to, 1)));
+    Await.until(
+        "all members follow member " + to,
+        () -> group.stream().allMatch(node -> node.status().leader() == to));
+  }
+}
