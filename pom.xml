@@ -88,6 +88,8 @@
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057. -->
     <version.jackson>3.1.10</version.jackson>
+    <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
+    <version.jackson-spring-boot-4>3.1.9</version.jackson-spring-boot-4>
     <version.jacoco>0.8.16</version.jacoco>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>

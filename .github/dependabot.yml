@@ -4,6 +4,10 @@ updates:
     directory: /
     schedule:
       interval: weekly
+    ignore:
+      # Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057.
+      - dependency-name: 'tools.jackson.core:*'
+        update-types: ['version-update:semver-minor']
     groups:
       # Major updates get separate pull requests, so that one of them cannot block the rest.
       maven:

@@ -36,22 +36,26 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
-              <!-- The same classes on the Netty that Spring Boot 3.5 brings. -->
+              <!-- The same classes on the versions that Spring Boot 3.5 manages. It does not manage Jackson 3, only its annotations. -->
               <execution>
-                <id>netty-4.1</id>
+                <id>spring-boot-3.5</id>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <groups>none() | system</groups>
                   <includes>
                     <include>**/NettyTest.java</include>
+                    <include>**/GoldenBytesTest.java</include>
                   </includes>
-                  <reportNameSuffix>netty-4.1</reportNameSuffix>
+                  <reportNameSuffix>spring-boot-3.5</reportNameSuffix>
                   <systemPropertyVariables>
                     <balsa.netty>4.1.</balsa.netty>
+                    <balsa.jackson-annotations>${version.jackson-annotations-spring-boot}</balsa.jackson-annotations>
                   </systemPropertyVariables>
                   <classpathDependencyExcludes>
                     <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>com.fasterxml.jackson.core:*</classpathDependencyExclude>
                   </classpathDependencyExcludes>
                   <additionalClasspathDependencies>
                     <additionalClasspathDependency>
@@ -63,6 +67,40 @@
                       <groupId>io.netty</groupId>
                       <artifactId>netty-transport-classes-epoll</artifactId>
                       <version>${version.netty-4.1}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>com.fasterxml.jackson.core</groupId>
+                      <artifactId>jackson-annotations</artifactId>
+                      <version>${version.jackson-annotations-spring-boot}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <!-- The same classes on the Jackson that Spring Boot 4 manages. -->
+              <execution>
+                <id>spring-boot-4</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>none()</groups>
+                  <includes>
+                    <include>**/GoldenBytesTest.java</include>
+                  </includes>
+                  <reportNameSuffix>spring-boot-4</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <balsa.jackson>${version.jackson-spring-boot-4}</balsa.jackson>
+                    <balsa.jackson-annotations>${version.jackson-annotations-spring-boot}</balsa.jackson-annotations>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes>
+                    <classpathDependencyExclude>tools.jackson.core:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>com.fasterxml.jackson.core:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>tools.jackson.core</groupId>
+                      <artifactId>jackson-databind</artifactId>
+                      <version>${version.jackson-spring-boot-4}</version>
                     </additionalClasspathDependency>
                   </additionalClasspathDependencies>
                 </configuration>
