@@ -1,361 +1,156 @@
 package dev.balsa.lab.transcript;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import dev.balsa.codec.SealedTypes;
 import dev.balsa.core.Bytes;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.io.SerializedString;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Records as JSON, and back. The records of the core are the format: what they are made of is what
- * stands in a line. Stateless and safe for use by many threads.
+ * The JSON form of the core's records in a transcript. Digests cover this text, so it must not
+ * change. Thread-safe.
  *
- * <p>A record is an object with a field for each component, without those that are 0, false, empty
- * or null. A record with one component is written as that component. A record of a sealed interface
- * is an object with one field, which names the record. {@link Bytes} are a string with one
- * character from 0 to 255 for each byte.
+ * <p>A record is an object without the components that are 0, false, empty or null. A record with
+ * one component is written as that component. A value of a sealed interface is wrapped in the name
+ * of its record. {@link Bytes} are a string with one character from 0 to 255 per byte.
+ *
+ * <p>The input is untrusted. It can select only among the records that a sealed interface permits.
  */
 final class RecordJson {
-  /*
-   * Text of strangers is read with this. The types come from the declarations alone, and never from
-   * the text, which can only choose among the records of a sealed interface; so nothing can be made
-   * that no transcript holds, and the depth of the recursion has a bound.
-   */
-  private static final JsonFactory FACTORY = new JsonFactory();
-
-  /** A component: its name, its type and how to read it. */
-  private record Part(String name, Type type, MethodHandle accessor) {}
-
-  /** The components and the constructor of a record class. */
-  private record Shape(List<Part> parts, MethodHandle constructor) {}
-
-  private static final ClassValue<Shape> SHAPES =
-      new ClassValue<>() {
-        @Override
-        protected Shape computeValue(Class<?> type) {
-          return shape(type);
-        }
-      };
-
-  private static final ClassValue<Map<String, Class<?>>> KINDS =
-      new ClassValue<>() {
-        @Override
-        protected Map<String, Class<?>> computeValue(Class<?> type) {
-          Map<String, Class<?>> kinds = new HashMap<>();
-          addKinds(type, kinds);
-          return kinds;
-        }
-      };
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder(JsonFactory.builder().characterEscapes(new Escapes()).build())
+          .annotationIntrospector(new SealedTypes())
+          .addModule(SingleComponentRecords.module())
+          .addModule(
+              new SimpleModule("bytes")
+                  .addSerializer(Bytes.class, new BytesSerializer())
+                  .addDeserializer(Bytes.class, new BytesDeserializer()))
+          .changeDefaultVisibility(visibility ->
+              visibility
+                  .withVisibility(PropertyAccessor.FIELD, Visibility.ANY)
+                  .withVisibility(PropertyAccessor.GETTER, Visibility.NONE)
+                  .withVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE))
+          .changeDefaultPropertyInclusion(
+              inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_DEFAULT))
+          .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.FAIL))
+          .withConfigOverride(String.class, type -> type.setNullHandling(emptyIfMissing()))
+          .withConfigOverride(
+              Bytes.class,
+              type ->
+                  type.setNullHandling(emptyIfMissing())
+                      .setIncludeAsProperty(JsonInclude.Value.ALL_NON_EMPTY))
+          .withConfigOverride(List.class, type -> type.setNullHandling(emptyIfMissing()))
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+          .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+          .build();
 
   private RecordJson() {}
 
-  private static Shape shape(Class<?> type) {
-    try {
-      MethodHandles.Lookup lookup = MethodHandles.lookup();
-      List<Part> parts = new ArrayList<>();
-      List<Class<?>> types = new ArrayList<>();
-      for (RecordComponent component : type.getRecordComponents()) {
-        parts.add(
-            new Part(
-                component.getName(),
-                component.getGenericType(),
-                lookup
-                    .unreflect(component.getAccessor())
-                    .asType(MethodType.methodType(Object.class, Object.class))));
-        types.add(component.getType());
-      }
-      MethodHandle constructor =
-          lookup.findConstructor(type, MethodType.methodType(void.class, types));
-      return new Shape(
-          parts,
-          constructor
-              .asType(constructor.type().generic())
-              .asSpreader(Object[].class, types.size()));
-    } catch (IllegalAccessException | NoSuchMethodException notPublic) {
-      throw new IllegalStateException(type + " is no public record", notPublic);
-    }
+  private static JsonSetter.Value emptyIfMissing() {
+    return JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
   }
 
-  private static void addKinds(Class<?> type, Map<String, Class<?>> kinds) {
-    for (Class<?> each : type.getPermittedSubclasses()) {
-      if (each.isRecord()) {
-        kinds.put(each.getSimpleName(), each);
-      } else {
-        addKinds(each, kinds);
-      }
-    }
-  }
-
-  /** Appends a value of the declared type. */
-  static void write(StringBuilder out, Object value, Type declared) {
-    switch (value) {
-      case Record record -> {
-        if (declared instanceof Class<?> type && type.isSealed()) {
-          out.append("{\"").append(value.getClass().getSimpleName()).append("\":");
-          writeRecord(out, record);
-          out.append('}');
-        } else {
-          writeRecord(out, record);
-        }
-      }
-      case List<?> list -> {
-        Type element = element(declared);
-        out.append('[');
-        for (int i = 0; i < list.size(); i++) {
-          if (i > 0) {
-            out.append(',');
-          }
-          write(out, list.get(i), element);
-        }
-        out.append(']');
-      }
-      case Bytes bytes -> quote(out, latin(bytes));
-      case String text -> quote(out, text);
-      case Enum<?> constant -> quote(out, constant.name());
-      default -> out.append(value);
-    }
-  }
-
-  private static void writeRecord(StringBuilder out, Record record) {
-    List<Part> parts = SHAPES.get(record.getClass()).parts();
-    if (parts.size() == 1) {
-      Object only = component(parts.getFirst(), record);
-      write(out, only == null ? "" : only, parts.getFirst().type());
-      return;
-    }
-    out.append('{');
-    boolean first = true;
-    for (int i = 0; i < parts.size(); i++) {
-      Part part = parts.get(i);
-      Object value = component(part, record);
-      if (value != null && !isLeftOut(value)) {
-        out.append(first ? "\"" : ",\"").append(part.name()).append("\":");
-        write(out, value, part.type());
-        first = false;
-      }
-    }
-    out.append('}');
-  }
-
-  private static @Nullable Object component(Part part, Record record) {
-    try {
-      return part.accessor().invokeExact((Object) record);
-    } catch (Throwable unexpected) {
-      throw new IllegalStateException("cannot read " + part.name(), unexpected);
-    }
-  }
-
-  private static boolean isLeftOut(Object value) {
-    return switch (value) {
-      case Long number -> number == 0;
-      case Integer number -> number == 0;
-      case Boolean truth -> !truth;
-      case String text -> text.isEmpty();
-      case Bytes bytes -> bytes.isEmpty();
-      case List<?> list -> list.isEmpty();
-      default -> false;
-    };
-  }
-
-  private static String latin(Bytes bytes) {
-    return new String(
-        bytes.sharedArray(), bytes.sharedOffset(), bytes.length(), StandardCharsets.ISO_8859_1);
-  }
-
-  private static void quote(StringBuilder out, String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char each = text.charAt(i);
-      if (each == '"' || each == '\\') {
-        out.append('\\').append(each);
-      } else if (each < ' ' || (each >= 0x7f && each < 0xa0) || Character.isSurrogate(each)) {
-        out.append("\\u");
-        for (int shift = 12; shift >= 0; shift -= 4) {
-          out.append(Character.forDigit(each >> shift & 15, 16));
-        }
-      } else {
-        out.append(each);
-      }
-    }
-    out.append('"');
-  }
-
-  private static Type element(Type list) {
-    return ((ParameterizedType) list).getActualTypeArguments()[0];
+  /** Returns the JSON of a value of the declared type. */
+  static <T> String write(T value, Class<T> declared) {
+    return MAPPER.writerFor(declared).writeValueAsString(value);
   }
 
   /**
-   * Reads a record, or one of the records of a sealed interface.
+   * Reads a value of the declared type.
    *
-   * @throws IllegalArgumentException if the text is not exactly one such record; the message says
-   *     why
+   * @throws IllegalArgumentException if the text is not exactly one such value
    */
-  static <T> T read(String text, Class<T> type) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
-      parser.nextToken();
-      T value = type.cast(read(parser, type));
-      if (parser.nextToken() != null) {
-        throw new IllegalArgumentException("more than one value");
-      }
-      return value;
-    } catch (JacksonException notJson) {
-      throw new IllegalArgumentException("no JSON: " + notJson.getOriginalMessage(), notJson);
+  static <T> T read(String text, Class<T> declared) {
+    try {
+      return MAPPER.readValue(text, declared);
+    } catch (JacksonException invalid) {
+      // The records' constructors reject a missing component with a NullPointerException.
+      boolean isMissing = invalid.getCause() instanceof NullPointerException;
+      throw new IllegalArgumentException(
+          isMissing ? "something is missing" : invalid.getOriginalMessage(), invalid);
     }
   }
 
-  private static Object read(JsonParser parser, Type declared) {
-    if (declared instanceof ParameterizedType) {
-      expect(parser, JsonToken.START_ARRAY);
-      List<Object> list = new ArrayList<>();
-      while (parser.nextToken() != JsonToken.END_ARRAY) {
-        list.add(read(parser, element(declared)));
-      }
-      return list;
+  private static final class BytesSerializer extends ValueSerializer<Bytes> {
+    @Override
+    public void serialize(Bytes bytes, JsonGenerator generator, SerializationContext context) {
+      generator.writeString(
+          new String(bytes.sharedArray(), bytes.sharedOffset(), bytes.length(), ISO_8859_1));
     }
-    Class<?> type = (Class<?>) declared;
-    if (type.isRecord()) {
-      return readRecord(parser, type);
+
+    @Override
+    public boolean isEmpty(SerializationContext context, Bytes bytes) {
+      return bytes.isEmpty();
     }
-    if (type.isSealed()) {
-      expect(parser, JsonToken.START_OBJECT);
-      expect(parser, parser.nextToken(), JsonToken.PROPERTY_NAME);
-      Class<?> kind = KINDS.get(type).get(parser.currentName());
-      if (kind == null) {
-        throw new IllegalArgumentException(
-            "no " + type.getSimpleName() + " is called \"" + parser.currentName() + "\"");
-      }
-      parser.nextToken();
-      Object value = readRecord(parser, kind);
-      expect(parser, parser.nextToken(), JsonToken.END_OBJECT);
-      return value;
-    }
-    return readPlain(parser, type);
   }
 
-  private static Object readPlain(JsonParser parser, Class<?> type) {
-    if (type == long.class || type == Long.class) {
-      expect(parser, JsonToken.VALUE_NUMBER_INT);
-      return parser.getLongValue();
-    }
-    if (type == int.class) {
-      expect(parser, JsonToken.VALUE_NUMBER_INT);
-      return parser.getIntValue();
-    }
-    if (type == boolean.class) {
-      expect(parser, JsonToken.VALUE_TRUE);
-      return true;
-    }
-    expect(parser, JsonToken.VALUE_STRING);
-    String text = parser.getString();
-    if (type == Bytes.class) {
+  private static final class BytesDeserializer extends ValueDeserializer<Bytes> {
+    @Override
+    public Bytes deserialize(JsonParser parser, DeserializationContext context) {
+      String text = context.readValue(parser, String.class);
       if (text.chars().anyMatch(each -> each > 0xff)) {
-        throw new IllegalArgumentException("a character above 255 stands for no byte");
+        return context.reportInputMismatch(this, "a character above 255 is not a byte");
       }
-      return Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+      return Bytes.wrap(text.getBytes(ISO_8859_1));
     }
-    return type.isEnum() ? constant(type, text) : text;
-  }
 
-  private static Object constant(Class<?> type, String name) {
-    for (Object each : type.getEnumConstants()) {
-      if (((Enum<?>) each).name().equals(name)) {
-        return each;
-      }
-    }
-    throw new IllegalArgumentException("no " + type.getSimpleName() + " is called " + name);
-  }
-
-  private static Object readRecord(JsonParser parser, Class<?> type) {
-    Shape shape = SHAPES.get(type);
-    List<Part> parts = shape.parts();
-    @Nullable Object[] values = new @Nullable Object[parts.size()];
-    if (parts.size() == 1) {
-      values[0] = read(parser, parts.getFirst().type());
-      return construct(shape, values);
-    }
-    expect(parser, JsonToken.START_OBJECT);
-    while (parser.nextToken() != JsonToken.END_OBJECT) {
-      int at = position(parts, parser.currentName(), type);
-      if (values[at] != null) {
-        throw new IllegalArgumentException("\"" + parser.currentName() + "\" stands there twice");
-      }
-      parser.nextToken();
-      values[at] = read(parser, parts.get(at).type());
-    }
-    for (int i = 0; i < values.length; i++) {
-      if (values[i] == null) {
-        values[i] = absent(parts.get(i).type());
-      }
-    }
-    return construct(shape, values);
-  }
-
-  private static int position(List<Part> parts, String name, Class<?> type) {
-    for (int i = 0; i < parts.size(); i++) {
-      if (parts.get(i).name().equals(name)) {
-        return i;
-      }
-    }
-    throw new IllegalArgumentException(type.getSimpleName() + " has no \"" + name + "\"");
-  }
-
-  /** The value of a component that was left out. */
-  private static @Nullable Object absent(Type type) {
-    if (type == long.class) {
-      return 0L;
-    }
-    if (type == int.class) {
-      return 0;
-    }
-    if (type == boolean.class) {
-      return false;
-    }
-    if (type == String.class) {
-      return "";
-    }
-    if (type == Bytes.class) {
+    @Override
+    public Bytes getEmptyValue(DeserializationContext context) {
       return Bytes.EMPTY;
     }
-    return type instanceof ParameterizedType ? List.of() : null;
   }
 
-  private static Object construct(Shape shape, @Nullable Object[] values) {
-    try {
-      return shape.constructor().invoke(values);
-    } catch (NullPointerException missing) {
-      throw new IllegalArgumentException("something is missing", missing);
-    } catch (RuntimeException refused) {
-      throw refused;
-    } catch (Throwable unexpected) {
-      throw new IllegalStateException("a record cannot be made", unexpected);
+  /** Escapes all control characters and surrogates, with four lowercase hexadecimal digits. */
+  private static final class Escapes extends CharacterEscapes {
+    private static final long serialVersionUID = 1;
+
+    private final int[] ascii = standardAsciiEscapesForJSON();
+
+    Escapes() {
+      for (int each = 0; each < ascii.length; each++) {
+        ascii[each] = Character.isISOControl(each) ? ESCAPE_CUSTOM : ascii[each];
+      }
+      ascii['/'] = ESCAPE_NONE;
     }
-  }
 
-  private static void expect(JsonParser parser, JsonToken expected) {
-    expect(parser, parser.currentToken(), expected);
-  }
+    @Override
+    public int[] getEscapeCodesForAscii() {
+      return ascii;
+    }
 
-  private static void expect(JsonParser parser, @Nullable JsonToken found, JsonToken expected) {
-    if (found != expected) {
-      throw new IllegalArgumentException(
-          expected
-              + " expected, not "
-              + found
-              + ", at character "
-              + parser.currentLocation().getColumnNr());
+    @Override
+    public @Nullable SerializableString getEscapeSequence(int unit) {
+      return Character.isISOControl(unit) || Character.isSurrogate((char) unit)
+          ? new SerializedString("\\u" + HexFormat.of().toHexDigits((char) unit))
+          : null;
     }
   }
 }

@@ -1,7 +1,6 @@
 package dev.balsa.lab.transcript;
 
 import dev.balsa.core.Effect;
-import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,10 +38,8 @@ public final class Seal {
    * @param effects the core's effects; none for lines that are no turns
    */
   public String line(Line line, List<Effect> effects) {
-    text.setLength(0);
-    RecordJson.write(text, line, Line.class);
-    text.setLength(text.length() - 1);
-    String said = text.toString();
+    String json = RecordJson.write(line, Line.class);
+    String said = json.substring(0, json.length() - 1);
     return said + FIELD + next(said, effects) + "\"}";
   }
 
@@ -50,8 +47,8 @@ public final class Seal {
   String next(String said, List<Effect> effects) {
     text.setLength(0);
     text.append(latest).append(said);
-    for (int i = 0; i < effects.size(); i++) {
-      RecordJson.write(text, effects.get(i), (Type) Effect.class);
+    for (Effect effect : effects) {
+      text.append(RecordJson.write(effect, Effect.class));
     }
     crc.reset();
     crc.update(text.toString().getBytes(StandardCharsets.UTF_8));

@@ -71,7 +71,7 @@ class ForgeryTest {
   @Test
   void aLineThatIsNone() {
     run.lines(3).set(9, "{\"Turn\":{\"events\":[{\"Elected\":3}]},\"is\":\"00000000\"}");
-    run.isRefusedAt(3, 10, "no Event is called \"Elected\"");
+    run.isRefusedAt(3, 10, "Could not resolve type id 'Elected'");
   }
 
   @Test

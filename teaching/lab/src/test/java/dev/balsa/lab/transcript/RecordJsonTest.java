@@ -18,9 +18,7 @@ class RecordJsonTest {
   private static final Configuration THREE = new Configuration(List.of(1L, 2L, 3L));
 
   private static String json(Event event) {
-    StringBuilder text = new StringBuilder();
-    RecordJson.write(text, event, Event.class);
-    return text.toString();
+    return RecordJson.write(event, Event.class);
   }
 
   @Test
@@ -70,17 +68,29 @@ class RecordJsonTest {
     assertThat(json(new Event.Persisted(0))).isEqualTo("{\"Persisted\":0}");
   }
 
+  /** Digests cover the text, so a change here would invalidate existing transcripts. */
+  @Test
+  void escapesControlCharactersAndSurrogatesOnly() {
+    Bytes bytes = Bytes.wrap(new byte[] {'\n', '"', '\\', '/', 0x7f, (byte) 0x9f, (byte) 0xe9});
+    assertThat(json(new Event.Propose(1, List.of(bytes, Bytes.EMPTY))))
+        .isEqualTo(
+            "{\"Propose\":{\"id\":1,\"commands\":[\"\\u000a\\\"\\\\/\\u007f\\u009fé\",\"\"]}}");
+    assertThat(RecordJson.write(new Line.End(0, "€😀"), Line.class))
+        .isEqualTo("{\"End\":{\"reason\":\"€\\ud83d\\ude00\"}}");
+  }
+
   @Test
   void otherTextIsRefusedWithAReason() {
-    refused("{\"Persisted\":", "no JSON");
-    refused("{\"Persisted\":1} 2", "more than one value");
-    refused("{\"Persisted\":\"1\"}", "VALUE_NUMBER_INT expected");
-    refused("{\"java.lang.Runtime\":{}}", "no Event is called \"java.lang.Runtime\"");
-    refused("{\"Read\":{\"id\":1,\"id\":2}}", "\"id\" stands there twice");
-    refused("{\"Read\":{\"name\":1}}", "Read has no \"name\"");
-    refused("{\"Propose\":{\"id\":1,\"commands\":[\"\u0100\"]}}", "stands for no byte");
+    refused("{\"Persisted\":", "end-of-input");
+    refused("{\"Persisted\":1} 2", "Trailing token");
+    refused("{\"Persisted\":\"1\"}", "Cannot coerce String");
+    refused("{\"java.lang.Runtime\":{}}", "Could not resolve type id 'java.lang.Runtime'");
+    refused("{\"Read\":{\"id\":1,\"id\":2}}", "Duplicate");
+    refused("{\"Read\":{\"name\":1}}", "Unrecognized property \"name\"");
+    refused("{\"Propose\":{\"id\":1,\"commands\":[\"\u0100\"]}}", "is not a byte");
     refused("{\"Propose\":{\"id\":1}}", "at least one command");
-    refused("{\"Received\":{\"TimeoutNow\":[[[[[]]]]]}}", "START_OBJECT expected");
+    refused("{\"Received\":{\"TimeoutNow\":[[[[[]]]]]}}", "from Array value");
+    refused("{\"Received\":null}", "Event$Received");
     refused("{\"SnapshotReceived\":{\"index\":1,\"term\":1}}", "");
   }
 
