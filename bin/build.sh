@@ -147,7 +147,7 @@ rm -f "$directory/built-from"
 case $1 in
   program)
     maven cli balsa.jar
-    record_cache -XX:+UseSerialGC -jar "$output/balsa.jar" --help
+    record_cache -XX:+UseSerialGC -cp "$output/balsa.jar" dev.balsa.cli.TrainingRun
     ;;
   page) maven teaching/page 'index.html challenges.jar' ;;
   bench) maven bench bench.jar ;;

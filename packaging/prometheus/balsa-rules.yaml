@@ -64,7 +64,7 @@ groups:
           severity: warning
         annotations:
           summary: A change of the members has not finished for 30 minutes.
-          action: "Run 'balsa members' and 'balsa explain'."
+          action: "Run 'balsa member list' and 'balsa explain'."
       - alert: BalsaClientsRefused
         expr: >-
           rate(balsa_client_over_requests_total[5m]) + rate(balsa_client_over_bytes_total[5m])

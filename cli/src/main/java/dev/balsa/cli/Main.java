@@ -7,8 +7,7 @@ import dev.balsa.cli.client.DelCommand;
 import dev.balsa.cli.client.ExplainCommand;
 import dev.balsa.cli.client.GetCommand;
 import dev.balsa.cli.client.MemberCommand;
-import dev.balsa.cli.client.MembersCommand;
-import dev.balsa.cli.client.SetCommand;
+import dev.balsa.cli.client.PutCommand;
 import dev.balsa.cli.client.SnapshotCommand;
 import dev.balsa.cli.client.StatusCommand;
 import dev.balsa.cli.client.TransferCommand;
@@ -57,7 +56,7 @@ import picocli.CommandLine.Spec;
       "  balsa page                 # the protocol in a browser, slowly",
       "  balsa node --node 1        # one node of the lab, in this terminal",
       "  balsa etcd                 # a server for etcdctl and all etcd clients",
-      "  balsa set greeting hello   # write a key",
+      "  balsa put greeting hello   # write a key",
       "  balsa get greeting         # read it",
       "  balsa status               # the leader, and each node's progress",
       "  balsa simulate             # whole clusters under faults, without a network",
@@ -121,11 +120,12 @@ public final class Main implements Runnable {
    * of the time that a short command needs.
    */
   public static CommandLine commandLine(String asked) {
+    String canonical = asked.equals("set") ? "put" : asked;
     Main main = new Main();
     CommandLine line = new CommandLine(main);
     Map<String, Supplier<Object>> commands = commands();
     commands.forEach((name, command) -> {
-      if (name.equals(asked) || !commands.containsKey(asked)) {
+      if (name.equals(canonical) || !commands.containsKey(canonical)) {
         line.addSubcommand(name, command.get());
       }
     });
@@ -143,11 +143,10 @@ public final class Main implements Runnable {
     commands.put("node", () -> ServerCommand.spec("node"));
     commands.put("etcd", () -> ServerCommand.spec("etcd"));
     commands.put("get", GetCommand::new);
-    commands.put("set", SetCommand::new);
+    commands.put("put", PutCommand::new);
     commands.put("del", DelCommand::new);
     commands.put("status", StatusCommand::new);
     commands.put("explain", ExplainCommand::new);
-    commands.put("members", MembersCommand::new);
     commands.put("member", MemberCommand::new);
     commands.put("transfer", TransferCommand::new);
     commands.put("snapshot", SnapshotCommand::new);

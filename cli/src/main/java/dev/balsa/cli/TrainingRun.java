@@ -5,14 +5,12 @@ import dev.balsa.cli.server.Flags;
 import dev.balsa.cli.server.ServerFlags;
 import dev.balsa.cli.server.ServerLog;
 import dev.balsa.cli.server.WarmUp;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
-import dev.balsa.etcd.rpc.LeaseKeepAliveResponse;
 import dev.balsa.etcd.rpc.StatusRequest;
-import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.etcd.rpc.TxnRequest;
-import dev.balsa.etcd.rpc.TxnResponse;
 import dev.balsa.server.Server;
-import dev.balsa.server.client.GrpcClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +30,7 @@ public final class TrainingRun {
 
   /** Takes no arguments, and listens on free ports of this machine only. */
   public static void main(String[] args) throws IOException, InterruptedException {
+    Main.commandLine("").execute("--help");
     Main.commandLine("etcd").execute("etcd", "--version");
     Path folder = Files.createTempDirectory("balsa-training");
     Flags flags =
@@ -57,30 +56,22 @@ public final class TrainingRun {
 
   private static void serve(Flags flags) throws IOException, InterruptedException {
     try (Server server = Server.start(ServerFlags.config(flags));
-        GrpcClient client = new GrpcClient(server.clientAddress(), null)) {
+        EtcdClient client = new EtcdClient(server.clientAddress())) {
       server.awaitReady();
       server.member().raftNode().takeSnapshot().join();
-      Main.commandLine("set")
-          .execute("set", "--endpoints", Endpoints.text(server.clientAddress()), "key", "value");
-      client.call(
-          "etcdserverpb.KV/Txn",
-          TxnRequest.getDefaultInstance(),
-          TxnResponse.getDefaultInstance(),
-          TIMEOUT);
-      client.call(
-          "etcdserverpb.Maintenance/Status",
-          StatusRequest.getDefaultInstance(),
-          StatusResponse.getDefaultInstance(),
-          TIMEOUT);
+      String endpoints = "--endpoints=" + Endpoints.text(server.clientAddress());
+      Main.commandLine("put").execute("put", endpoints, "key", "value");
+      Main.commandLine("get").execute("get", endpoints, "key");
+      Main.commandLine("status").execute("status", endpoints);
+      client.call(Rpc.TXN, TxnRequest.getDefaultInstance(), TIMEOUT);
+      client.call(Rpc.STATUS, StatusRequest.getDefaultInstance(), TIMEOUT);
       WarmUp.watch(server.clientAddress());
       keepAlive(client);
     }
   }
 
-  private static void keepAlive(GrpcClient client) {
-    try (var keepAlive =
-        client.open(
-            "etcdserverpb.Lease/LeaseKeepAlive", LeaseKeepAliveResponse.getDefaultInstance())) {
+  private static void keepAlive(EtcdClient client) {
+    try (var keepAlive = client.stream(Rpc.LEASE_KEEP_ALIVE)) {
 
       keepAlive.send(LeaseKeepAliveRequest.getDefaultInstance());
       keepAlive.next(TIMEOUT);

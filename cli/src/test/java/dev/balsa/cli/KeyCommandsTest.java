@@ -1,11 +1,11 @@
 package dev.balsa.cli;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.client.KeyValueFormat;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -138,24 +138,30 @@ class KeyCommandsTest {
   @Test
   void aWriteWhoseAnswerIsCutOffEndsWithUnknown() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Thread cutter =
-          Thread.ofPlatform()
-              .daemon()
-              .start(() -> {
-                try (Socket client = server.accept()) {
-                  while (!new String(client.getInputStream().readNBytes(1), US_ASCII)
-                      .equals("}")) {}
-                } catch (IOException gone) {
-                  throw new UncheckedIOException(gone);
-                }
-              });
+      Thread cutter = Thread.ofPlatform().daemon().start(() -> closeAfterFirstRequest(server));
       Run run =
-          Run.client("set", "--endpoints", "127.0.0.1:" + server.getLocalPort(), "key", "value");
+          Run.client("put", "--endpoints", "127.0.0.1:" + server.getLocalPort(), "key", "value");
       cutter.join();
       assertThat(run.code()).isEqualTo(8);
       assertThat(run.err())
           .contains("More: balsa faq the-outcome-is-unknown")
           .doesNotContain("\tat ");
+    }
+  }
+
+  /** Opens an HTTP/2 connection with an empty SETTINGS frame, and reads up to the first DATA. */
+  private static void closeAfterFirstRequest(ServerSocket server) {
+    try (Socket client = server.accept()) {
+      client.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
+      DataInputStream in = new DataInputStream(client.getInputStream());
+      in.skipNBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".length());
+      int lengthAndType;
+      do {
+        lengthAndType = in.readInt();
+        in.skipNBytes(5 + (lengthAndType >>> 8));
+      } while ((lengthAndType & 0xff) != 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

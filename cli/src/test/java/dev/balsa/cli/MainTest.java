@@ -55,7 +55,7 @@ class MainTest {
             "page",
             "node",
             "get",
-            "set",
+            "put",
             "del",
             "status",
             "log",
@@ -72,7 +72,7 @@ class MainTest {
         "page",
         "node",
         "get",
-        "set",
+        "put",
         "del",
         "status",
         "log cat",
@@ -161,7 +161,7 @@ class MainTest {
     assertThat(Run.of("get", "--endpoints", endpoint, "x").err()).doesNotContain("\tat ");
     Run run = Run.of("get", "--debug", "--endpoints", endpoint, "x");
     assertThat(run.code()).isEqualTo(7);
-    assertThat(run.err()).contains("GatewayException");
+    assertThat(run.err()).contains("ClientException");
   }
 
   @Test
@@ -174,7 +174,7 @@ class MainTest {
 
   @Test
   @SystemTest
-  void clientCommandsLoadNeitherNettyNorProtobufNorTheLab() throws Exception {
+  void clientCommandsLoadNeitherTheServerNorTheLab() throws Exception {
     Path log = folder.resolve("classes");
     Process process =
         new ProcessBuilder(
@@ -199,8 +199,8 @@ class MainTest {
     assertThat(classes).contains("dev.balsa.cli.client.GetCommand");
     for (String packageName :
         List.of(
-            "io.netty.",
-            "com.google.",
+            "dev.balsa.server.transport.",
+            "dev.balsa.node.RaftNode ",
             "dev.balsa.lab.",
             "dev.balsa.simulator.",
             "tools.jackson.")) {

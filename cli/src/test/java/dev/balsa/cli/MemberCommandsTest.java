@@ -97,7 +97,7 @@ class MemberCommandsTest {
       Run added = group.run("member add 4 " + group.peer(4));
       assertThat(added.code()).as(added.err()).isZero();
       assertThat(added.out()).containsPattern("4 +voter +" + group.peer(4));
-      JsonValue members = JsonValue.parse(group.run("members", "--json").out());
+      JsonValue members = JsonValue.parse(group.run("member list", "--json").out());
       assertThat(members.get("members").elements()).hasSize(4);
       assertThat(members.get("changing").isTrue()).isFalse();
       assertThat(Run.client("get", "k", "--endpoints", group.client(4)).out()).isEqualTo("v\n");
@@ -175,15 +175,15 @@ class MemberCommandsTest {
       Await.until("member 3 is admitted", () -> third.status().leader() != HardState.NONE);
       Await.until(
           "member 3 votes again",
-          () -> group.run("members").out().matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+\n"));
-      Run back = group.run("members");
+          () -> group.run("member list").out().matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+\n"));
+      Run back = group.run("member list");
       assertThat(back.out()).containsPattern("3~[0-9a-f]{8} +voter +" + group.peer(3));
       assertThat(back.out().lines()).hasSize(4);
       assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
       group.run("transfer", "1"); // refused if it leads already
       Run removed = group.run("member remove 3");
       assertThat(removed.code()).as(removed.err()).isZero();
-      assertThat(group.run("members").out()).doesNotContain("3~");
+      assertThat(group.run("member list").out()).doesNotContain("3~");
     }
   }
 
@@ -221,7 +221,7 @@ class MemberCommandsTest {
       assertThat(group.run("set", "k", "v").code()).isZero();
       Run late = group.run("member add 4 " + group.peer(4), "--timeout", "5");
       assertThat(late.code()).isEqualTo(8);
-      assertThat(late.err()).contains("it goes on: 'balsa members' shows it");
+      assertThat(late.err()).contains("it goes on: 'balsa member list' shows it");
       assertThat(group.run("explain").out()).contains("Member 4 has not answered this leader");
 
       List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
@@ -237,10 +237,10 @@ class MemberCommandsTest {
       try {
         Await.until(
             "the change has begun",
-            () -> !process.isAlive() || group.run("members").out().contains("5 "));
+            () -> !process.isAlive() || group.run("member list").out().contains("5 "));
         process.destroy();
         Await.result(process.onExit());
-        assertThat(output).content().contains("it goes on: 'balsa members' shows it");
+        assertThat(output).content().contains("it goes on: 'balsa member list' shows it");
       } finally {
         process.destroyForcibly();
       }

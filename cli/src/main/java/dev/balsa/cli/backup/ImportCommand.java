@@ -6,9 +6,9 @@ import dev.balsa.cli.client.Endpoints;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.etcd.client.ClientException;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.backup.NewMember;
-import dev.balsa.server.client.GrpcFailure;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.EtcdMirror;
 import dev.balsa.server.migration.SourceCluster;
@@ -165,9 +165,8 @@ public final class ImportCommand implements Callable<Integer> {
       return follows
           ? EtcdMirror.follow(source, copy, Duration.ofSeconds(idleSeconds))
           : copy.finish();
-    } catch (RuntimeException e) {
-      GrpcFailure failure = GrpcFailure.of(e);
-      String why = failure.text();
+    } catch (ClientException failure) {
+      String why = failure.reason();
       throw failure.isTransient()
           ? new Failure(
               ExitCode.UNAVAILABLE,

@@ -1,9 +1,10 @@
 package dev.balsa.cli.client;
 
 import dev.balsa.net.tls.CertificateFilesException;
-import dev.balsa.server.client.ClientTls;
+import dev.balsa.net.tls.TlsSockets;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -25,7 +26,7 @@ public final class ClientTlsArguments {
   private @Nullable Path key;
 
   /** Reads the files; null for plain text. */
-  public @Nullable ClientTls tls() {
+  public @Nullable SSLContext tls() {
     if (trusted == null) {
       if (certificate != null || key != null) {
         throw new IllegalArgumentException("--cert and --key need --cacert");
@@ -33,7 +34,7 @@ public final class ClientTlsArguments {
       return null;
     }
     try {
-      return ClientTls.of(trusted, certificate, key);
+      return TlsSockets.context(trusted, certificate, key);
     } catch (CertificateFilesException e) {
       throw new UncheckedIOException(e);
     }

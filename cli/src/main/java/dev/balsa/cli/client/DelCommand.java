@@ -1,10 +1,10 @@
 package dev.balsa.cli.client;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.responses.DeleteRangeResponse;
-import dev.balsa.server.client.GatewayClient;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.DeleteRangeRequest;
+import dev.balsa.etcd.rpc.DeleteRangeResponse;
 import dev.balsa.server.process.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,24 +35,21 @@ public final class DelCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Bytes key = keys.key();
+    DeleteRangeRequest request =
+        DeleteRangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.rangeEnd()).build();
     DeleteRangeResponse response;
-    try (GatewayClient client = endpoints.client()) {
-      response =
-          client
-              .deleteRange(
-                  keys.isPrefix() ? DeleteRangeRequest.prefix(key) : DeleteRangeRequest.of(key))
-              .response();
+    try (EtcdClient client = endpoints.client()) {
+      response = client.call(Rpc.DELETE_RANGE, request);
     }
     spec.commandLine()
         .getOut()
         .println(
             json
                 ? new JsonWriter()
-                    .number("deleted", response.deleted())
-                    .number("revision", response.revision())
+                    .number("deleted", response.getDeleted())
+                    .number("revision", response.getHeader().getRevision())
                     .end()
-                : String.valueOf(response.deleted()));
+                : String.valueOf(response.getDeleted()));
     return ExitCode.DONE.number();
   }
 }

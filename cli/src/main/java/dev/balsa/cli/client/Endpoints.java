@@ -2,19 +2,25 @@ package dev.balsa.cli.client;
 
 import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.server.client.ClientSettings;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -24,14 +30,28 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("NullAway.Init")
 public final class Endpoints {
   private static final String VARIABLE = "BALSA_ENDPOINTS";
+  private static final InetSocketAddress DEFAULT_SERVER = new InetSocketAddress("127.0.0.1", 2379);
+  private static final Duration CONNECT_TIMEOUT = ClientSettings.DEFAULT.connectTimeout();
+
+  static final String NO_RESPONSE =
+      "No member responds. Start one with 'balsa etcd' or 'balsa node --node 1', or name others"
+          + " with --endpoints.";
+
+  /** Held here because the JDK forgets the level of an unreferenced logger. */
+  private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
+  static {
+    // gRPC logs a stack trace for an unknown host, which the command reports itself.
+    CHANNEL_LOG.setLevel(Level.SEVERE);
+  }
 
   @Option(
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Client ports to ask, the first one that answers counts (default: BALSA_ENDPOINTS, else"
-              + " those of the lab: 127.0.0.1:9000 to 9002, or those of 'lab init').")
+          "Client addresses, tried in order (default: BALSA_ENDPOINTS, else the lab's nodes if one"
+              + " is running, else 127.0.0.1:2379).")
   private List<String> named = List.of();
 
   @Option(
@@ -60,7 +80,10 @@ public final class Endpoints {
     if (named.isEmpty() && variable == null) {
       Path folder = LabNodeArguments.chosenFolder(null);
       Layout lab = FolderSettings.read(folder).layout(folder);
-      return lab.nodes().stream().map(lab::client).toList();
+      List<InetSocketAddress> nodes = lab.nodes().stream().map(lab::client).toList();
+      return isListening(DEFAULT_SERVER) && nodes.stream().noneMatch(Endpoints::isListening)
+          ? List.of(DEFAULT_SERVER)
+          : nodes;
     }
     return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named);
   }
@@ -76,8 +99,17 @@ public final class Endpoints {
     return addresses;
   }
 
+  private static boolean isListening(InetSocketAddress address) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(address, (int) CONNECT_TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** A client of them. */
-  GatewayClient client() {
+  EtcdClient client() {
     return client(addresses());
   }
 
@@ -85,25 +117,21 @@ public final class Endpoints {
    * A client of one of them with a short timeout, so that a view of the cluster soon shows the
    * members that hang.
    */
-  public GatewayClient impatientClient(InetSocketAddress address) {
-    ClientSettings standard = ClientSettings.STANDARD;
-    return new GatewayClient(
-        List.of(address),
-        new ClientSettings(1_000, 2_000, standard.replyBytesMax(), true),
-        security.tls());
+  public EtcdClient impatientClient(InetSocketAddress address) {
+    return new EtcdClient(address, settings(Duration.ofSeconds(2)));
   }
 
   /** A client of some of them. */
-  GatewayClient client(List<InetSocketAddress> addresses) {
+  EtcdClient client(List<InetSocketAddress> addresses) {
     if (user != null && !user.isEmpty() && !user.contains(":")) {
       throw new IllegalArgumentException("--user has no password; write NAME:PASSWORD");
     }
-    GatewayClient client = anonymousClient(addresses);
+    EtcdClient client = new EtcdClient(addresses, settings(timeout()));
     if (user != null && !user.isEmpty()) {
       String[] parts = user.split(":", 2);
       try {
         client.login(parts[0], parts[1]);
-      } catch (GatewayException failed) {
+      } catch (ClientException failed) {
         client.close();
         throw failed;
       }
@@ -111,21 +139,19 @@ public final class Endpoints {
     return client;
   }
 
-  private GatewayClient anonymousClient(List<InetSocketAddress> addresses) {
+  private ClientSettings settings(Duration timeout) {
+    return ClientSettings.DEFAULT
+        .withRequestTimeout(timeout)
+        .withTls(security.tls())
+        .withExtensions();
+  }
+
+  Duration timeout() {
     if (!(timeoutSeconds >= 0.001 && timeoutSeconds <= 3600)) {
       throw new IllegalArgumentException(
           "--timeout is " + timeoutSeconds + "; it must be from 0.001 to 3600 seconds");
     }
-    int millis = (int) Math.round(timeoutSeconds * 1000);
-    ClientSettings standard = ClientSettings.STANDARD;
-    return new GatewayClient(
-        addresses,
-        new ClientSettings(
-            Math.min(millis, standard.connectTimeoutMillis()),
-            millis,
-            standard.replyBytesMax(),
-            true),
-        security.tls());
+    return Duration.ofMillis(Math.round(timeoutSeconds * 1000));
   }
 
   /**

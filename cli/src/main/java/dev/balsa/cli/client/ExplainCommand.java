@@ -2,11 +2,16 @@ package dev.balsa.cli.client;
 
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.etcd.admin.ExplainRequest;
+import dev.balsa.etcd.admin.Explanation;
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.client.Explanation;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -50,18 +55,24 @@ public final class ExplainCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Map<String, String> clusters = new LinkedHashMap<>();
     for (InetSocketAddress address : endpoints.addresses()) {
-      try (GatewayClient client = endpoints.client(List.of(address))) {
-        Explanation said = client.explain(address);
-        clusters.put(Endpoints.text(address), client.status(address).cluster());
+      try (EtcdClient client = endpoints.client(List.of(address))) {
+        Explanation explanation =
+            client.call(AdminRpc.EXPLAIN, ExplainRequest.getDefaultInstance());
+        MemberStatus status =
+            client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
+        clusters.put(Endpoints.text(address), status.getCluster());
         if (json) {
-          out.println(said.json());
+          out.println(AdminJson.write(explanation));
         } else {
           out.println(
-              "Member " + MemberId.text(said.member()) + ", clients at " + Endpoints.text(address));
-          said.lines().forEach(line -> out.println("  " + line));
+              "Member "
+                  + MemberId.text(explanation.getMember())
+                  + ", clients at "
+                  + Endpoints.text(address));
+          explanation.getLinesList().forEach(line -> out.println("  " + line));
         }
-      } catch (GatewayException silent) {
-        String problem = String.valueOf(silent.getMessage());
+      } catch (ClientException silent) {
+        String problem = Endpoints.text(address) + ": " + silent.reason();
         out.println(
             json
                 ? new JsonWriter()
@@ -72,10 +83,7 @@ public final class ExplainCommand implements Callable<Integer> {
       }
     }
     if (clusters.isEmpty()) {
-      throw new Failure(
-          ExitCode.UNAVAILABLE,
-          "No node answers. Start one with 'balsa node --node 1', or name others with"
-              + " --endpoints.");
+      throw new Failure(ExitCode.UNAVAILABLE, Endpoints.NO_RESPONSE);
     }
     Endpoints.refuseDifferentClusters(clusters);
     return ExitCode.DONE.number();

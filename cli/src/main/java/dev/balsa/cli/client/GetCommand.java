@@ -2,13 +2,13 @@ package dev.balsa.cli.client;
 
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
-import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.ServerReply;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.client.Staleness;
+import dev.balsa.etcd.kv.KeyValue;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.server.process.ExitCode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -50,28 +50,34 @@ public final class GetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Bytes key = keys.key();
-    RangeRequest request = keys.isPrefix() ? RangeRequest.prefix(key) : RangeRequest.of(key);
-    ServerReply<RangeResponse> answer;
-    try (GatewayClient client = endpoints.client()) {
-      answer = client.range(serializable ? request.local() : request);
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.rangeEnd()).build();
+    RangeResponse response;
+    Staleness age = null;
+    try (EtcdClient client = endpoints.client()) {
+      if (serializable) {
+        EtcdClient.SerializableRead read = client.serializableRange(request, endpoints.timeout());
+        response = read.response();
+        age = read.staleness();
+      } else {
+        response = client.call(Rpc.RANGE, request);
+      }
     }
     PrintWriter out = spec.commandLine().getOut();
-    for (KeyValue pair : answer.response().kvs()) {
-      out.println(line(pair, answer.age()));
+    for (KeyValue pair : response.getKvsList()) {
+      out.println(line(pair, age));
     }
-    ServerReply.Age age = answer.age();
     if (age != null && !json) {
       spec.commandLine().getErr().println(age(age));
     }
-    if (answer.response().kvs().isEmpty() && !keys.isPrefix()) {
+    if (response.getKvsCount() == 0 && !keys.isPrefix()) {
       throw new Failure(
           ExitCode.FAILED, Faq.NO_SUCH_KEY, "There is no key '" + keys.text() + "'.", null);
     }
     return ExitCode.DONE.number();
   }
 
-  private String line(KeyValue pair, ServerReply.@Nullable Age age) {
+  private String line(KeyValue pair, @Nullable Staleness age) {
     if (json) {
       JsonWriter object = KeyValueFormat.json(pair);
       if (age != null) {
@@ -83,11 +89,11 @@ public final class GetCommand implements Callable<Integer> {
       return object.end();
     }
     return keys.isPrefix()
-        ? KeyValueFormat.text(pair.key()) + "\t" + KeyValueFormat.text(pair.value())
-        : KeyValueFormat.text(pair.value());
+        ? KeyValueFormat.text(pair.getKey()) + "\t" + KeyValueFormat.text(pair.getValue())
+        : KeyValueFormat.text(pair.getValue());
   }
 
-  private static String age(ServerReply.Age age) {
+  private static String age(Staleness age) {
     return "May be old: this node had applied up to entry "
         + age.appliedIndex()
         + ", knew of "

@@ -1,6 +1,8 @@
 package dev.balsa.cli.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -13,12 +15,19 @@ final class KeyArguments {
   @Parameters(paramLabel = "KEY", description = "The key, or with --prefix the prefix.")
   private String key;
 
-  /** The key, or the prefix of the keys. */
-  Bytes key() {
-    return Bytes.utf8(key);
+  /** Returns the first key of the range. */
+  ByteString key() {
+    return ByteString.copyFromUtf8(key);
   }
 
-  /** The same as it was typed. */
+  /** Returns the exclusive end of the range; empty for a single key. */
+  ByteString rangeEnd() {
+    return prefix
+        ? ByteString.copyFrom(KeyRange.prefixEnd(Bytes.utf8(key)).toArray())
+        : ByteString.EMPTY;
+  }
+
+  /** Returns the key or prefix as it was typed. */
   String text() {
     return key;
   }

@@ -1,8 +1,9 @@
 package dev.balsa.cli.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.etcd.kv.KeyValue;
 import java.util.Base64;
 
 /** How keys and values are shown. */
@@ -17,13 +18,17 @@ public final class KeyValueFormat {
         : "base64:" + Base64.getEncoder().encodeToString(bytes.toArray());
   }
 
+  static String text(ByteString bytes) {
+    return text(Bytes.wrap(bytes.toByteArray()));
+  }
+
   /** A pair as one JSON object. */
   static JsonWriter json(KeyValue pair) {
     return new JsonWriter()
-        .text("key", text(pair.key()))
-        .text("value", text(pair.value()))
-        .number("createRevision", pair.createRevision())
-        .number("modRevision", pair.modRevision())
-        .number("version", pair.version());
+        .text("key", text(pair.getKey()))
+        .text("value", text(pair.getValue()))
+        .number("createRevision", pair.getCreateRevision())
+        .number("modRevision", pair.getModRevision())
+        .number("version", pair.getVersion());
   }
 }

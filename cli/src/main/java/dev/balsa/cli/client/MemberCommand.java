@@ -1,11 +1,21 @@
 package dev.balsa.cli.client;
 
+import com.google.protobuf.Message;
 import dev.balsa.cli.output.Failure;
-import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.GatewayException;
-import dev.balsa.server.client.MemberList;
+import dev.balsa.cli.output.Table;
+import dev.balsa.etcd.admin.AddMemberRequest;
+import dev.balsa.etcd.admin.MembersRequest;
+import dev.balsa.etcd.admin.Membership;
+import dev.balsa.etcd.admin.MoveMemberRequest;
+import dev.balsa.etcd.admin.PromoteMemberRequest;
+import dev.balsa.etcd.admin.RemoveMemberRequest;
+import dev.balsa.etcd.admin.ReplaceMemberRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,20 +24,21 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Changes the members. */
+/** Lists and changes the members. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "member",
     mixinStandardHelpOptions = true,
     description = {
-      "Changes the members of the cluster, one change at a time, and waits for its end.",
-      "A new member is started first, with 'balsa node --join'; it gets the log, and votes when it"
-          + " has caught up."
+      "Lists, adds, promotes, replaces, moves and removes members.",
+      "Start a new member with 'balsa node --join' before you add it; it votes once it has caught"
+          + " up. A command waits until its change is complete."
     },
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
       "Examples:",
+      "  balsa member list",
       "  balsa member add 4 10.0.0.4:2380             # a fourth voter",
       "  balsa member add 4 10.0.0.4:2380 --learner   # gets the log, does not vote",
       "  balsa member promote 4                       # now it votes",
@@ -36,7 +47,7 @@ import picocli.CommandLine.Spec;
       "  balsa member move 2 10.0.0.9:2380            # the same member elsewhere",
       "",
       "A change that would lose the majority is refused. Ends with 1 if it was refused, 7 if there"
-          + " is no leader, and 8 if it goes on: 'balsa members' shows how far it is."
+          + " is no leader, and 8 if it goes on: 'balsa member list' shows how far it is."
     })
 public final class MemberCommand {
   @Spec private CommandSpec spec;
@@ -48,30 +59,51 @@ public final class MemberCommand {
     @Option(names = "--json", description = "Print the members as one JSON object.")
     private boolean json;
 
-    int change(CommandSpec spec, String how, JsonWriter body) {
-      MemberList list;
+    int list(CommandSpec spec) {
+      try (EtcdClient client = endpoints.client()) {
+        return print(spec, client.call(AdminRpc.MEMBERS, MembersRequest.getDefaultInstance()));
+      }
+    }
+
+    <Q extends Message> int change(CommandSpec spec, Rpc<Q, Membership> rpc, Q request) {
       PrintWriter err = spec.commandLine().getErr();
       Thread shutdownHook =
           new Thread(
               () -> {
-                err.println("If the change was begun, it goes on: 'balsa members' shows it.");
+                err.println("If the change was begun, it goes on: 'balsa member list' shows it.");
                 err.flush();
               },
               "shutdownHook");
       Runtime.getRuntime().addShutdownHook(shutdownHook);
-      try (GatewayClient client = endpoints.client()) {
-        list = client.changeMembers(how, body.end());
-      } catch (GatewayException.Unknown unknown) {
+      try (EtcdClient client = endpoints.client()) {
+        return print(spec, client.call(rpc, request));
+      } catch (ClientException.Unknown unknown) {
         throw new Failure(
             ExitCode.UNKNOWN,
             "The end of the change is not known yet: "
                 + unknown.getMessage()
-                + ". If it was begun, it goes on: 'balsa members' shows it, and 'balsa explain' for"
+                + ". If it was begun, it goes on: 'balsa member list' shows it, and 'balsa explain' for"
                 + " which members it waits.");
       } finally {
         remove(shutdownHook);
       }
-      MembersCommand.print(list, json, spec.commandLine().getOut());
+    }
+
+    private int print(CommandSpec spec, Membership membership) {
+      PrintWriter out = spec.commandLine().getOut();
+      if (json) {
+        out.println(AdminJson.write(membership));
+        return ExitCode.DONE.number();
+      }
+      Table table = new Table("MEMBER", "KIND", "ADDRESS");
+      for (Membership.Member member : membership.getMembersList()) {
+        String address = member.getAddress();
+        table.add(member.getName(), member.getKind(), address.isEmpty() ? "-" : address);
+      }
+      table.print(out);
+      if (membership.getChanging()) {
+        out.println("A change is in progress (entry " + membership.getIndex() + ").");
+      }
       return ExitCode.DONE.number();
     }
 
@@ -82,6 +114,14 @@ public final class MemberCommand {
         // The hook is running, and says all there is to say.
       }
     }
+  }
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists the members, as known to the first member that responds.")
+  int list(@Mixin Common common) {
+    return common.list(spec);
   }
 
   @Command(
@@ -97,8 +137,8 @@ public final class MemberCommand {
           boolean learner) {
     return common.change(
         spec,
-        "add",
-        new JsonWriter().number("id", id).text("address", address).truth("learner", learner));
+        AdminRpc.ADD_MEMBER,
+        AddMemberRequest.newBuilder().setId(id).setAddress(address).setLearner(learner).build());
   }
 
   @Command(
@@ -108,7 +148,8 @@ public final class MemberCommand {
   int promote(
       @Mixin Common common,
       @Parameters(paramLabel = "ID", description = "The learner's number.") long id) {
-    return common.change(spec, "promote", new JsonWriter().number("id", id));
+    return common.change(
+        spec, AdminRpc.PROMOTE_MEMBER, PromoteMemberRequest.newBuilder().setId(id).build());
   }
 
   @Command(
@@ -118,7 +159,8 @@ public final class MemberCommand {
   int remove(
       @Mixin Common common,
       @Parameters(paramLabel = "ID", description = "The member's number.") long id) {
-    return common.change(spec, "remove", new JsonWriter().number("id", id));
+    return common.change(
+        spec, AdminRpc.REMOVE_MEMBER, RemoveMemberRequest.newBuilder().setId(id).build());
   }
 
   @Command(
@@ -137,8 +179,8 @@ public final class MemberCommand {
           String address) {
     return common.change(
         spec,
-        "replace",
-        new JsonWriter().number("id", id).number("by", by).text("address", address));
+        AdminRpc.REPLACE_MEMBER,
+        ReplaceMemberRequest.newBuilder().setId(id).setBy(by).setAddress(address).build());
   }
 
   @Command(
@@ -150,6 +192,9 @@ public final class MemberCommand {
       @Parameters(paramLabel = "ID", description = "The member's number.") long id,
       @Parameters(paramLabel = "HOST:PORT", description = "Where it listens to the others now.")
           String address) {
-    return common.change(spec, "move", new JsonWriter().number("id", id).text("address", address));
+    return common.change(
+        spec,
+        AdminRpc.MOVE_MEMBER,
+        MoveMemberRequest.newBuilder().setId(id).setAddress(address).build());
   }
 }

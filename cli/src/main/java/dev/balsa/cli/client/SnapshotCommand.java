@@ -1,7 +1,9 @@
 package dev.balsa.cli.client;
 
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.client.GatewayClient;
+import dev.balsa.etcd.admin.TakeSnapshotRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.server.process.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,8 +41,9 @@ public final class SnapshotCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     long index;
-    try (GatewayClient client = endpoints.client()) {
-      index = client.takeSnapshot();
+    try (EtcdClient client = endpoints.client()) {
+      index =
+          client.call(AdminRpc.TAKE_SNAPSHOT, TakeSnapshotRequest.getDefaultInstance()).getIndex();
     }
     spec.commandLine()
         .getOut()

@@ -3,11 +3,14 @@ package dev.balsa.cli.client;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Table;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.GatewayException;
-import dev.balsa.server.client.MemberStatus;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.server.transport.AdminJson;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -63,22 +66,21 @@ public final class StatusCommand implements Callable<Integer> {
         all.stream()
             .anyMatch(found -> {
               MemberStatus status = found.status();
-              return status != null && status.leader() != 0;
+              return status != null && status.getLeader() != 0;
             });
     if (!led) {
       boolean silent = all.stream().allMatch(found -> found.status() == null);
       throw new Failure(
           ExitCode.UNAVAILABLE,
           silent
-              ? "No node answers. Start one with 'balsa node --node 1', or name others with"
-                  + " --endpoints."
+              ? Endpoints.NO_RESPONSE
               : "No node knows a leader. A majority of the nodes must run and reach each other.");
     }
     Map<String, String> clusters = new LinkedHashMap<>();
     for (Found found : all) {
       MemberStatus status = found.status();
       if (status != null) {
-        clusters.put(found.endpoint(), status.cluster());
+        clusters.put(found.endpoint(), status.getCluster());
       }
     }
     Endpoints.refuseDifferentClusters(clusters);
@@ -96,15 +98,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private Found ask(InetSocketAddress address) {
-    try (GatewayClient client = endpoints.client(List.of(address))) {
-      return new Found(Endpoints.text(address), client.status(address), "");
-    } catch (GatewayException silent) {
-      String endpoint = Endpoints.text(address);
-      String problem = String.valueOf(silent.getMessage());
-      return new Found(
-          endpoint,
-          null,
-          problem.startsWith(endpoint + ": ") ? problem.substring(endpoint.length() + 2) : problem);
+    try (EtcdClient client = endpoints.client(List.of(address))) {
+      MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
+      return new Found(Endpoints.text(address), status, "");
+    } catch (ClientException failure) {
+      return new Found(Endpoints.text(address), null, failure.reason());
     }
   }
 
@@ -130,27 +128,29 @@ public final class StatusCommand implements Callable<Integer> {
       } else {
         table.add(
             found.endpoint(),
-            MemberId.text(status.member()),
+            MemberId.text(status.getMember()),
             role(status),
-            status.term(),
-            status.leader() == 0 ? "none" : MemberId.text(status.leader()),
-            status.lastIndex(),
-            status.commitIndex(),
-            status.appliedIndex(),
-            status.witness() ? "-" : status.keys(),
-            status.witness() ? "-" : status.leases(),
-            status.watchers(),
-            status.lastContactMillis() < 0 ? "never" : status.lastContactMillis() + " ms ago");
+            status.getTerm(),
+            status.getLeader() == 0 ? "none" : MemberId.text(status.getLeader()),
+            status.getLastIndex(),
+            status.getCommitIndex(),
+            status.getAppliedIndex(),
+            status.getWitness() ? "-" : status.getStore().getKeys(),
+            status.getWitness() ? "-" : status.getStore().getLeases(),
+            status.getWatchers(),
+            status.getLastContactMillis() < 0
+                ? "never"
+                : status.getLastContactMillis() + " ms ago");
       }
     }
     return table;
   }
 
   private static String role(MemberStatus status) {
-    if (!status.phase().equals("running")) {
-      return status.phase();
+    if (!status.getPhase().equals("running")) {
+      return status.getPhase();
     }
-    return status.witness() ? status.role() + " (witness)" : status.role();
+    return status.getWitness() ? status.getRole() + " (witness)" : status.getRole();
   }
 
   private static String json(Found found) {
@@ -158,7 +158,7 @@ public final class StatusCommand implements Callable<Integer> {
     JsonWriter object = new JsonWriter().text("endpoint", found.endpoint());
     return (status == null
             ? object.text("error", found.problem())
-            : object.json("status", status.json()))
+            : object.json("status", AdminJson.write(status)))
         .end();
   }
 }

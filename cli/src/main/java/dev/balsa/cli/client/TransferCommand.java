@@ -1,7 +1,9 @@
 package dev.balsa.cli.client;
 
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.server.client.GatewayClient;
+import dev.balsa.etcd.admin.TransferLeadershipRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.server.process.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -42,8 +44,9 @@ public final class TransferCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     long leader;
-    try (GatewayClient client = endpoints.client()) {
-      leader = client.transferLeadership(to);
+    try (EtcdClient client = endpoints.client()) {
+      var request = TransferLeadershipRequest.newBuilder().setTo(to).build();
+      leader = client.call(AdminRpc.TRANSFER_LEADERSHIP, request).getLeader();
     }
     spec.commandLine()
         .getOut()

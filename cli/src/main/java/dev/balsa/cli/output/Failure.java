@@ -1,13 +1,13 @@
 package dev.balsa.cli.output;
 
 import dev.balsa.BalsaStartException;
+import dev.balsa.etcd.client.ClientException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.DamagedBackupException;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.RequestException;
-import dev.balsa.server.client.GatewayException;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberStoppedException;
 import java.io.IOException;
@@ -53,19 +53,21 @@ public final class Failure extends RuntimeException {
     return switch (thrown) {
       case Failure failure -> failure;
       case BalsaStartException refused -> start(refused);
-      case GatewayException.NotDone nothing ->
+      case ClientException.NotDone nothing ->
           make(
               ExitCode.UNAVAILABLE,
               nothing,
-              sentence(nothing) + " Try again, or ask others with --endpoints.");
-      case GatewayException.Unknown unknown ->
+              "Nothing was done: "
+                  + nothing.getMessage()
+                  + ". Try again, or ask others with --endpoints.");
+      case ClientException.Unknown unknown ->
           make(
               ExitCode.UNKNOWN,
               unknown,
               sentence(unknown) + " Whether it happened is unknown: read before you repeat it.");
-      case GatewayException.AnswerLost done ->
+      case ClientException.ResponseLost done ->
           make(ExitCode.UNKNOWN, done, sentence(done) + " Read instead of repeating it.");
-      case GatewayException.Refused refused ->
+      case ClientException.Rejected refused ->
           new Failure(
               ExitCode.FAILED,
               Faq.REFUSED,

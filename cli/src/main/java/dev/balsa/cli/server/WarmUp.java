@@ -1,9 +1,9 @@
 package dev.balsa.cli.server;
 
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.server.client.GrpcClient;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -26,8 +26,8 @@ public final class WarmUp {
 
   /** Opens a watch at a plaintext port and waits for the first response. */
   public static void watch(InetSocketAddress port) {
-    try (GrpcClient client = new GrpcClient(port, null);
-        var watch = client.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+    try (EtcdClient client = new EtcdClient(port);
+        var watch = client.stream(Rpc.WATCH)) {
       watch.send(
           WatchRequest.newBuilder()
               .setCreateRequest(WatchCreateRequest.getDefaultInstance())

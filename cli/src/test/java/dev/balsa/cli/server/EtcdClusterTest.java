@@ -6,22 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.Run;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.health.HealthCheckRequest;
 import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.rpc.Member;
 import dev.balsa.etcd.rpc.MemberPromoteRequest;
-import dev.balsa.etcd.rpc.MemberPromoteResponse;
 import dev.balsa.etcd.rpc.MemberRemoveRequest;
-import dev.balsa.etcd.rpc.MemberRemoveResponse;
 import dev.balsa.etcd.rpc.MemberUpdateRequest;
 import dev.balsa.etcd.rpc.MemberUpdateResponse;
 import dev.balsa.etcd.rpc.MoveLeaderRequest;
-import dev.balsa.etcd.rpc.MoveLeaderResponse;
 import dev.balsa.etcd.rpc.SnapshotRequest;
-import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,10 +84,14 @@ class EtcdClusterTest {
   void wrongChangesAreRefusedInEtcdsWords() throws Exception {
     a.start().ready();
     assertThatThrownBy(() -> a.add("localhost:1", false))
+        .cause()
         .hasMessage("INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
     assertThatThrownBy(() -> a.add(a.peerUrl(), false))
+        .cause()
         .hasMessage("FAILED_PRECONDITION: etcdserver: Peer URLs already exists");
-    assertThatThrownBy(() -> remove(a, -7)).hasMessage("NOT_FOUND: etcdserver: member not found");
+    assertThatThrownBy(() -> remove(a, -7))
+        .cause()
+        .hasMessage("NOT_FOUND: etcdserver: member not found");
     assertThatThrownBy(() -> remove(a, a.id())).hasMessageEndingWith("not enough started members");
     assertThatThrownBy(() -> promote(a, a.id()))
         .hasMessageEndingWith("can only promote a learner member");
@@ -110,9 +110,9 @@ class EtcdClusterTest {
         List.of(List.of(c.peerUrl()), List.of(c.peerUrl(), "https://[::1]:1"))) {
       a.grpc()
           .call(
-              "etcdserverpb.Cluster/MemberUpdate",
+              Rpc.write(
+                  "etcdserverpb.Cluster/MemberUpdate", MemberUpdateResponse.getDefaultInstance()),
               MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build(),
-              MemberUpdateResponse.getDefaultInstance(),
               TIMEOUT);
       assertThat(a.members().getLast().getPeerURLsList()).containsExactlyElementsOf(urls);
     }
@@ -202,10 +202,8 @@ class EtcdClusterTest {
 
     // The long timeout lets the calls wait for b, also on a slow machine.
     a.start("--election-timeout=20000");
-    try (var snapshot =
-            a.grpc()
-                .open("etcdserverpb.Maintenance/Snapshot", SnapshotResponse.getDefaultInstance());
-        var watch = a.grpc().open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+    try (var snapshot = a.grpc().stream(Rpc.SNAPSHOT);
+        var watch = a.grpc().stream(Rpc.WATCH)) {
       snapshot.send(SnapshotRequest.getDefaultInstance());
       snapshot.halfClose();
       watch.send(
@@ -215,9 +213,8 @@ class EtcdClusterTest {
       // Health checks pass the gate, and this one follows both calls on their connection.
       a.grpc()
           .call(
-              "grpc.health.v1.Health/Check",
+              Rpc.write("grpc.health.v1.Health/Check", HealthCheckResponse.getDefaultInstance()),
               HealthCheckRequest.getDefaultInstance(),
-              HealthCheckResponse.getDefaultInstance(),
               TIMEOUT);
       b.start();
       StringBuilder file = new StringBuilder();
@@ -233,30 +230,18 @@ class EtcdClusterTest {
   private static void remove(EtcdFixture asked, long id) {
     asked
         .grpc()
-        .call(
-            "etcdserverpb.Cluster/MemberRemove",
-            MemberRemoveRequest.newBuilder().setID(id).build(),
-            MemberRemoveResponse.getDefaultInstance(),
-            TIMEOUT);
+        .call(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build(), TIMEOUT);
   }
 
   private static void promote(EtcdFixture asked, long id) {
     asked
         .grpc()
-        .call(
-            "etcdserverpb.Cluster/MemberPromote",
-            MemberPromoteRequest.newBuilder().setID(id).build(),
-            MemberPromoteResponse.getDefaultInstance(),
-            TIMEOUT);
+        .call(Rpc.MEMBER_PROMOTE, MemberPromoteRequest.newBuilder().setID(id).build(), TIMEOUT);
   }
 
   private static void moveLeader(EtcdFixture asked, long id) {
     asked
         .grpc()
-        .call(
-            "etcdserverpb.Maintenance/MoveLeader",
-            MoveLeaderRequest.newBuilder().setTargetID(id).build(),
-            MoveLeaderResponse.getDefaultInstance(),
-            TIMEOUT);
+        .call(Rpc.MOVE_LEADER, MoveLeaderRequest.newBuilder().setTargetID(id).build(), TIMEOUT);
   }
 }

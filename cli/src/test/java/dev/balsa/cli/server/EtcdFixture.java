@@ -3,15 +3,15 @@ package dev.balsa.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.Run;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.Member;
 import dev.balsa.etcd.rpc.MemberAddRequest;
-import dev.balsa.etcd.rpc.MemberAddResponse;
 import dev.balsa.etcd.rpc.MemberListRequest;
-import dev.balsa.etcd.rpc.MemberListResponse;
 import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.StatusResponse;
 import dev.balsa.server.Server;
-import dev.balsa.server.client.GrpcClient;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class EtcdFixture implements AutoCloseable {
   Path directory;
   private @Nullable Running running;
 
-  private record Running(Server server, GrpcClient client) {}
+  private record Running(Server server, EtcdClient client) {}
 
   private EtcdFixture(String name, Path folder, List<Integer> ports) {
     this.name = name;
@@ -93,8 +93,9 @@ final class EtcdFixture implements AutoCloseable {
     running =
         new Running(
             Server.start(ServerFlags.config(flags)),
-            new GrpcClient(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort), null));
+            new EtcdClient(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort),
+                ClientSettings.DEFAULT.withConnectTimeout(Await.TIMEOUT)));
     return this;
   }
 
@@ -106,17 +107,12 @@ final class EtcdFixture implements AutoCloseable {
     return Objects.requireNonNull(running);
   }
 
-  GrpcClient grpc() {
+  EtcdClient grpc() {
     return running().client();
   }
 
   StatusResponse status() {
-    return grpc()
-        .call(
-            "etcdserverpb.Maintenance/Status",
-            StatusRequest.getDefaultInstance(),
-            StatusResponse.getDefaultInstance(),
-            TIMEOUT);
+    return grpc().call(Rpc.STATUS, StatusRequest.getDefaultInstance(), TIMEOUT);
   }
 
   long id() {
@@ -126,19 +122,15 @@ final class EtcdFixture implements AutoCloseable {
   List<Member> members() {
     return grpc()
         .call(
-            "etcdserverpb.Cluster/MemberList",
-            MemberListRequest.newBuilder().setLinearizable(true).build(),
-            MemberListResponse.getDefaultInstance(),
-            TIMEOUT)
+            Rpc.MEMBER_LIST, MemberListRequest.newBuilder().setLinearizable(true).build(), TIMEOUT)
         .getMembersList();
   }
 
   Member add(String url, boolean isLearner) {
     return grpc()
         .call(
-            "etcdserverpb.Cluster/MemberAdd",
+            Rpc.MEMBER_ADD,
             MemberAddRequest.newBuilder().addPeerURLs(url).setIsLearner(isLearner).build(),
-            MemberAddResponse.getDefaultInstance(),
             TIMEOUT)
         .getMember();
   }

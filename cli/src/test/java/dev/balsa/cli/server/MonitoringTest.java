@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.Run;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.AlarmRequest;
 import dev.balsa.etcd.rpc.AlarmResponse;
 import dev.balsa.etcd.rpc.AlarmType;
@@ -14,7 +15,6 @@ import dev.balsa.etcd.rpc.DefragmentResponse;
 import dev.balsa.etcd.rpc.DowngradeRequest;
 import dev.balsa.etcd.rpc.DowngradeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
-import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,13 +78,7 @@ class MonitoringTest {
     a.add(b.peerUrl(), true);
     b.start("--initial-cluster-state=existing", initialCluster(a, b)).ready();
     a.put("k", "v");
-    assertThatThrownBy(() ->
-            a.grpc()
-                .call(
-                    "etcdserverpb.KV/Put",
-                    PutRequest.getDefaultInstance(),
-                    PutResponse.getDefaultInstance(),
-                    TIMEOUT))
+    assertThatThrownBy(() -> a.grpc().call(Rpc.PUT, PutRequest.getDefaultInstance(), TIMEOUT))
         .hasMessageContaining("key is not provided");
     String metrics = a.http("GET /metrics");
     MIXIN
@@ -137,9 +131,8 @@ class MonitoringTest {
   private AlarmResponse alarm(AlarmRequest.AlarmAction action, AlarmType type) {
     return a.grpc()
         .call(
-            "etcdserverpb.Maintenance/Alarm",
+            Rpc.write("etcdserverpb.Maintenance/Alarm", AlarmResponse.getDefaultInstance()),
             AlarmRequest.newBuilder().setAction(action).setMemberID(1).setAlarm(type).build(),
-            AlarmResponse.getDefaultInstance(),
             TIMEOUT);
   }
 
@@ -156,16 +149,17 @@ class MonitoringTest {
     a.start();
     a.grpc()
         .call(
-            "etcdserverpb.Maintenance/Defragment",
+            Rpc.write(
+                "etcdserverpb.Maintenance/Defragment", DefragmentResponse.getDefaultInstance()),
             DefragmentRequest.getDefaultInstance(),
-            DefragmentResponse.getDefaultInstance(),
             TIMEOUT);
     assertThatThrownBy(() ->
             a.grpc()
                 .call(
-                    "etcdserverpb.Maintenance/Downgrade",
+                    Rpc.write(
+                        "etcdserverpb.Maintenance/Downgrade",
+                        DowngradeResponse.getDefaultInstance()),
                     DowngradeRequest.newBuilder().setVersion("3.6").build(),
-                    DowngradeResponse.getDefaultInstance(),
                     TIMEOUT))
         .hasMessageEndingWith("invalid downgrade target version");
   }

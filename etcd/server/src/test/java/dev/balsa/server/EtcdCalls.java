@@ -4,6 +4,9 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.LeaseGrantRequest;
 import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import dev.balsa.etcd.rpc.LeaseRevokeRequest;
@@ -13,8 +16,6 @@ import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,26 +31,27 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdCalls implements AutoCloseable {
 
   private final InetSocketAddress address;
-  private final GrpcClient grpc;
+  private final EtcdClient grpc;
   private @Nullable HttpClient http;
 
   public EtcdCalls(InetSocketAddress address) {
     this.address = address;
-    grpc = new GrpcClient(address, null);
+    grpc = new EtcdClient(address, TestSettings.CLIENT);
   }
 
   public <A extends Message> A call(String method, Message.Builder request, A answer) {
-    return grpc.call(method, request.build(), answer, Await.TIMEOUT);
+    return grpc.call(Rpc.write(method, answer), request.build());
   }
 
   /** Opens a stream and sends its first request. */
-  public <A extends Message> GrpcStream<A> open(String method, Message.Builder request, A answer) {
-    GrpcStream<A> stream = grpc.open(method, answer);
+  public <A extends Message> BlockingStream<Message, A> open(
+      String method, Message.Builder request, A answer) {
+    BlockingStream<Message, A> stream = grpc.stream(Rpc.stream(method, answer));
     stream.send(request.build());
     return stream;
   }
 
-  public static <A> A next(GrpcStream<A> stream) {
+  public static <A extends Message> A next(BlockingStream<?, A> stream) {
     return Objects.requireNonNull(stream.next(Await.TIMEOUT), "no message came");
   }
 
@@ -88,8 +90,8 @@ public final class EtcdCalls implements AutoCloseable {
   }
 
   /** A stream with one watcher, which has been created. */
-  public GrpcStream<WatchResponse> watch(WatchCreateRequest.Builder create) {
-    GrpcStream<WatchResponse> stream =
+  public BlockingStream<Message, WatchResponse> watch(WatchCreateRequest.Builder create) {
+    BlockingStream<Message, WatchResponse> stream =
         open(
             "etcdserverpb.Watch/Watch",
             WatchRequest.newBuilder().setCreateRequest(create),

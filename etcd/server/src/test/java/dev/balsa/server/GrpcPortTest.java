@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.Message;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.health.HealthCheckRequest;
 import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.net.Security;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.stepped.SteppedCluster;
@@ -40,13 +43,9 @@ class GrpcPortTest {
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                   new Security.LoopbackOnly());
       try (RawHttp http = new RawHttp(second);
-          GrpcClient other = new GrpcClient(second, null)) {
+          EtcdClient other = new EtcdClient(second, TestSettings.CLIENT)) {
         assertThat(http.post("/v3beta/kv/range", "{\"key\":\"YQ==\"}").body()).contains("AAAA");
-        assertThat(
-                other
-                    .call("etcdserverpb.KV/Range", ALL, RangeResponse.getDefaultInstance(), WAIT)
-                    .getCount())
-            .isEqualTo(1);
+        assertThat(other.call(Rpc.RANGE, ALL, WAIT).getCount()).isEqualTo(1);
       }
     }
   }
@@ -55,14 +54,19 @@ class GrpcPortTest {
   void wrongRequestsGetEtcdsErrorsAndLeaveTheConnectionUsable() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       assertThatThrownBy(() -> port.put("", 1))
+          .cause()
           .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
       assertThatThrownBy(() -> port.put("a", 1600 << 10))
+          .cause()
           .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
       assertThatThrownBy(() -> port.put("a", 2100 << 10))
+          .cause()
           .hasMessageStartingWith("RESOURCE_EXHAUSTED");
       assertThatThrownBy(() -> port.range(ALL.toBuilder().setSortOrderValue(9).build()))
+          .cause()
           .hasMessage("INVALID_ARGUMENT: etcdserver: invalid sort option");
-      assertThatThrownBy(() -> port.client.call("etcdserverpb.KV/Later", ALL, ALL, WAIT))
+      assertThatThrownBy(() -> port.client.call(Rpc.read("etcdserverpb.KV/Later", ALL), ALL))
+          .cause()
           .hasMessageStartingWith("UNIMPLEMENTED");
       assertThat(port.put("a", 1500 << 10).getHeader().getRevision()).isEqualTo(2);
     }
@@ -84,10 +88,11 @@ class GrpcPortTest {
   @Test
   void aLostLeaderIsNamedInTheTimeout() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
-      GrpcStream<PutResponse> put = unansweredPut(port, 1);
+      BlockingStream<Message, PutResponse> put = unansweredPut(port, 1);
       port.local.reset(Fault.ISOLATED);
       port.served.cluster.expireRequests();
       assertThatThrownBy(() -> put.next(WAIT))
+          .cause()
           .hasMessage(
               "UNAVAILABLE: etcdserver: request timed out, possibly due to previous leader failure");
     }
@@ -97,16 +102,18 @@ class GrpcPortTest {
   @SystemTest
   void onlyCallsThatAskForALeaderEndWithoutOne() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
-      GrpcStream<HealthCheckResponse> patient = health(port);
-      port.client.header("hasleader", "true");
-      GrpcStream<HealthCheckResponse> demanding = health(port);
+      BlockingStream<Message, HealthCheckResponse> patient = health(port);
+      port.client.setMetadata("hasleader", "true");
+      BlockingStream<Message, HealthCheckResponse> demanding = health(port);
       port.served.loseQuorum();
       assertThat(failure(() -> port.put("a", 1)))
           .isEqualTo("not-done UNAVAILABLE: etcdserver: no leader");
       assertThatThrownBy(() -> demanding.next(WAIT))
+          .cause()
           .hasMessage("UNAVAILABLE: etcdserver: no leader");
       port.served.close();
       assertThatThrownBy(() -> patient.next(WAIT))
+          .cause()
           .hasMessage("UNAVAILABLE: etcdserver: server stopped");
     }
   }
@@ -118,7 +125,12 @@ class GrpcPortTest {
     try (GrpcServed port = new GrpcServed(new Served(cluster))) {
       assertThat(port.range(ALL.toBuilder().setSerializable(true).build()).getCount()).isZero();
       assertThatThrownBy(() -> port.range(ALL))
+          .cause()
           .hasMessage("FAILED_PRECONDITION: etcdserver: rpc not supported for learner");
+      try (var extended =
+          new EtcdClient(port.served.address(), TestSettings.CLIENT.withExtensions())) {
+        assertThat(extended.call(Rpc.RANGE, ALL).getCount()).isZero();
+      }
     }
   }
 
@@ -126,8 +138,8 @@ class GrpcPortTest {
   @SystemTest
   void aWriteUnderWayIsAnsweredWhileTheServerCloses() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
-      GrpcStream<HealthCheckResponse> stream = health(port);
-      GrpcStream<PutResponse> put = unansweredPut(port, 1);
+      BlockingStream<Message, HealthCheckResponse> stream = health(port);
+      BlockingStream<Message, PutResponse> put = unansweredPut(port, 1);
       Thread closing = Thread.ofPlatform().start(port.served::close);
       assertThatThrownBy(() -> stream.next(WAIT)).hasMessageContaining("server stopped");
       port.local.heal();
@@ -141,7 +153,7 @@ class GrpcPortTest {
     try (GrpcServed port =
         new GrpcServed(
             TestSettings.SERVER.with(new GrpcSettings(Integer.MAX_VALUE, 5000, 0, 0, 400)))) {
-      GrpcStream<HealthCheckResponse> first = health(port);
+      BlockingStream<Message, HealthCheckResponse> first = health(port);
       for (int i = 1; i < 200; i++) {
         health(port);
       }
@@ -192,7 +204,7 @@ class GrpcPortTest {
   void longAnswersWaitForTheirRoom() throws Exception {
     try (GrpcServed port = new GrpcServed(Served.replies(1 << 20, 1 << 20))) {
       port.put("a", 700_000);
-      List<GrpcStream<RangeResponse>> ranges =
+      List<BlockingStream<Message, RangeResponse>> ranges =
           Stream.generate(
                   () -> port.ask("etcdserverpb.KV/Range", ALL, RangeResponse.getDefaultInstance()))
               .limit(10)
@@ -204,9 +216,9 @@ class GrpcPortTest {
     }
   }
 
-  private static GrpcStream<PutResponse> unansweredPut(GrpcServed port, int bytes) {
+  private static BlockingStream<Message, PutResponse> unansweredPut(GrpcServed port, int bytes) {
     port.local.inject(Fault.PAUSED);
-    GrpcStream<PutResponse> put =
+    BlockingStream<Message, PutResponse> put =
         port.ask(
             "etcdserverpb.KV/Put",
             GrpcServed.putRequest("a", bytes),
@@ -226,8 +238,8 @@ class GrpcPortTest {
         () -> cluster.member(1).node().status().members().configuration().isMember(1));
   }
 
-  private static GrpcStream<HealthCheckResponse> health(GrpcServed port) {
-    GrpcStream<HealthCheckResponse> stream =
+  private static BlockingStream<Message, HealthCheckResponse> health(GrpcServed port) {
+    BlockingStream<Message, HealthCheckResponse> stream =
         port.ask(
             "grpc.health.v1.Health/Watch",
             HealthCheckRequest.getDefaultInstance(),
@@ -237,7 +249,8 @@ class GrpcPortTest {
   }
 
   private static String failure(Runnable call) {
-    StatusRuntimeException failure = catchThrowableOfType(StatusRuntimeException.class, call::run);
+    StatusRuntimeException failure =
+        (StatusRuntimeException) catchThrowableOfType(ClientException.class, call::run).getCause();
     return failure
             .getTrailers()
             .get(Metadata.Key.of("x-balsa-outcome", Metadata.ASCII_STRING_MARSHALLER))
@@ -253,11 +266,11 @@ class GrpcPortTest {
     cluster.member(1).inject(Fault.NO_READ_INDEX, Fault.INSTANT_TIMEOUTS);
     RangeRequest local = ALL.toBuilder().setSerializable(true).build();
     try (GrpcServed port = new GrpcServed(new Served(cluster))) {
-      assertThatThrownBy(() -> port.range(local)).hasMessageStartingWith("UNAVAILABLE");
+      assertThatThrownBy(() -> port.range(local)).cause().hasMessageStartingWith("UNAVAILABLE");
       addLearner(cluster);
-      assertThatThrownBy(() -> port.range(local)).hasMessageStartingWith("UNAVAILABLE");
+      assertThatThrownBy(() -> port.range(local)).cause().hasMessageStartingWith("UNAVAILABLE");
       cluster.await(cluster.member(2).propose(StaleMember.put("late", "", 0)));
-      assertThatThrownBy(() -> port.range(local)).hasMessageStartingWith("UNAVAILABLE");
+      assertThatThrownBy(() -> port.range(local)).cause().hasMessageStartingWith("UNAVAILABLE");
       assertThat(port.local.store().keyCount()).isEqualTo(2);
       port.local.heal();
       cluster.elect(2);

@@ -2,12 +2,13 @@ package dev.balsa.server;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.stepped.SteppedMember;
 import dev.balsa.testing.Await;
@@ -24,7 +25,7 @@ final class GrpcServed implements AutoCloseable {
 
   final Served served;
   final SteppedMember local;
-  final GrpcClient client;
+  final EtcdClient client;
 
   GrpcServed() {
     this(TestSettings.SERVER);
@@ -37,7 +38,7 @@ final class GrpcServed implements AutoCloseable {
   GrpcServed(Served served) {
     this.served = served;
     local = served.local;
-    client = new GrpcClient(served.address(), null);
+    client = new EtcdClient(served.address(), TestSettings.CLIENT);
   }
 
   static PutRequest putRequest(String key, int bytes) {
@@ -48,19 +49,15 @@ final class GrpcServed implements AutoCloseable {
   }
 
   PutResponse put(String key, int bytes) {
-    return client.call(
-        "etcdserverpb.KV/Put", putRequest(key, bytes), PutResponse.getDefaultInstance(), WAIT);
+    return client.call(Rpc.PUT, putRequest(key, bytes), WAIT);
   }
 
   RangeResponse range(RangeRequest request) {
-    return client.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance(), WAIT);
+    return client.call(Rpc.RANGE, request, WAIT);
   }
 
-  <A extends Message> GrpcStream<A> ask(String method, Message request, A answer) {
-    GrpcStream<A> stream = client.open(method, answer);
-    stream.send(request);
-    stream.halfClose();
-    return stream;
+  <A extends Message> BlockingStream<Message, A> ask(String method, Message request, A answer) {
+    return client.stream(Rpc.stream(method, answer), request);
   }
 
   @Override

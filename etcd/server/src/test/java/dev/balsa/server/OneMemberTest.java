@@ -2,15 +2,15 @@ package dev.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.MemberStatus;
+import dev.balsa.etcd.admin.EventsRequest;
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.server.json.JsonValue;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,30 +21,30 @@ class OneMemberTest {
   void whatWasAnsweredIsThereAfterARestartAndTheEventsTellTheStory(@TempDir Path directory)
       throws Exception {
     try (RunningMember running = new RunningMember(directory);
-        GatewayClient client = new GatewayClient(List.of(running.address()), TestSettings.CLIENT)) {
+        EtcdClient client = new EtcdClient(running.address(), TestSettings.CLIENT)) {
       for (int i = 0; i < 100; i++) {
-        client.put(PutRequest.of(Bytes.utf8("key" + i), Bytes.utf8("value")));
+        client.call(Rpc.PUT, GrpcServed.putRequest("key" + i, 5));
       }
-      assertThat(client.health(running.address()).healthy()).isTrue();
+      try (TextClient http = new TextClient(running.address(), null, null)) {
+        assertThat(http.http("GET", "/health", "").get("health")).isEqualTo("true");
+      }
       Set<String> kinds = new HashSet<>();
-      client.events(
-          running.address(),
-          0,
-          false,
-          line -> {
-            kinds.add(JsonValue.parse(line).get("kind").text());
-            return !kinds.containsAll(Set.of("role", "leader"));
-          });
+      try (var events = client.stream(AdminRpc.EVENTS, EventsRequest.getDefaultInstance())) {
+        while (!kinds.containsAll(Set.of("role", "leader"))) {
+          EtcdCalls.next(events)
+              .getLinesList()
+              .forEach(line -> kinds.add(JsonValue.parse(line).get("kind").text()));
+        }
+      }
     }
     try (RunningMember running = new RunningMember(directory);
-        GatewayClient client = new GatewayClient(List.of(running.address()), TestSettings.CLIENT)) {
-      assertThat(client.range(RangeRequest.prefix(Bytes.utf8("key"))).response().count())
-          .isEqualTo(100);
-      MemberStatus status = client.status(running.address());
-      assertThat(status.role()).isEqualTo("leader");
-      assertThat(status.boot()).isEqualTo(2);
-      assertThat(status.keys()).isEqualTo(100);
-      assertThat(status.revision()).isEqualTo(101);
+        EtcdClient client = new EtcdClient(running.address(), TestSettings.CLIENT)) {
+      assertThat(client.call(Rpc.RANGE, GrpcServed.ALL).getCount()).isEqualTo(100);
+      MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
+      assertThat(status.getRole()).isEqualTo("leader");
+      assertThat(status.getBoot()).isEqualTo(2);
+      assertThat(status.getStore().getKeys()).isEqualTo(100);
+      assertThat(status.getStore().getRevision()).isEqualTo(101);
     }
   }
 }

@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.etcd.rpc.RangeStreamResponse;
-import dev.balsa.server.client.GrpcStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -41,12 +42,13 @@ class RangeStreamTest {
       for (int i = 10; i < 50; i++) {
         port.put("k" + i, 500_000);
       }
-      GrpcStream<RangeStreamResponse> stream = open(port, ALL.toBuilder());
+      BlockingStream<Message, RangeStreamResponse> stream = open(port, ALL.toBuilder());
       assertThat(stream.next(WAIT).getRangeResponse().getKvsCount()).isEqualTo(1);
       long revision = port.put("k49", 1).getHeader().getRevision();
       port.served.post("/v3/kv/compaction", "{\"revision\":" + revision + "}");
       assertThat(rest(stream).getKvsList()).hasSize(39).allMatch(pair -> pair.getVersion() == 1);
       assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().setRevision(revision - 1))))
+          .cause()
           .hasMessage("OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted");
     }
   }
@@ -56,20 +58,22 @@ class RangeStreamTest {
     try (GrpcServed port = new GrpcServed()) {
       assertThatThrownBy(
               () -> rest(open(port, ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND))))
+          .cause()
           .hasMessage("UNIMPLEMENTED: RangeStream does not support custom sort orders");
       assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().setMinModRevision(1))))
+          .cause()
           .hasMessage("UNIMPLEMENTED: RangeStream does not support revision filters");
     }
   }
 
-  private static GrpcStream<RangeStreamResponse> open(
+  private static BlockingStream<Message, RangeStreamResponse> open(
       GrpcServed port, RangeRequest.Builder request) {
     return port.ask(
         "etcdserverpb.KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
   }
 
   /** Merges pieces up to the one with the header, which must be the last. */
-  private static RangeResponse rest(GrpcStream<RangeStreamResponse> stream) {
+  private static RangeResponse rest(BlockingStream<Message, RangeStreamResponse> stream) {
     RangeResponse.Builder whole = RangeResponse.newBuilder();
     while (!whole.hasHeader()) {
       whole.mergeFrom(stream.next(WAIT).getRangeResponse());

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.net.wire.FrameType;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.rpc.RpcMethod;
@@ -273,8 +275,8 @@ class RoutesTest {
       throws IOException {
     Map<String, String> wrong = new TreeMap<>();
     for (Listener listener : listeners) {
-      try (GrpcClient client = new GrpcClient(listener.address(), null)) {
-        client.header("token", token);
+      try (EtcdClient client = new EtcdClient(listener.address(), TestSettings.CLIENT)) {
+        client.setMetadata("token", token);
         for (Route route : routes) {
           boolean present = route.grpc() == null ? listener.serves().test(route) : listener.grpc();
           Verdict expected = present ? ifServed.apply(route) : Verdict.ABSENT;
@@ -336,19 +338,21 @@ class RoutesTest {
         : JsonFormat.printer().print(TextClient.request(route.name(), text));
   }
 
-  private static String grpc(GrpcClient client, RpcMethod method) {
+  private static String grpc(EtcdClient client, RpcMethod method) {
     var descriptor = method.descriptor();
     String text = request(method.name());
-    try (GrpcStream<Message> stream =
-        client.open(
-            descriptor.getService().getFullName() + "/" + descriptor.getName(),
-            DynamicMessage.getDefaultInstance(descriptor.getOutputType()))) {
+    try (BlockingStream<Message, Message> stream =
+        client.stream(
+            Rpc.stream(
+                descriptor.getService().getFullName() + "/" + descriptor.getName(),
+                DynamicMessage.getDefaultInstance(descriptor.getOutputType())))) {
       stream.send(text.isEmpty() ? method.prototype() : TextClient.request(method.name(), text));
       if (!descriptor.isClientStreaming()) {
         stream.halfClose();
       }
       return String.valueOf(stream.next(Await.TIMEOUT));
-    } catch (StatusRuntimeException e) {
+    } catch (ClientException failure) {
+      StatusRuntimeException e = (StatusRuntimeException) failure.getCause();
       // Every error of the server has this trailer; errors of the transport do not.
       boolean fromServer = e.getTrailers() != null && e.getTrailers().containsKey(OUTCOME);
       return (fromServer ? "" : "no gRPC: ") + e.getMessage();

@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
 import dev.balsa.MemberSettings;
-import dev.balsa.server.client.ClientSettings;
+import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
@@ -25,7 +25,10 @@ public final class TestSettings {
   public static final ServerSettings SERVER = server();
 
   public static final ClientSettings CLIENT =
-      new ClientSettings(LONG_MILLIS, LONG_MILLIS, 256 << 20, true);
+      ClientSettings.DEFAULT
+          .withConnectTimeout(Await.TIMEOUT)
+          .withRequestTimeout(Await.TIMEOUT)
+          .withoutRetryAfter();
 
   /** For a cluster of one, which elects itself without waiting for the election timeout. */
   static final MemberSettings MEMBER =

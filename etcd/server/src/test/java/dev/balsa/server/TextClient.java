@@ -10,6 +10,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.util.JsonFormat;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.election.ElectionProto;
 import dev.balsa.etcd.lock.LockProto;
 import dev.balsa.etcd.rpc.RpcAuthProto;
@@ -18,13 +22,9 @@ import dev.balsa.etcd.rpc.RpcLeaseProto;
 import dev.balsa.etcd.rpc.RpcMaintenanceProto;
 import dev.balsa.etcd.rpc.RpcProto;
 import dev.balsa.etcd.rpc.RpcWatchProto;
-import dev.balsa.server.client.ClientTls;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
-import io.grpc.StatusRuntimeException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -37,6 +37,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Calls any method of etcd's API by its name, with a request in protobuf's text format. */
@@ -106,20 +107,20 @@ public final class TextClient implements AutoCloseable {
 
   private final InetSocketAddress address;
   private final @Nullable String token;
-  private final GrpcClient grpc;
+  private final EtcdClient grpc;
 
-  public TextClient(InetSocketAddress address, @Nullable ClientTls tls, @Nullable String token) {
+  public TextClient(InetSocketAddress address, @Nullable SSLContext tls, @Nullable String token) {
     this.address = address;
     this.token = token;
-    grpc = new GrpcClient(address, tls);
+    grpc = new EtcdClient(address, TestSettings.CLIENT.withTls(tls));
     if (token != null) {
-      grpc.header("token", token);
+      grpc.setMetadata("token", token);
     }
   }
 
   /** The first answer, by gRPC. */
   public Answer ask(String method, String request) {
-    try (GrpcStream<Message> stream = open(method, request(method, request))) {
+    try (BlockingStream<Message, Message> stream = open(method, request(method, request))) {
       Answer answer = next(stream);
       if (!describe(method).isServerStreaming() && answer.get("code").isEmpty()) {
         assertNull(stream.next(Await.TIMEOUT));
@@ -135,12 +136,13 @@ public final class TextClient implements AutoCloseable {
     return answer;
   }
 
-  public GrpcStream<Message> open(String method, Message request) {
+  public BlockingStream<Message, Message> open(String method, Message request) {
     MethodDescriptor described = describe(method);
-    GrpcStream<Message> stream =
-        grpc.open(
-            described.getService().getFullName() + "/" + described.getName(),
-            DynamicMessage.getDefaultInstance(described.getOutputType()));
+    BlockingStream<Message, Message> stream =
+        grpc.stream(
+            Rpc.stream(
+                described.getService().getFullName() + "/" + described.getName(),
+                DynamicMessage.getDefaultInstance(described.getOutputType())));
     stream.send(request);
     if (!described.isClientStreaming()) {
       stream.halfClose();
@@ -148,11 +150,11 @@ public final class TextClient implements AutoCloseable {
     return stream;
   }
 
-  public static Answer next(GrpcStream<Message> stream) {
+  public static Answer next(BlockingStream<Message, Message> stream) {
     try {
       return Answer.of(json(EtcdCalls.next(stream)));
-    } catch (StatusRuntimeException failed) {
-      io.grpc.Status status = failed.getStatus();
+    } catch (ClientException failed) {
+      io.grpc.Status status = io.grpc.Status.fromThrowable(failed);
       return Answer.of(
           new JsonWriter()
               .number("code", status.getCode().value())

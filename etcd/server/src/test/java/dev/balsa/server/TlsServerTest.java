@@ -5,30 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
-import dev.balsa.core.Bytes;
-import dev.balsa.etcd.rpc.RangeStreamResponse;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.WatchRequest;
-import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.net.tls.TrialAuthority;
-import dev.balsa.server.client.ClientSettings;
-import dev.balsa.server.client.ClientTls;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.GatewayException;
-import dev.balsa.server.client.GrpcClient;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.transport.HttpPipeline;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.logging.Logger;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,11 +59,10 @@ class TlsServerTest {
     return folder.resolve(name + ".key");
   }
 
-  private GatewayClient client(BalsaServer server, ClientTls tls) {
-    return new GatewayClient(
-        List.of(InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort())),
-        TestSettings.CLIENT,
-        tls);
+  private EtcdClient client(BalsaServer server, SSLContext tls) {
+    return new EtcdClient(
+        InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort()),
+        TestSettings.CLIENT.withTls(tls));
   }
 
   private BalsaServer serve(Served served, boolean demanding) throws IOException {
@@ -89,25 +83,23 @@ class TlsServerTest {
         nanoClock);
   }
 
-  private static PutRequest put(String key) {
-    return PutRequest.of(Bytes.utf8(key), Bytes.utf8("value"));
+  /** Returns the revision. */
+  private static long put(EtcdClient client) {
+    return client.call(Rpc.PUT, GrpcServed.putRequest("a", 1)).getHeader().getRevision();
   }
 
   @Test
   void grpcNeedsACertificateToo() throws Exception {
     Path ca = folder.resolve("ca.crt");
-    Message put = GrpcServed.putRequest("a", 1);
-    Message answer = dev.balsa.etcd.rpc.PutResponse.getDefaultInstance();
     try (Served served = new Served();
         BalsaServer server = serve(served, true)) {
-      InetSocketAddress address =
-          InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort());
-      try (GrpcClient known =
-              new GrpcClient(address, ClientTls.of(ca, issue("client", List.of()), key("client")));
-          GrpcClient nameless = new GrpcClient(address, ClientTls.of(ca, null, null))) {
-        known.call("etcdserverpb.KV/Put", put, answer, GrpcServed.WAIT);
-        assertThatThrownBy(() -> nameless.call("etcdserverpb.KV/Put", put, answer, GrpcServed.WAIT))
-            .isInstanceOf(StatusRuntimeException.class);
+      try (EtcdClient known =
+              client(server, TlsSockets.context(ca, issue("client", List.of()), key("client")));
+          EtcdClient nameless = client(server, TlsSockets.context(ca, null, null));
+          EtcdClient plain = new EtcdClient(server.boundAddress(), TestSettings.CLIENT)) {
+        put(known);
+        assertThatThrownBy(() -> put(nameless)).isInstanceOf(ClientException.NotDone.class);
+        assertThatThrownBy(() -> put(plain)).isInstanceOf(ClientException.NotDone.class);
         assertThat(served.local.store().view().revision()).isEqualTo(2);
       }
     }
@@ -118,17 +110,17 @@ class TlsServerTest {
     try (Served served = new Served();
         BalsaServer server = serve(served, true)) {
       Path ca = folder.resolve("ca.crt");
-      try (GatewayClient known =
-              client(server, ClientTls.of(ca, issue("client", List.of()), key("client")));
-          GatewayClient nameless = client(server, ClientTls.of(ca, null, null));
-          GatewayClient plain =
-              new GatewayClient(List.of(server.boundAddress()), TestSettings.CLIENT)) {
-        assertThat(known.put(put("a")).revision()).isPositive();
-        assertThat(known.get(Bytes.utf8("a"))).isPresent();
-        assertThatThrownBy(() -> nameless.get(Bytes.utf8("a")))
-            .isInstanceOf(GatewayException.class);
-        assertThatThrownBy(() -> plain.get(Bytes.utf8("a"))).isInstanceOf(GatewayException.class);
-        assertThat(known.get(Bytes.utf8("a"))).isPresent();
+      InetSocketAddress address = server.boundAddress();
+      try (HttpsClient known =
+              new HttpsClient(
+                  address, TlsSockets.context(ca, issue("client", List.of()), key("client")));
+          HttpsClient nameless = new HttpsClient(address, TlsSockets.context(ca, null, null));
+          TextClient plain = new TextClient(address, null, null)) {
+        assertThat(known.put()).contains("\"revision\":\"2\"");
+        assertThatThrownBy(nameless::put).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> plain.askJson("KV/Put", "key:'a'"))
+            .isInstanceOf(UncheckedIOException.class);
+        assertThat(known.put()).contains("\"revision\":\"3\"");
       }
     }
   }
@@ -141,9 +133,9 @@ class TlsServerTest {
     logger.setFilter(line -> logged.complete(line.getMessage()));
     try (Served served = new Served();
         BalsaServer server = serve(served, true);
-        GatewayClient nameless =
-            client(server, ClientTls.of(folder.resolve("ca.crt"), null, null))) {
-      assertThatThrownBy(() -> nameless.put(put("a"))).isInstanceOf(GatewayException.class);
+        EtcdClient nameless =
+            client(server, TlsSockets.context(folder.resolve("ca.crt"), null, null))) {
+      assertThatThrownBy(() -> put(nameless)).isInstanceOf(ClientException.class);
       assertThat(Await.result(logged))
           .startsWith("rejected a TLS connection from /127.0.0.1:")
           .contains("no certificate");
@@ -177,21 +169,15 @@ class TlsServerTest {
     try (Served served = new Served();
         BalsaServer server = serve(served, true, settings, () -> 0)) {
       Path ca = folder.resolve("ca.crt");
-      ClientSettings noRetries =
-          new ClientSettings(TestSettings.LONG_MILLIS, TestSettings.LONG_MILLIS, 1 << 20, false);
-      List<InetSocketAddress> address =
-          List.of(InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort()));
-      try (GatewayClient app =
-              new GatewayClient(
-                  address, noRetries, ClientTls.of(ca, issue("app", List.of()), key("app")));
-          GatewayClient job =
-              new GatewayClient(
-                  address, noRetries, ClientTls.of(ca, issue("job", List.of()), key("job")))) {
-        assertThat(app.put(put("a")).revision()).isPositive();
-        assertThatThrownBy(() -> app.put(put("a")))
-            .isInstanceOf(GatewayException.NotDone.class)
+      try (EtcdClient app =
+              client(server, TlsSockets.context(ca, issue("app", List.of()), key("app")));
+          EtcdClient job =
+              client(server, TlsSockets.context(ca, issue("job", List.of()), key("job")))) {
+        assertThat(put(app)).isPositive();
+        assertThatThrownBy(() -> put(app))
+            .isInstanceOf(ClientException.NotDone.class)
             .hasMessageContaining("client CN=app is over its limit of 1 requests per second");
-        assertThat(job.put(put("a")).revision()).isPositive();
+        assertThat(put(job)).isPositive();
       }
     }
   }
@@ -211,8 +197,8 @@ class TlsServerTest {
     try (Served served = new Served();
         BalsaServer server = serve(served, false)) {
       Path ca = folder.resolve("ca.crt");
-      try (GatewayClient old = client(server, ClientTls.of(ca, null, null))) {
-        assertThat(old.put(put("a")).revision()).isPositive();
+      try (EtcdClient old = client(server, TlsSockets.context(ca, null, null))) {
+        assertThat(put(old)).isPositive();
         TrialAuthority next =
             TrialAuthority.create(
                 "next", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
@@ -220,11 +206,11 @@ class TlsServerTest {
         Files.delete(folder.resolve("server.crt"));
         Files.delete(key("server"));
         next.issue("server", "", List.of("127.0.0.1")).write(folder, "server");
-        try (GatewayClient anew =
-            client(server, ClientTls.of(folder.resolve("next.crt"), null, null))) {
-          assertThat(anew.get(Bytes.utf8("a"))).isPresent();
+        try (EtcdClient anew =
+            client(server, TlsSockets.context(folder.resolve("next.crt"), null, null))) {
+          assertThat(put(anew)).isPositive();
         }
-        assertThat(old.get(Bytes.utf8("a"))).isPresent();
+        assertThat(put(old)).isPositive();
       }
     }
   }
@@ -233,15 +219,13 @@ class TlsServerTest {
   void aMemberWhoseCertificateNamesAnotherHostIsNotBelieved() throws Exception {
     try (Served served = new Served();
         BalsaServer server = serve(served, false);
-        GatewayClient client =
-            new GatewayClient(
-                List.of(
-                    InetSocketAddress.createUnresolved(
-                        "localhost", server.boundAddress().getPort())),
-                TestSettings.CLIENT,
-                ClientTls.of(folder.resolve("ca.crt"), null, null))) {
-      assertThatThrownBy(() -> client.get(Bytes.utf8("a")))
-          .isInstanceOf(GatewayException.NotDone.class)
+        EtcdClient client =
+            new EtcdClient(
+                InetSocketAddress.createUnresolved("localhost", server.boundAddress().getPort()),
+                TestSettings.CLIENT.withTls(
+                    TlsSockets.context(folder.resolve("ca.crt"), null, null)))) {
+      assertThatThrownBy(() -> put(client))
+          .isInstanceOf(ClientException.NotDone.class)
           .hasMessageContaining("localhost");
     }
   }
@@ -268,13 +252,10 @@ class TlsServerTest {
   void aWatchPassesLongAnswersThatAreUnreadOnItsConnection() throws Exception {
     try (GrpcServed plain = new GrpcServed();
         BalsaServer server = serve(plain.served, false);
-        GrpcClient client =
-            new GrpcClient(
-                InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort()),
-                ClientTls.of(folder.resolve("ca.crt"), null, null));
-        var range =
-            client.open("etcdserverpb.KV/RangeStream", RangeStreamResponse.getDefaultInstance());
-        var watch = client.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+        EtcdClient client =
+            client(server, TlsSockets.context(folder.resolve("ca.crt"), null, null));
+        var range = client.stream(Rpc.RANGE_STREAM);
+        var watch = client.stream(Rpc.WATCH)) {
       for (int i = 0; i < 32; i++) {
         plain.put("long" + i, 1 << 20);
       }

@@ -20,7 +20,7 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
 
   <R extends Message> AsyncStream(EtcdClient client, Rpc<Q, R> rpc, Consumer<R> receiver) {
     Endpoint endpoint = client.endpoints.inOrder().getFirst();
-    Attempt attempt = new Attempt(endpoint, false);
+    Attempt attempt = new Attempt(endpoint, rpc, false);
     ClientCall<Q, R> started = endpoint.newCall(rpc.descriptor(), attempt.options());
     call = started;
     started.start(

@@ -10,11 +10,13 @@ import io.grpc.StatusRuntimeException;
 /** Tracks how far one call to one endpoint got, and derives the outcome of a failure from that. */
 final class Attempt extends ClientStreamTracer {
   private final Endpoint endpoint;
+  private final Rpc<?, ?> rpc;
   private final boolean isWrite;
   private volatile boolean sent;
   private volatile boolean responded;
 
-  Attempt(Endpoint endpoint, boolean isWrite) {
+  Attempt(Endpoint endpoint, Rpc<?, ?> rpc, boolean isWrite) {
+    this.rpc = rpc;
     this.endpoint = endpoint;
     this.isWrite = isWrite;
   }
@@ -48,6 +50,9 @@ final class Attempt extends ClientStreamTracer {
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !responded) {
       // gRPC's own description is a dump of its internal state.
       status = status.withDescription(sent ? "no response in time" : "no connection in time");
+    } else if (status.getCode() == Status.Code.UNIMPLEMENTED
+        && rpc.toString().startsWith("balsa.")) {
+      status = status.withDescription("not a Balsa member, or an older version without " + rpc);
     }
     StatusRuntimeException cause = status.asRuntimeException(trailers);
     String reason = ClientException.reason(status);

@@ -20,6 +20,12 @@ public abstract sealed class ClientException extends RuntimeException {
     this.responded = responded;
   }
 
+  /** Returns a transient failure, for a caller that gives up on a stream that has not failed. */
+  public static NotDone unavailable(String reason) {
+    return new NotDone(
+        reason, Status.UNAVAILABLE.withDescription(reason).asRuntimeException(), false);
+  }
+
   /** Returns whether a member reported the failure, as opposed to the network or a timeout. */
   public boolean responded() {
     return responded;

@@ -103,7 +103,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
       return;
     }
     Endpoint endpoint = round.get(failures.size());
-    Attempt attempt = new Attempt(endpoint, isWrite);
+    Attempt attempt = new Attempt(endpoint, rpc, isWrite);
     ClientCall<Q, R> call;
     Context previous = context.attach();
     try {

@@ -1,8 +1,9 @@
 package dev.balsa.server.migration;
 
-import static dev.balsa.server.migration.SourceCluster.call;
-
 import com.google.protobuf.ByteString;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.kv.Event;
 import dev.balsa.etcd.rpc.AuthStatusRequest;
 import dev.balsa.etcd.rpc.AuthStatusResponse;
@@ -12,17 +13,12 @@ import dev.balsa.etcd.rpc.LeaseLeasesRequest;
 import dev.balsa.etcd.rpc.LeaseLeasesResponse;
 import dev.balsa.etcd.rpc.LeaseStatus;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
-import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
-import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcStream;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -57,7 +53,7 @@ public final class EtcdMirror {
   /**
    * Fetches a snapshot through a temporary file, and reads it.
    *
-   * @throws StatusRuntimeException if the cluster refuses or does not answer
+   * @throws ClientException if the cluster refuses or does not answer
    */
   public static EtcdImport fetch(SourceCluster source) throws IOException {
     Path file = Files.createTempFile("balsa-import-", ".db");
@@ -71,24 +67,18 @@ public final class EtcdMirror {
     }
   }
 
-  private static long download(GrpcClient member, Path file) throws IOException {
+  private static long download(EtcdClient member, Path file) throws IOException {
     // After this read the member has every write that was answered.
     revision(member);
     try (OutputStream out = Files.newOutputStream(file);
-        GrpcStream<SnapshotResponse> stream =
-            member.open(
-                "etcdserverpb.Maintenance/Snapshot", SnapshotResponse.getDefaultInstance())) {
-      stream.send(SnapshotRequest.getDefaultInstance());
-      stream.halfClose();
+        var stream = member.stream(Rpc.SNAPSHOT, SnapshotRequest.getDefaultInstance())) {
       for (SnapshotResponse piece = stream.next(SourceCluster.TIMEOUT);
           piece != null;
           piece = stream.next(SourceCluster.TIMEOUT)) {
         piece.getBlob().writeTo(out);
       }
       if (!stream.hasEnded()) {
-        throw Status.DEADLINE_EXCEEDED
-            .withDescription("the snapshot has stalled")
-            .asRuntimeException();
+        throw ClientException.unavailable("the snapshot has stalled");
       }
     }
     return Files.size(file);
@@ -100,7 +90,7 @@ public final class EtcdMirror {
    *
    * @throws IOException if the hashes differ, or the cluster has compacted revisions that the copy
    *     lacks
-   * @throws StatusRuntimeException if the cluster refuses or does not answer
+   * @throws ClientException if the cluster refuses or does not answer
    */
   public static EtcdImport.Result follow(SourceCluster source, EtcdImport copy, Duration idle)
       throws IOException {
@@ -137,11 +127,10 @@ public final class EtcdMirror {
   }
 
   /** Watches for one round, and returns whether the cluster is idle. */
-  private boolean watch(GrpcClient member, Duration idle) throws IOException {
+  private boolean watch(EtcdClient member, Duration idle) throws IOException {
     long begun = System.nanoTime();
     long first = copy.revision() + 1;
-    try (GrpcStream<WatchResponse> stream =
-        member.open("etcdserverpb.Watch/Watch", WatchResponse.getDefaultInstance())) {
+    try (var stream = member.stream(Rpc.WATCH)) {
       WatchRequest.Builder request = WatchRequest.newBuilder();
       request
           .getCreateRequestBuilder()
@@ -153,7 +142,7 @@ public final class EtcdMirror {
         WatchResponse answer = stream.next(idle.minusNanos(System.nanoTime() - lastWriteNanos));
         if (answer == null) {
           if (stream.hasEnded()) {
-            throw Status.UNAVAILABLE.withDescription("the watch has ended").asRuntimeException();
+            throw ClientException.unavailable("the watch has ended");
           }
           if (revision(member) <= copy.revision()) {
             return true;
@@ -189,7 +178,7 @@ public final class EtcdMirror {
   }
 
   /** The cluster's HashKV, unless it has written again. */
-  private OptionalLong finalHash(GrpcClient member) {
+  private OptionalLong finalHash(EtcdClient member) {
     copyLeases(member);
     HashKVResponse hash = hashAndCompact(member);
     long last = revision(member);
@@ -197,25 +186,16 @@ public final class EtcdMirror {
     return isFinal ? OptionalLong.of(Integer.toUnsignedLong(hash.getHash())) : OptionalLong.empty();
   }
 
-  private HashKVResponse hashAndCompact(GrpcClient member) {
-    HashKVResponse hash =
-        call(
-            member,
-            "Maintenance/HashKV",
-            HashKVRequest.getDefaultInstance(),
-            HashKVResponse.getDefaultInstance());
+  private HashKVResponse hashAndCompact(EtcdClient member) {
+    HashKVResponse hash = member.call(Rpc.HASH_KV, HashKVRequest.getDefaultInstance());
     copy.compact(Math.min(hash.getCompactRevision(), copy.revision()));
     return hash;
   }
 
   /** A watch does not show grants. */
-  private void copyLeases(GrpcClient member) {
+  private void copyLeases(EtcdClient member) {
     LeaseLeasesResponse all =
-        call(
-            member,
-            "Lease/LeaseLeases",
-            LeaseLeasesRequest.getDefaultInstance(),
-            LeaseLeasesResponse.getDefaultInstance());
+        member.call(Rpc.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance());
     Set<Long> ids =
         all.getLeasesList().stream().map(LeaseStatus::getID).collect(Collectors.toSet());
     copy.ttlSecondsByLease().keySet().retainAll(ids);
@@ -226,40 +206,26 @@ public final class EtcdMirror {
               unknown -> {
                 LeaseTimeToLiveRequest request =
                     LeaseTimeToLiveRequest.newBuilder().setID(id).build();
-                return Math.max(
-                    1,
-                    call(
-                            member,
-                            "Lease/LeaseTimeToLive",
-                            request,
-                            LeaseTimeToLiveResponse.getDefaultInstance())
-                        .getGrantedTTL());
+                return Math.max(1, member.call(Rpc.LEASE_TIME_TO_LIVE, request).getGrantedTTL());
               });
     }
   }
 
   /** The cluster's revision, by a linearizable read. */
-  private static long revision(GrpcClient member) {
+  private static long revision(EtcdClient member) {
     RangeRequest request = RangeRequest.newBuilder().setKey(FIRST_KEY).build();
-    return call(member, "KV/Range", request, RangeResponse.getDefaultInstance())
-        .getHeader()
-        .getRevision();
+    return member.call(Rpc.RANGE, request).getHeader().getRevision();
   }
 
-  private static String compareUsers(GrpcClient member, long authRevision) {
+  private static String compareUsers(EtcdClient member, long authRevision) {
     try {
-      AuthStatusResponse now =
-          call(
-              member,
-              "Auth/AuthStatus",
-              AuthStatusRequest.getDefaultInstance(),
-              AuthStatusResponse.getDefaultInstance());
+      AuthStatusResponse now = member.call(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
       return now.getAuthRevision() == authRevision
           ? "Users and roles have not changed since the snapshot."
           : "WARNING: users or roles have changed since the snapshot. The copy lacks these"
               + " changes; repeat them on the new cluster.";
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+    } catch (ClientException e) {
+      if (e.code() != Status.Code.UNIMPLEMENTED) {
         throw e;
       }
       return "Users and roles are those of the snapshot; an etcd before 3.5 does not tell"

@@ -1,12 +1,9 @@
 package dev.balsa.server.migration;
 
-import com.google.protobuf.Message;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.rpc.AuthenticateRequest;
-import dev.balsa.etcd.rpc.AuthenticateResponse;
-import dev.balsa.server.client.ClientTls;
-import dev.balsa.server.client.GrpcClient;
-import dev.balsa.server.client.GrpcFailure;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -14,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SourceCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
   /** Failures in a row, a second apart, after which the import gives up. */
   private static final int FAILURES_MAX = 15;
 
   /** Work with one member that may be repeated. */
   interface Attempt<T> {
-    T run(GrpcClient member) throws IOException;
+    T run(EtcdClient member) throws IOException;
   }
 
-  private final List<GrpcClient> members;
+  private final List<EtcdClient> members;
   private final @Nullable AuthenticateRequest login;
   private final Consumer<String> progress;
   private int current;
@@ -46,11 +45,17 @@ public final class SourceCluster implements AutoCloseable {
    */
   public SourceCluster(
       List<InetSocketAddress> endpoints,
-      @Nullable ClientTls tls,
+      @Nullable SSLContext tls,
       @Nullable String user,
       Consumer<String> progress) {
     this.login = user == null ? null : login(user);
-    this.members = endpoints.stream().map(each -> new GrpcClient(each, tls)).toList();
+    ClientSettings settings =
+        ClientSettings.DEFAULT
+            .withConnectTimeout(CONNECT_TIMEOUT)
+            .withRequestTimeout(TIMEOUT)
+            .withTls(tls);
+    // One client per member, because the steps of an attempt must all reach the same one.
+    this.members = endpoints.stream().map(each -> new EtcdClient(each, settings)).toList();
     this.progress = progress;
   }
 
@@ -69,42 +74,32 @@ public final class SourceCluster implements AutoCloseable {
   /**
    * Runs an attempt until a member has served it.
    *
-   * @throws StatusRuntimeException if a member refuses it, or none answers
+   * @throws ClientException if a member refuses it, or none answers
    */
   <T> T withMember(Attempt<T> attempt) throws IOException {
     for (int failures = 1; ; failures++) {
-      GrpcClient member = members.get(current);
+      EtcdClient member = members.get(current);
       try {
         if (login != null) {
-          member.header("token", null);
-          member.header(
-              "token",
-              call(member, "Auth/Authenticate", login, AuthenticateResponse.getDefaultInstance())
-                  .getToken());
+          member.login(login.getName(), login.getPassword());
         }
         T result = attempt.run(member);
         hasAnswered = true;
         return result;
-      } catch (StatusRuntimeException e) {
+      } catch (ClientException e) {
         // If no member has ever answered, the addresses are wrong more likely than not.
-        if (!GrpcFailure.of(e).isTransient()
-            || failures >= (hasAnswered ? FAILURES_MAX : members.size())) {
+        if (!e.isTransient() || failures >= (hasAnswered ? FAILURES_MAX : members.size())) {
           throw e;
         }
         current = (current + 1) % members.size();
-        tell(
-            "A member has failed (" + e.getMessage() + "); trying endpoint " + (current + 1) + ".");
+        tell("A member has failed (" + e.reason() + "); trying endpoint " + (current + 1) + ".");
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       }
     }
   }
 
-  static <A extends Message> A call(GrpcClient member, String method, Message request, A answer) {
-    return member.call("etcdserverpb." + method, request, answer, TIMEOUT);
-  }
-
   @Override
   public void close() {
-    members.forEach(GrpcClient::close);
+    members.forEach(EtcdClient::close);
   }
 }

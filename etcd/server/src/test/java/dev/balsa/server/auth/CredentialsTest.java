@@ -11,16 +11,14 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvError;
-import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.net.tls.TrialAuthority;
-import dev.balsa.server.TestSettings;
+import dev.balsa.server.HttpsClient;
 import dev.balsa.server.TextClient;
-import dev.balsa.server.client.ClientTls;
-import dev.balsa.server.client.GatewayClient;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.jwt.JsonWebTokens;
 import dev.balsa.server.rpc.ServedMember;
@@ -37,6 +35,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,7 +129,7 @@ final class CredentialsTest {
     authority.write(ca);
     authority.issue("ann", "", List.of("localhost", "127.0.0.1")).write(directory, "ann");
     TlsFiles files = TlsFiles.of(directory.resolve("ann.crt"), directory.resolve("ann.key"), ca);
-    ClientTls tls = ClientTls.of(ca, files.certificate(), files.key());
+    SSLContext tls = TlsSockets.context(ca, files.certificate(), files.key());
     try (SecuredMember member =
         new SecuredMember(directory, new AuthSettings(null, 300, 4, told))) {
       InetSocketAddress port =
@@ -140,9 +139,8 @@ final class CredentialsTest {
       assertEquals(told ? 0 : 3, ann.ask("KV/Put", "key:'a'").number("code"));
       assertEquals(told ? 7 : 3, ann.ask("KV/Put", "key:'b'").number("code"));
       assertEquals(16, member.client(port, tls, "forged").ask("KV/Put", "key:'a'").number("code"));
-      try (GatewayClient json = new GatewayClient(List.of(port), TestSettings.CLIENT, tls)) {
-        assertThatThrownBy(() -> json.range(RangeRequest.of(Bytes.utf8("a"))))
-            .hasMessage(KvError.USER_EMPTY.text());
+      try (HttpsClient json = new HttpsClient(port, tls)) {
+        assertThat(json.put()).contains(KvError.USER_EMPTY.text());
       }
     }
   }

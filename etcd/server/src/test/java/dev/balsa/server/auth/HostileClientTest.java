@@ -7,10 +7,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.server.TextClient;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.testing.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -131,7 +131,7 @@ final class HostileClientTest {
   }
 
   private static TextClient.Answer send(TextClient client, String method, Message request) {
-    try (GrpcStream<Message> stream = client.open(method, request)) {
+    try (BlockingStream<Message, Message> stream = client.open(method, request)) {
       return TextClient.next(stream);
     }
   }

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
+import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.server.TextClient;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
 import java.io.IOException;
@@ -172,8 +172,10 @@ final class PermissionsTest {
   }
 
   /** A stream whose first answer has come. */
-  private static GrpcStream<Message> open(TextClient client, String method, String request) {
-    GrpcStream<Message> stream = client.open(method, TextClient.request(method, request));
+  private static BlockingStream<Message, Message> open(
+      TextClient client, String method, String request) {
+    BlockingStream<Message, Message> stream =
+        client.open(method, TextClient.request(method, request));
     assertEquals("", TextClient.next(stream).error());
     return stream;
   }

@@ -4,7 +4,6 @@ import dev.balsa.core.Bytes;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.TextClient;
-import dev.balsa.server.client.ClientTls;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
@@ -13,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ final class SecuredMember implements AutoCloseable {
     return client(running.address(), null, token(user));
   }
 
-  TextClient client(InetSocketAddress address, @Nullable ClientTls tls, @Nullable String token) {
+  TextClient client(InetSocketAddress address, @Nullable SSLContext tls, @Nullable String token) {
     TextClient client = new TextClient(address, tls, token);
     closers.add(client::close);
     return client;

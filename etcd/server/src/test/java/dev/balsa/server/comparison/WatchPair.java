@@ -1,9 +1,9 @@
 package dev.balsa.server.comparison;
 
 import com.google.protobuf.Message;
+import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.TextClient.Answer;
-import dev.balsa.server.client.GrpcStream;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -15,8 +15,8 @@ final class WatchPair {
   private final String key;
   private final String request;
   private final long start;
-  private final GrpcStream<Message> etcd;
-  private final GrpcStream<Message> balsa;
+  private final BlockingStream<Message, Message> etcd;
+  private final BlockingStream<Message, Message> balsa;
   private final Answer created;
 
   WatchPair(Comparison servers, RandomRequests random, long start) {
@@ -70,17 +70,17 @@ final class WatchPair {
     }
   }
 
-  private Answer compare(Function<GrpcStream<Message>, Answer> step) {
+  private Answer compare(Function<BlockingStream<Message, Message>, Answer> step) {
     return servers.compare(
         Comparison.ANONYMOUS, METHOD, request, step.apply(etcd), step.apply(balsa));
   }
 
-  private static Answer send(GrpcStream<Message> stream, String text) {
+  private static Answer send(BlockingStream<Message, Message> stream, String text) {
     stream.send(TextClient.request(METHOD, text));
     return TextClient.next(stream);
   }
 
-  private Answer events(GrpcStream<Message> stream) {
+  private Answer events(BlockingStream<Message, Message> stream) {
     Answer all = new Answer(new TreeMap<>());
     int count = 0;
     while (all.number(count + ".kv.mod_revision") < servers.revision()) {

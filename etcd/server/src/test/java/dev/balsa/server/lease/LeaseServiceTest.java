@@ -71,10 +71,13 @@ class LeaseServiceTest {
   void refusalsHaveTheCodesAndWordsOfEtcd() {
     client.grant(2, 600);
     assertThatThrownBy(() -> client.grant(2, 600))
+        .cause()
         .hasMessage("FAILED_PRECONDITION: etcdserver: lease already exists");
     assertThatThrownBy(() -> client.grant(0, 9_000_000_001L))
+        .cause()
         .hasMessage("OUT_OF_RANGE: etcdserver: too large lease TTL");
     assertThatThrownBy(() -> client.revoke(404))
+        .cause()
         .hasMessage("NOT_FOUND: etcdserver: requested lease not found");
     assertThat(client.grant(0, -5).getTTL()).isPositive();
   }

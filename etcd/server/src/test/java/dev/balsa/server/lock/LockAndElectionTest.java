@@ -6,6 +6,8 @@ import static dev.balsa.server.EtcdCalls.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
+import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.etcd.election.CampaignRequest;
 import dev.balsa.etcd.election.CampaignResponse;
 import dev.balsa.etcd.election.LeaderKey;
@@ -23,7 +25,6 @@ import dev.balsa.etcd.lock.UnlockResponse;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
-import dev.balsa.server.client.GrpcStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -98,7 +99,7 @@ class LockAndElectionTest {
     enqueue("expire", 0x41, keys);
     var waiter = enqueue("expire", 0x42, keys);
     client.revoke(0x42);
-    assertThatThrownBy(() -> next(waiter)).hasMessage("UNKNOWN: mutex: session is expired");
+    assertThatThrownBy(() -> next(waiter)).cause().hasMessage("UNKNOWN: mutex: session is expired");
     assertThatThrownBy(() -> next(lock("expire", 0x42)))
         .hasMessageEndingWith("etcdserver: requested lease not found");
   }
@@ -120,6 +121,7 @@ class LockAndElectionTest {
     var observer = client.open("v3electionpb.Election/Observe", election, answer);
     observer.halfClose();
     assertThatThrownBy(() -> client.call("v3electionpb.Election/Leader", election, answer))
+        .cause()
         .hasMessage("UNKNOWN: election: no leader");
 
     LeaderKey ann = next(campaign("ann")).getLeader();
@@ -136,21 +138,23 @@ class LockAndElectionTest {
         .isEqualTo(next(observer).getKv().getKey())
         .isEqualTo(client.call("v3electionpb.Election/Leader", election, answer).getKv().getKey());
     assertThatThrownBy(() -> proclaim(ProclaimRequest.newBuilder().setLeader(ann)))
+        .cause()
         .hasMessage("UNKNOWN: election: not leader");
     assertThatThrownBy(() -> proclaim(ProclaimRequest.newBuilder()))
+        .cause()
         .hasMessage("UNKNOWN: \"leader\" field must be provided");
   }
 
   /** Asks for a lock with a new lease, and waits until the key is written. */
-  private GrpcStream<LockResponse> enqueue(
-      String name, long lease, GrpcStream<WatchResponse> keys) {
+  private BlockingStream<Message, LockResponse> enqueue(
+      String name, long lease, BlockingStream<Message, WatchResponse> keys) {
     client.grant(lease, 600);
     var call = lock(name, lease);
     next(keys);
     return call;
   }
 
-  private GrpcStream<LockResponse> lock(String name, long lease) {
+  private BlockingStream<Message, LockResponse> lock(String name, long lease) {
     var call =
         client.open(
             "v3lockpb.Lock/Lock",
@@ -170,7 +174,7 @@ class LockAndElectionTest {
         .getRevision();
   }
 
-  private GrpcStream<CampaignResponse> campaign(String value) {
+  private BlockingStream<Message, CampaignResponse> campaign(String value) {
     var call =
         client.open(
             "v3electionpb.Election/Campaign",

@@ -3,7 +3,9 @@ package dev.balsa.server.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
+import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.CompactionResponse;
 import dev.balsa.etcd.rpc.HashKVRequest;
@@ -15,7 +17,6 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
-import dev.balsa.server.client.GrpcStream;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -124,8 +125,8 @@ class EtcdMirrorTest {
     }
   }
 
-  private static GrpcStream<SnapshotResponse> beginSnapshot(EtcdCalls client) {
-    GrpcStream<SnapshotResponse> stream =
+  private static BlockingStream<Message, SnapshotResponse> beginSnapshot(EtcdCalls client) {
+    BlockingStream<Message, SnapshotResponse> stream =
         client.open(
             "etcdserverpb.Maintenance/Snapshot",
             SnapshotRequest.newBuilder(),

@@ -6,6 +6,8 @@ import static dev.balsa.server.EtcdCalls.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
 import dev.balsa.etcd.kv.Event;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.CompactionResponse;
@@ -17,8 +19,6 @@ import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.MemberStatus;
 import dev.balsa.server.config.WatchSettings;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -162,7 +162,7 @@ class WatchServiceTest {
         writer.put("stalled/a", i < 8 ? "" : MEGABYTE, 0);
       }
     }
-    assertThatThrownBy(() -> next(idle)).hasMessageStartingWith("UNAVAILABLE");
+    assertThatThrownBy(() -> next(idle)).cause().hasMessageStartingWith("UNAVAILABLE");
   }
 
   @Test
@@ -180,12 +180,14 @@ class WatchServiceTest {
     var stream = client.watch(prefix("counted").setProgressNotify(true));
     next(stream);
     next(stream);
-    try (GatewayClient gateway =
-        new GatewayClient(List.of(member.address()), TestSettings.CLIENT)) {
-      MemberStatus status = gateway.status(member.address());
-      assertThat(status.watchers()).isPositive();
-      assertThat(status.leases()).isEqualTo(member.member.store().view().leases().size());
-    }
+    MemberStatus status =
+        client.call(
+            "balsa.Admin/Status",
+            MemberStatusRequest.newBuilder(),
+            MemberStatus.getDefaultInstance());
+    assertThat(status.getWatchers()).isPositive();
+    assertThat(status.getStore().getLeases())
+        .isEqualTo(member.member.store().view().leases().size());
   }
 
   /** Returns the one revision that deletes them. */

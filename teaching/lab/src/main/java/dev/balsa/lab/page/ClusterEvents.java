@@ -1,14 +1,23 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.etcd.admin.EventsRequest;
+import dev.balsa.etcd.admin.EventsResponse;
+import dev.balsa.etcd.admin.ExplainRequest;
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.admin.MembersRequest;
+import dev.balsa.etcd.admin.Membership;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.GatewayException;
-import dev.balsa.server.client.MemberStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +47,8 @@ public final class ClusterEvents implements AutoCloseable {
   /** A member on a busy machine may respond late, but it is running as long as it sends events. */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final Function<InetSocketAddress, GatewayClient> clients;
+  private final Function<InetSocketAddress, EtcdClient> newClient;
+  private final Map<InetSocketAddress, EtcdClient> clients = new HashMap<>();
   private final List<ObservedMember> initialMembers;
   private final String head;
   private final int linesKept;
@@ -73,12 +83,12 @@ public final class ClusterEvents implements AutoCloseable {
       List<ObservedMember> members,
       @Nullable Path file,
       int linesKept,
-      Function<InetSocketAddress, GatewayClient> clients)
+      Function<InetSocketAddress, EtcdClient> clients)
       throws IOException {
     this.initialMembers = List.copyOf(members);
     this.head = Recording.head(variable, members, numbers);
     this.linesKept = linesKept;
-    this.clients = clients;
+    this.newClient = clients;
     this.membership = new MembershipEvents(members, numbers);
     this.file = file == null ? null : new RecordingWriter(file, head);
     if (this.file != null) {
@@ -98,7 +108,7 @@ public final class ClusterEvents implements AutoCloseable {
   public static ClusterEvents follow(
       List<ObservedMember> members,
       @Nullable Path file,
-      Function<InetSocketAddress, GatewayClient> clients)
+      Function<InetSocketAddress, EtcdClient> clients)
       throws IOException {
     ClusterEvents events = new ClusterEvents(null, members, file, LINES_KEPT, clients);
     events.start(true);
@@ -144,15 +154,28 @@ public final class ClusterEvents implements AutoCloseable {
             return;
           }
           // A member that is still joining has no cluster ID yet, so a mismatch is not final.
-          try (GatewayClient client = clients.apply(port)) {
-            MemberStatus status = client.status(port);
-            if (status.cluster().equals(cluster)) {
-              follow(MemberId.number(status.member()), port);
+          try {
+            MemberStatus status = status(port);
+            if (status.getCluster().equals(cluster)) {
+              follow(MemberId.number(status.getMember()), port);
             }
-          } catch (GatewayException notStartedYet) {
+          } catch (ClientException notStartedYet) {
             return;
           }
         });
+  }
+
+  private EtcdClient client(InetSocketAddress port) {
+    synchronized (clients) {
+      if (closing.get()) {
+        throw ClientException.unavailable("closed");
+      }
+      return clients.computeIfAbsent(port, newClient);
+    }
+  }
+
+  private MemberStatus status(InetSocketAddress port) {
+    return client(port).call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
   }
 
   private void repeat(String name, long pauseMillis, Runnable task) {
@@ -176,41 +199,42 @@ public final class ClusterEvents implements AutoCloseable {
   }
 
   private void stream(long member, InetSocketAddress port) {
-    AtomicBoolean isFirst = new AtomicBoolean(true);
-    try (GatewayClient client = clients.apply(port)) {
-      client.events(
-          port,
-          0,
-          true,
-          line -> {
-            if (isFirst.getAndSet(false)) {
-              merger.begins(member);
-            }
-            heardNanos.put(member, System.nanoTime());
-            merger.take(member, line, System.nanoTime(), System.currentTimeMillis());
-            return !closing.get();
-          });
-    } catch (GatewayException | JacksonException unreachable) {
+    boolean isFirst = true;
+    EventsRequest request = EventsRequest.newBuilder().setHeartbeats(true).build();
+    try (var events = client(port).stream(AdminRpc.EVENTS, request)) {
+      while (!events.hasEnded()) {
+        EventsResponse response = events.next(Duration.ofMillis(POLL_MILLIS));
+        for (String line : response == null ? List.<String>of() : response.getLinesList()) {
+          if (isFirst) {
+            merger.begins(member);
+            isFirst = false;
+          }
+          heardNanos.put(member, System.nanoTime());
+          merger.take(member, line, System.nanoTime(), System.currentTimeMillis());
+        }
+      }
+    } catch (ClientException | JacksonException unreachable) {
       // The status poll reports the failure.
       return;
     }
   }
 
   private void poll(long member, InetSocketAddress port) {
-    try (GatewayClient client = clients.apply(port)) {
-      MemberStatus status = client.status(port);
+    try {
+      MemberStatus status = status(port);
       statuses.put(member, status);
       stopped.remove(member);
       if (!merger.tellsState(member)) {
         add("state", member, StatusLines.state(status));
       }
       add("facts", member, StatusLines.facts(status, merger.shiftNanos(member)));
-      List<String> diagnosis = client.explain(port).lines();
+      List<String> diagnosis =
+          client(port).call(AdminRpc.EXPLAIN, ExplainRequest.getDefaultInstance()).getLinesList();
       add(
           "explained",
           member,
           StatusLines.explained(diagnosis.stream().map(membership::withNames).toList()));
-    } catch (GatewayException unreachable) {
+    } catch (ClientException unreachable) {
       statuses.remove(member);
       Long heard = heardNanos.get(member);
       boolean isSilent = heard == null || System.nanoTime() - heard > SILENT_NANOS;
@@ -225,17 +249,19 @@ public final class ClusterEvents implements AutoCloseable {
     Optional<MemberStatus> best =
         statuses.values().stream()
             .max(
-                Comparator.comparingLong(MemberStatus::term)
-                    .thenComparing(status -> status.role().equals("leader"))
-                    .thenComparingLong(MemberStatus::commitIndex));
+                Comparator.comparingLong(MemberStatus::getTerm)
+                    .thenComparing(status -> status.getRole().equals("leader"))
+                    .thenComparingLong(MemberStatus::getCommitIndex));
     InetSocketAddress port =
-        best.map(status -> polled.get(MemberId.number(status.member()))).orElse(null);
+        best.map(status -> polled.get(MemberId.number(status.getMember()))).orElse(null);
     if (port != null) {
-      try (GatewayClient client = clients.apply(port)) {
+      try {
+        EtcdClient client = client(port);
+        Membership current = client.call(AdminRpc.MEMBERS, MembersRequest.getDefaultInstance());
         membership
-            .update(ClusterSearch.members(client, client.members(), Map.of()), System.nanoTime())
+            .update(ClusterSearch.members(client, current, Map.of()), System.nanoTime())
             .ifPresent(fields -> add("members", 0, fields));
-      } catch (GatewayException unreachable) {
+      } catch (ClientException unreachable) {
         best = Optional.empty();
       }
     }
@@ -333,6 +359,9 @@ public final class ClusterEvents implements AutoCloseable {
       return;
     }
     threads.forEach(Thread::interrupt);
+    synchronized (clients) {
+      clients.values().forEach(EtcdClient::close);
+    }
     publish(System.nanoTime() + EventMerger.HOLD_NANOS);
     try {
       if (file != null) {

@@ -1,10 +1,15 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.admin.Membership;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.Member;
+import dev.balsa.etcd.rpc.MemberListRequest;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.GatewayException;
-import dev.balsa.server.client.MemberList;
-import dev.balsa.server.client.MemberStatus;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The clusters behind some client ports.
@@ -27,16 +33,14 @@ public record ClusterSearch(
     List<ObservedMember> members,
     Map<InetSocketAddress, String> clusters,
     Map<InetSocketAddress, String> silent) {
-  private record Reply(MemberStatus status, MemberList members) {}
-
   /**
    * Asks all ports at once.
    *
    * @param clients makes a client of one port
    */
   public static ClusterSearch among(
-      List<InetSocketAddress> ports, Function<InetSocketAddress, GatewayClient> clients) {
-    Map<InetSocketAddress, CompletableFuture<Reply>> asked = new LinkedHashMap<>();
+      List<InetSocketAddress> ports, Function<InetSocketAddress, EtcdClient> clients) {
+    Map<InetSocketAddress, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (InetSocketAddress port : ports) {
         asked.put(port, CompletableFuture.supplyAsync(() -> ask(port, clients), threads));
@@ -45,26 +49,30 @@ public record ClusterSearch(
     Map<InetSocketAddress, String> clusters = new LinkedHashMap<>();
     Map<InetSocketAddress, String> silent = new LinkedHashMap<>();
     Map<Long, InetSocketAddress> places = new HashMap<>();
-    MemberList newest = new MemberList(-1, false, List.of(), "");
+    Membership newest = Membership.newBuilder().setIndex(-1).build();
     InetSocketAddress source = null;
-    for (Map.Entry<InetSocketAddress, CompletableFuture<Reply>> each : asked.entrySet()) {
+    for (Map.Entry<InetSocketAddress, CompletableFuture<MemberStatus>> each : asked.entrySet()) {
       InetSocketAddress port = each.getKey();
       if (each.getValue().isCompletedExceptionally()) {
-        silent.put(port, String.valueOf(each.getValue().exceptionNow().getMessage()));
+        Throwable failure = each.getValue().exceptionNow();
+        String reason =
+            failure instanceof ClientException known ? known.reason() : failure.getMessage();
+        silent.put(port, port.getHostString() + ":" + port.getPort() + ": " + reason);
         continue;
       }
-      Reply reply = each.getValue().join();
-      clusters.put(port, reply.status().cluster());
-      places.putIfAbsent(MemberId.number(reply.status().member()), port);
-      if (reply.members().index() > newest.index() && !reply.members().members().isEmpty()) {
-        newest = reply.members();
+      MemberStatus status = each.getValue().join();
+      clusters.put(port, status.getCluster());
+      places.putIfAbsent(MemberId.number(status.getMember()), port);
+      if (status.getMembers().getIndex() > newest.getIndex()
+          && status.getMembers().getMembersCount() > 0) {
+        newest = status.getMembers();
         source = port;
       }
     }
     if (source == null) {
       return new ClusterSearch(List.of(), clusters, silent);
     }
-    try (GatewayClient client = clients.apply(source)) {
+    try (EtcdClient client = clients.apply(source)) {
       return new ClusterSearch(members(client, newest, places), clusters, silent);
     }
   }
@@ -76,31 +84,36 @@ public record ClusterSearch(
    * @param places the known client addresses by member ID
    */
   static List<ObservedMember> members(
-      GatewayClient client, MemberList list, Map<Long, InetSocketAddress> places) {
+      EtcdClient client, Membership list, Map<Long, InetSocketAddress> places) {
     Map<Long, String> names;
     try {
-      names = client.memberNames();
-    } catch (GatewayException unavailable) {
+      names =
+          client
+              .call(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance())
+              .getMembersList()
+              .stream()
+              .collect(Collectors.toMap(Member::getID, Member::getName));
+    } catch (ClientException unavailable) {
       names = Map.of();
     }
     // While a data directory is being replaced, its old and new ID have the same number.
     Map<Long, ObservedMember> members = new TreeMap<>();
-    for (MemberList.Row row : list.members()) {
-      long id = MemberId.number(row.id());
-      String name = names.getOrDefault(row.id(), "");
+    for (Membership.Member row : list.getMembersList()) {
+      long id = MemberId.number(row.getId());
+      String name = names.getOrDefault(row.getId(), "");
       if (name.isEmpty()) {
         name = id <= MemberId.NUMBER_MAX ? Long.toString(id) : Long.toHexString(id);
       }
-      boolean isLearner = row.kind().equals("learner") || row.kind().equals("catching-up");
-      members.put(id, new ObservedMember(id, name, row.address(), isLearner, places.get(id)));
+      boolean isLearner = row.getKind().equals("learner") || row.getKind().equals("catching-up");
+      members.put(id, new ObservedMember(id, name, row.getAddress(), isLearner, places.get(id)));
     }
     return List.copyOf(members.values());
   }
 
-  private static Reply ask(
-      InetSocketAddress port, Function<InetSocketAddress, GatewayClient> clients) {
-    try (GatewayClient client = clients.apply(port)) {
-      return new Reply(client.status(port), client.members());
+  private static MemberStatus ask(
+      InetSocketAddress port, Function<InetSocketAddress, EtcdClient> clients) {
+    try (EtcdClient client = clients.apply(port)) {
+      return client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
     }
   }
 }

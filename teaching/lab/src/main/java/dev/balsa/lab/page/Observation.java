@@ -1,13 +1,14 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.server.client.ClientSettings;
-import dev.balsa.server.client.GatewayClient;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,8 @@ public final class Observation implements AutoCloseable {
   private static final int POLL_MILLIS = 10;
   private static final int POLLS_PER_FILE_POLL = 4;
   private static final int POLLS_PER_SEARCH = 20;
-  private static final ClientSettings TIMEOUTS = new ClientSettings(1_000, 2_000, 1 << 20, true);
+  private static final ClientSettings TIMEOUTS =
+      ClientSettings.DEFAULT.withRequestTimeout(Duration.ofSeconds(2)).withExtensions();
 
   private final ClusterEvents events;
   private final ProcessEvents processes;
@@ -56,7 +58,7 @@ public final class Observation implements AutoCloseable {
             members,
             lock == null ? null : layout.folder().resolve(Recording.FILE),
             linesKept,
-            port -> new GatewayClient(List.of(port), TIMEOUTS));
+            port -> new EtcdClient(port, TIMEOUTS));
     this.processes = new ProcessEvents(layout, cluster, events);
     this.files = new FileEvents(layout, (node, change) -> events.add("file", node, change));
     // The exits of children are known exactly, so a slow child must not count as stopped.

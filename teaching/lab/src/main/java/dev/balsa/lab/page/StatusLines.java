@@ -1,7 +1,7 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.etcd.admin.MemberStatus;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.client.MemberStatus;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
@@ -19,12 +19,12 @@ final class StatusLines {
   /** The state of a member that does not send its events. */
   static ObjectNode state(MemberStatus status) {
     return state(
-        status.phase().equals("running"),
-        status.role(),
+        status.getPhase().equals("running"),
+        status.getRole(),
         status,
-        status.commitIndex(),
-        status.durableIndex(),
-        status.lastIndex());
+        status.getCommitIndex(),
+        status.getDurableIndex(),
+        status.getLastIndex());
   }
 
   private static ObjectNode state(
@@ -33,8 +33,8 @@ final class StatusLines {
         .createObjectNode()
         .put("running", running)
         .put("role", role)
-        .put("term", from.term())
-        .put("leader", MemberId.number(from.leader()))
+        .put("term", from.getTerm())
+        .put("leader", MemberId.number(from.getLeader()))
         .put("commit", commit)
         .put("durable", durable)
         .put("last", last);
@@ -46,20 +46,22 @@ final class StatusLines {
    */
   static Optional<ObjectNode> inferred(MemberStatus status, long member) {
     ObjectNode state;
-    if (member == MemberId.number(status.leader())) {
-      long commit = status.commitIndex();
+    if (member == MemberId.number(status.getLeader())) {
+      long commit = status.getCommitIndex();
       state = state(true, "leader", status, commit, commit, commit);
-    } else if (status.role().equals("leader")) {
+    } else if (status.getRole().equals("leader")) {
       MemberStatus.Follower follower =
-          status.followers().stream()
-              .filter(each -> MemberId.number(each.member()) == member)
+          status.getFollowersList().stream()
+              .filter(each -> MemberId.number(each.getMember()) == member)
               .findFirst()
-              .orElse(new MemberStatus.Follower(member, 0, -1));
-      boolean running = follower.heardMillis() >= 0 && follower.heardMillis() <= HEARD_MILLIS_MAX;
-      long match = follower.matchIndex();
+              .orElse(MemberStatus.Follower.newBuilder().setHeardMillis(-1).build());
+      boolean running =
+          follower.getHeardMillis() >= 0 && follower.getHeardMillis() <= HEARD_MILLIS_MAX;
+      long match = follower.getMatchIndex();
       state =
-          state(running, "follower", status, Math.min(match, status.commitIndex()), match, match);
-      if (follower.heardMillis() < 0) {
+          state(
+              running, "follower", status, Math.min(match, status.getCommitIndex()), match, match);
+      if (follower.getHeardMillis() < 0) {
         // It has not responded in this term, so its own term is unknown.
         state.put("term", 0);
       }
@@ -74,8 +76,8 @@ final class StatusLines {
   static ObjectNode facts(MemberStatus status, long shiftNanos) {
     return Recording.JSON
         .createObjectNode()
-        .put("heardMillis", status.lastContactMillis())
-        .put("isDiskFull", status.diskFull())
+        .put("heardMillis", status.getLastContactMillis())
+        .put("isDiskFull", status.getDiskFull())
         .put("shiftNanos", shiftNanos);
   }
 

@@ -1,12 +1,18 @@
 package dev.balsa.lab.page;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.sun.net.httpserver.HttpServer;
-import dev.balsa.server.client.ClientSettings;
-import dev.balsa.server.client.GatewayClient;
+import com.google.protobuf.TextFormat;
+import dev.balsa.etcd.admin.Explanation;
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.MemberListResponse;
+import dev.balsa.lab.FakeMember;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -24,65 +30,52 @@ import tools.jackson.databind.JsonNode;
 class ClusterSearchTest {
   private static final String STATUS =
       """
-      {"version":"1","member":1,"cluster":"00000000000000c1","directory":"d1","boot":1,"phase":"running",\
-      "role":"leader","term":3,"leader":1,"lastIndex":9,"durableIndex":9,"commitIndex":9,"appliedIndex":9,\
-      "lastContactMillis":0,"diskFull":false,"witness":false,"followers":[\
-      {"member":2,"matchIndex":9,"heardMillis":20},{"member":3,"matchIndex":4,"heardMillis":60000}],\
-      "store":{"revision":1,"keys":0,"sizeBytes":0,"hash":"00"},"links":[]}\
-      """;
-  private static final String MEMBERS =
-      """
-      {"index":0,"changing":false,"members":[{"id":1,"address":"a:1","kind":"voter"},\
-      {"id":2,"address":"a:2","kind":"voter"},{"id":3,"address":"a:3","kind":"voter"},\
-      {"id":17592186044416,"address":"a:4","kind":"learner"}]}\
+      member:1 cluster:'00000000000000c1' phase:'running' role:'leader' term:3 leader:1
+      last_index:9 durable_index:9 commit_index:9 applied_index:9
+      followers{member:2 match_index:9 heard_millis:20}
+      followers{member:3 match_index:4 heard_millis:60000}
+      members{
+        members{id:1 address:'a:1' kind:'voter'}
+        members{id:2 address:'a:2' kind:'voter'}
+        members{id:3 address:'a:3' kind:'voter'}
+        members{id:17592186044416 address:'a:4' kind:'learner'}
+      }
       """;
 
-  private final List<HttpServer> servers = new ArrayList<>();
+  private final List<FakeMember> servers = new ArrayList<>();
 
   @AfterEach
   void close() {
-    servers.forEach(server -> server.stop(0));
+    servers.forEach(FakeMember::close);
   }
 
-  /** Answers with a text at each path, and with status 404 elsewhere. */
-  private InetSocketAddress serve(Map<String, String> texts) throws IOException {
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    texts.forEach((path, text) ->
-        server.createContext(
-            path,
-            exchange -> {
-              try (exchange) {
-                exchange.sendResponseHeaders(200, text.length());
-                exchange.getResponseBody().write(text.getBytes(UTF_8));
-              }
-            }));
-    server.start();
-    servers.add(server);
-    return server.getAddress();
+  private FakeMember server() throws IOException {
+    servers.add(new FakeMember());
+    return servers.getLast();
   }
 
-  private static GatewayClient client(InetSocketAddress port) {
-    return new GatewayClient(List.of(port), new ClientSettings(120_000, 120_000, 1 << 20, true));
+  private static EtcdClient client(InetSocketAddress port) {
+    return new EtcdClient(
+        port,
+        ClientSettings.DEFAULT.withConnectTimeout(Await.TIMEOUT).withRequestTimeout(Await.TIMEOUT));
   }
 
   private InetSocketAddress leader() throws IOException {
-    return serve(
-        Map.of(
-            "/balsa/status",
-            STATUS,
-            "/balsa/members",
-            MEMBERS,
-            "/v3/cluster/member/list",
-            "{\"members\":[{\"ID\":\"1\",\"name\":\"infra1\"}]}",
-            "/balsa/explain",
-            "{\"member\":1,\"lines\":[\"Member 1 is the leader.\"]}"));
+    MemberStatus status = TextFormat.parse(STATUS, MemberStatus.class);
+    return server()
+        .respond(AdminRpc.STATUS, status)
+        .respond(AdminRpc.MEMBERS, status.getMembers())
+        .respond(AdminRpc.EXPLAIN, Explanation.newBuilder().addLines("Member 1 leads.").build())
+        .respond(
+            Rpc.MEMBER_LIST,
+            TextFormat.parse("members{ID:1 name:'infra1'}", MemberListResponse.class))
+        .address();
   }
 
   @Test
   void oneMemberKnowsTheOthersAndWhatDoesNotAnswerIsNamed() throws IOException {
     InetSocketAddress one = leader();
-    InetSocketAddress other = serve(Map.of("/", "<html>hello"));
+    InetSocketAddress other = server().address();
     InetSocketAddress nobody =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
     ClusterSearch found =
@@ -96,7 +89,7 @@ class ClusterSearchTest {
     assertThat(found.clusters()).containsExactly(Map.entry(one, "00000000000000c1"));
     assertThat(found.silent()).containsOnlyKeys(nobody, other);
     assertThat(found.silent().get(nobody)).contains("refused");
-    assertThat(found.silent().get(other)).contains("no client port of Balsa");
+    assertThat(found.silent().get(other)).contains("not a Balsa member");
   }
 
   @Test
@@ -107,9 +100,9 @@ class ClusterSearchTest {
             new ObservedMember(1, "1", "a:1", false, null),
             new ObservedMember(2, "2", "a:2", false, null));
     try (ClusterEvents events = ClusterEvents.follow(voters, null, ClusterSearchTest::client)) {
-      InetSocketAddress stranger =
-          serve(
-              Map.of("/balsa/status", STATUS.replace("00c1", "00c2").replace("er\":1", "er\":2")));
+      MemberStatus foreign =
+          MemberStatus.newBuilder().setMember(2).setCluster("00000000000000c2").build();
+      InetSocketAddress stranger = server().respond(AdminRpc.STATUS, foreign).address();
       events.await(stranger, "00000000000000c1");
       events.await(leader(), "00000000000000c1");
       List<Long> told = new ArrayList<>();

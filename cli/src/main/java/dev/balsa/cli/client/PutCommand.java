@@ -1,11 +1,11 @@
 package dev.balsa.cli.client;
 
-import dev.balsa.core.Bytes;
+import com.google.protobuf.ByteString;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.responses.PutResponse;
-import dev.balsa.server.client.GatewayClient;
-import dev.balsa.server.client.ServerReply;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.server.process.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,19 +18,20 @@ import picocli.CommandLine.Spec;
 /** Writes a key. */
 @SuppressWarnings("NullAway.Init")
 @Command(
-    name = "set",
+    name = "put",
+    aliases = "set",
     mixinStandardHelpOptions = true,
     description = "Writes a key. When it returns, a majority of the nodes have it on disk.",
     footer = {
       "",
       "Examples:",
-      "  balsa set greeting hello",
-      "  balsa set --endpoints 127.0.0.1:9001 greeting \"hello again\"",
+      "  balsa put greeting hello",
+      "  balsa put --endpoints 127.0.0.1:9001 greeting \"hello again\"",
       "",
       "Ends with 7 if it did not happen and 8 if the outcome is unknown; see 'balsa faq"
           + " the-outcome-is-unknown'."
     })
-public final class SetCommand implements Callable<Integer> {
+public final class PutCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Endpoints endpoints;
 
@@ -45,17 +46,22 @@ public final class SetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ServerReply<PutResponse> answer;
-    try (GatewayClient client = endpoints.client()) {
-      answer = client.put(PutRequest.of(Bytes.utf8(key), Bytes.utf8(value)));
+    PutRequest request =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFromUtf8(value))
+            .build();
+    ResponseHeader header;
+    try (EtcdClient client = endpoints.client()) {
+      header = client.call(Rpc.PUT, request).getHeader();
     }
     spec.commandLine()
         .getOut()
         .println(
             json
                 ? new JsonWriter()
-                    .number("revision", answer.response().revision())
-                    .number("term", answer.raftTerm())
+                    .number("revision", header.getRevision())
+                    .number("term", header.getRaftTerm())
                     .end()
                 : "OK");
     return ExitCode.DONE.number();

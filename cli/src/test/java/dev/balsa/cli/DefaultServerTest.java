@@ -1,0 +1,82 @@
+package dev.balsa.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs in a network namespace, because it needs the default ports. */
+@SystemTest
+class DefaultServerTest {
+  @Test
+  void clientCommandsFindADefaultServerWithoutItsGateway(@TempDir Path directory) throws Exception {
+    Process probe = new ProcessBuilder(isolated(List.of("true"))).start();
+    Prerequisites.require(probe.waitFor() == 0, "iproute2 and permission to run 'unshare -rn'");
+    ProcessBuilder builder =
+        new ProcessBuilder(isolated(java(Session.class))).directory(directory.toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("(BALSA|ETCD)_.*"));
+    Process session = builder.redirectErrorStream(true).start();
+    try {
+      assertThat(new String(session.getInputStream().readAllBytes(), UTF_8))
+          .contains("put: 0 OK\n", "get: 0 hello\n")
+          .containsPattern("status: 0 .*\n127.0.0.1:2379 +\\S+ +leader ")
+          .containsPattern("explain: 0 .*127.0.0.1:2379\n +This member is the leader");
+    } finally {
+      session.descendants().forEach(ProcessHandle::destroyForcibly);
+      session.destroyForcibly();
+    }
+  }
+
+  private static List<String> isolated(List<String> command) {
+    List<String> line = new ArrayList<>();
+    line.add(Prerequisites.program("unshare").toString());
+    line.addAll(List.of("-rn", "sh", "-c", "PATH=$PATH:/sbin ip link set lo up && \"$@\"", "-"));
+    line.addAll(command);
+    return line;
+  }
+
+  private static List<String> java(Class<?> main, String... arguments) {
+    List<String> line = new ArrayList<>();
+    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
+    line.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    line.addAll(List.of(arguments));
+    return line;
+  }
+
+  /** Starts the server, and prints the exit code and output of each command. */
+  static final class Session {
+    private Session() {}
+
+    static void main() throws IOException, InterruptedException {
+      Path log = Path.of("server.log");
+      Process server =
+          new ProcessBuilder(java(Main.class, "etcd", "--enable-grpc-gateway=false"))
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile())
+              .start();
+      try {
+        Await.until(
+            "the server is ready",
+            () -> !server.isAlive() || Files.readString(log).contains("ready to serve"));
+        for (String command : List.of("put greeting hello", "get greeting", "status", "explain")) {
+          String[] words = command.split(" ", -1);
+          Run run = Run.client(words);
+          System.out.print(words[0] + ": " + run.code() + " " + run.out() + run.err());
+        }
+      } finally {
+        server.destroyForcibly().waitFor();
+        System.out.print(Files.readString(log));
+      }
+    }
+  }
+}

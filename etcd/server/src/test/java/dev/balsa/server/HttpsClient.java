@@ -1,0 +1,36 @@
+package dev.balsa.server;
+
+import dev.balsa.testing.Await;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import javax.net.ssl.SSLContext;
+
+/** Calls the JSON gateway over TLS. */
+public final class HttpsClient implements AutoCloseable {
+  private final URI base;
+  private final HttpClient http;
+
+  public HttpsClient(InetSocketAddress address, SSLContext tls) {
+    base = URI.create("https://127.0.0.1:" + address.getPort());
+    http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
+  }
+
+  /** Puts the key "a", and returns the response body. */
+  public String put() throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(base.resolve("/v3/kv/put"))
+            .timeout(Await.TIMEOUT)
+            .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+            .build();
+    return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}
