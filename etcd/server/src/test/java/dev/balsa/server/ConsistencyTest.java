@@ -304,6 +304,20 @@ class ConsistencyTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LAGGING_FOLLOWER", "LAGGING_LEADER"})
+  void aReadDoesNotShareTheReadIndexOfAnEarlierOne(Cause cause) {
+    try (StaleMember stale = new StaleMember(true).fallBehind(cause)) {
+      DirectCall earlier = stale.call("KV/Range", "root", List.of("key:'a'"));
+      stale.write(StaleMember.put("a", "newer", 0));
+      DirectCall later = stale.start("KV/Range", "root", List.of("key:'a'"));
+      stale.awaitIdle();
+      stale.catchUp();
+      assertThat(response(stale, earlier, 1)).containsPattern("'new(er)?'");
+      assertThat(response(stale, later, 1)).contains("'newer'");
+    }
+  }
+
   @Test
   void anAnonymousWatchIsCanceledWhenTheMemberAppliesAuthEnable() {
     try (StaleMember stale = new StaleMember(false).fallBehind(Cause.LAGGING_FOLLOWER)) {

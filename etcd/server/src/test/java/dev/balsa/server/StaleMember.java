@@ -189,16 +189,22 @@ final class StaleMember implements AutoCloseable {
    * in place then.
    */
   DirectCall call(String method, @Nullable String token, List<String> requests) {
-    RpcMethod found =
-        methods().stream().filter(each -> each.name().equals(method)).findFirst().orElseThrow();
-    DirectCall call = new DirectCall(found, token, limits.of("test"), LOOP);
-    calls.add(call);
     int before = member.requests();
-    call.start(services.methods(), requests);
+    DirectCall call = start(method, token, requests);
     Await.until(
         "the call has a response or waits for the node",
         () -> !call.responses().isEmpty() || member.requests() > before);
     awaitIdle();
+    return call;
+  }
+
+  /** Starts a call, and returns immediately. */
+  DirectCall start(String method, @Nullable String token, List<String> requests) {
+    RpcMethod found =
+        methods().stream().filter(each -> each.name().equals(method)).findFirst().orElseThrow();
+    DirectCall call = new DirectCall(found, token, limits.of("test"), LOOP);
+    calls.add(call);
+    call.start(services.methods(), requests);
     return call;
   }
 
