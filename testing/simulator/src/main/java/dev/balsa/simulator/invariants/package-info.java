@@ -19,7 +19,7 @@
  * <tr><td>committed entries are durable on a majority, and stay there</td><td>§5.3,
  * §5.4</td><td>CommittedOnMajority</td></tr>
  * <tr><td>the commit index does not exceed the durable entries here</td><td>rule 4 of
- * ARCHITECTURE.md</td><td>CommitIsDurable</td></tr>
+ * docs/design.md</td><td>CommitIsDurable</td></tr>
  * <tr><td>entries are applied once, in order</td><td>§5.3</td><td>AppliedOnce</td></tr>
  * <tr><td>each term begins with an election</td><td>§5.1</td><td>TermsBeginWithElections</td></tr>
  * <tr><td>a higher term is adopted</td><td>§5.1</td><td>EntersHigherTerms</td></tr>
