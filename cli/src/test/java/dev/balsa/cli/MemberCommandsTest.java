@@ -21,6 +21,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,11 +62,15 @@ class MemberCommandsTest {
                   "--client",
                   client(id),
                   "--data-dir",
-                  folder.resolve("member" + id).toString()));
+                  directory(id).toString()));
       options.addAll(List.of(more));
       Server process = InProcessMember.start(options);
       running.put(id, process);
       return process;
+    }
+
+    Path directory(long id) {
+      return folder.resolve("member-" + ports.get((int) id - 1));
     }
 
     String peer(long id) {
@@ -89,124 +96,136 @@ class MemberCommandsTest {
     }
   }
 
+  // Each cluster waits 5 to 10 seconds for its first election, so the cases share clusters.
+
   @Test
-  void aMemberJoinsLeadsAndLeaves() throws Exception {
+  void membersAreAddedAndRemoved() throws Exception {
     try (Group group = new Group()) {
       assertThat(group.run("set", "k", "v").code()).isZero();
-      Server fourth = group.start(4, SIZE, "--join");
-      Run added = group.run("member add 4 " + group.peer(4));
-      assertThat(added.code()).as(added.err()).isZero();
-      assertThat(added.out()).containsPattern("4 +voter +" + group.peer(4));
-      JsonValue members = JsonValue.parse(group.run("member list", "--json").out());
-      assertThat(members.get("members").elements()).hasSize(4);
-      assertThat(members.get("changing").isTrue()).isFalse();
-      assertThat(Run.client("get", "k", "--endpoints", group.client(4)).out()).isEqualTo("v\n");
-
-      assertThat(group.run("snapshot").out()).contains("is being written");
-
-      Run explained = group.run("explain");
-      assertThat(explained.code()).as(explained.err()).isZero();
-      assertThat(explained.out())
-          .contains("This member is the leader of term", "Member 4, clients at");
-
-      Run transferred = group.run("transfer", "4");
-      assertThat(transferred.code()).as(transferred.err()).isZero();
-      assertThat(transferred.out()).isEqualTo("Member 4 leads now.\n");
-
-      Run removed = group.run("member remove 4");
-      assertThat(removed.code()).as(removed.err()).isZero();
-      Failure end = failure(fourth);
-      assertThat(end.code()).isEqualTo(ExitCode.REMOVED);
-      assertThat(end.text()).contains("Member 4 was removed from the cluster");
-      group.running.remove(4L);
-      assertThat(group.run("set", "k", "w").code()).isZero();
+      invalidChangesAreRejectedWithAReason(group);
+      aFollowerNamesTheLeader(group);
+      aMemberJoinsLeadsAndLeaves(group);
+      aChangeContinuesAfterItsCommandExits(group);
     }
   }
 
+  /** Both cases mostly wait, for ten election timeouts, so they run at the same time. */
   @Test
-  void aRemovedNumberReturnsWithANewDirectory() throws Exception {
-    try (Group group = new Group()) {
-      assertThat(group.run("set", "k", "v").code()).isZero();
-      Server third = group.running.get(3L);
-      group.run("transfer", "1"); // refused if it leads already
-      Run removed = group.run("member remove 3");
-      assertThat(removed.code()).as(removed.err()).isZero();
-      assertThat(failure(third).code()).isEqualTo(ExitCode.REMOVED);
-      group.running.remove(3L);
-      Files.move(folder.resolve("member3"), folder.resolve("former"));
-
-      Server blank = group.start(3, SIZE - 1, "--rejoin");
-      assertThat(failure(blank).code()).isEqualTo(ExitCode.RETIRED);
-      group.start(3, SIZE - 1, "--rejoin");
-      Run added = group.run("member add 3 " + group.peer(3));
-      assertThat(added.code()).as(added.err()).isZero();
-      assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
+  void membersReturnWithoutTheirData() throws Exception {
+    try (Group first = new Group("--witness");
+        Group second = new Group();
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      assertThat(first.run("set", "k", "v").code()).isZero();
+      assertThat(second.run("set", "k", "v").code()).isZero();
+      aWitnessIsListedAndServesNoReads(first);
+      Future<?> returned =
+          thread.submit(() -> {
+            aRemovedNumberReturnsWithANewDirectory(first);
+            return null;
+          });
+      aMemberThatLostItsDataRejoins(second);
+      Await.result(returned);
     }
   }
 
-  @Test
-  void aWitnessIsShownAsOneAndHasNothingToTell() throws Exception {
-    try (Group group = new Group("--witness")) {
-      assertThat(group.run("set", "k", "v").code()).isZero();
-      assertThat(group.run("status").out())
-          .containsPattern(group.client(3) + " +3 +[a-z-]+ \\(witness\\)( +\\S+){5} +- ");
-      Run asked = Run.client("get", "k", "--endpoints", group.client(3));
-      assertThat(asked.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
-      assertThat(asked.err()).contains("member 3 is a witness");
-      assertThat(group.run("explain").out()).contains("This member is a witness");
-    }
+  private void aMemberJoinsLeadsAndLeaves(Group group) throws Exception {
+    Server fourth = group.start(4, SIZE, "--join");
+    Run added = group.run("member add 4 " + group.peer(4));
+    assertThat(added.code()).as(added.err()).isZero();
+    assertThat(added.out()).containsPattern("4 +voter +" + group.peer(4));
+    JsonValue members = JsonValue.parse(group.run("member list", "--json").out());
+    assertThat(members.get("members").elements()).hasSize(4);
+    assertThat(members.get("changing").isTrue()).isFalse();
+    assertThat(Run.client("get", "k", "--endpoints", group.client(4)).out()).isEqualTo("v\n");
+
+    assertThat(group.run("snapshot").out()).contains("is being written");
+
+    Run explained = group.run("explain");
+    assertThat(explained.code()).as(explained.err()).isZero();
+    assertThat(explained.out())
+        .contains("This member is the leader of term", "Member 4, clients at");
+
+    Run transferred = group.run("transfer", "4");
+    assertThat(transferred.code()).as(transferred.err()).isZero();
+    assertThat(transferred.out()).isEqualTo("Member 4 leads now.\n");
+
+    Run removed = group.run("member remove 4");
+    assertThat(removed.code()).as(removed.err()).isZero();
+    Failure end = failure(fourth);
+    assertThat(end.code()).isEqualTo(ExitCode.REMOVED);
+    assertThat(end.text()).contains("Member 4 was removed from the cluster");
+    group.running.remove(4L);
+    assertThat(group.run("set", "k", "w").code()).isZero();
   }
 
-  @Test
-  void whoHasLostItsDataComesBackByItself() throws Exception {
-    try (Group group = new Group()) {
-      assertThat(group.run("set", "k", "v").code()).isZero();
-      assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
-      group.running.remove(3L).close();
-      for (String slot : List.of("identity.a", "identity.b")) {
-        Files.delete(folder.resolve("member3").resolve(slot));
-      }
-      Throwable refused = catchThrowable(() -> group.start(3, SIZE - 1));
-      assertThat(Failure.of(refused).code()).isEqualTo(ExitCode.DAMAGED);
+  private void aRemovedNumberReturnsWithANewDirectory(Group group) throws Exception {
+    Server third = group.running.get(3L);
+    group.run("transfer", "1"); // refused if it leads already
+    Run removed = group.run("member remove 3");
+    assertThat(removed.code()).as(removed.err()).isZero();
+    assertThat(failure(third).code()).isEqualTo(ExitCode.REMOVED);
+    group.running.remove(3L);
+    Files.move(group.directory(3), folder.resolve("former"));
 
-      RaftNode third = group.start(3, SIZE - 1, "--rejoin").member().raftNode();
-      assertThat(group.run("explain").out()).contains("rejoins as 3~");
-      // This wait is long, and polling the node is much cheaper than running a command.
-      Await.until("member 3 is admitted", () -> third.status().leader() != HardState.NONE);
-      Await.until(
-          "member 3 votes again",
-          () -> group.run("member list").out().matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+\n"));
-      Run back = group.run("member list");
-      assertThat(back.out()).containsPattern("3~[0-9a-f]{8} +voter +" + group.peer(3));
-      assertThat(back.out().lines()).hasSize(4);
-      assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
-      group.run("transfer", "1"); // refused if it leads already
-      Run removed = group.run("member remove 3");
-      assertThat(removed.code()).as(removed.err()).isZero();
-      assertThat(group.run("member list").out()).doesNotContain("3~");
-    }
+    Server blank = group.start(3, SIZE - 1, "--rejoin");
+    assertThat(failure(blank).code()).isEqualTo(ExitCode.RETIRED);
+    group.start(3, SIZE - 1, "--rejoin");
+    Run added = group.run("member add 3 " + group.peer(3));
+    assertThat(added.code()).as(added.err()).isZero();
+    assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
   }
 
-  @Test
-  void aFollowerSaysWhoLeadsAndTheOthersAreAsked() throws Exception {
-    try (Group group = new Group()) {
-      assertThat(group.run("set", "k", "v").code()).isZero();
-      group.run("transfer", "1");
-      Run status = group.run("transfer", "2");
-      assertThat(status.code()).as(status.err()).isZero();
-      // Whether it can be done is not for a follower to say.
-      String[] twice = {"member", "add", "2", group.peer(2), "--endpoints"};
-      Run follower = Run.client(with(twice, group.client(1)));
-      assertThat(follower.code()).isEqualTo(7);
-      assertThat(follower.err())
-          .contains(group.client(1) + ": balsa: member 1 does not lead; ask member 2, which does");
-      Run followed = Run.client(with(twice, group.client(1) + "," + group.client(2)));
-      assertThat(followed.code()).isEqualTo(1);
-      assertThat(followed.err()).contains("member 2 is a voter already");
-      Run transferred = Run.client("transfer", "3", "--endpoints", group.client(1));
-      assertThat(transferred.code()).isEqualTo(7);
-      assertThat(transferred.err()).contains("ask member 2, which does");
+  private void aWitnessIsListedAndServesNoReads(Group group) throws Exception {
+    assertThat(group.run("status").out())
+        .containsPattern(group.client(3) + " +3 +[a-z-]+ \\(witness\\)( +\\S+){5} +- ");
+    Run asked = Run.client("get", "k", "--endpoints", group.client(3));
+    assertThat(asked.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
+    assertThat(asked.err()).contains("member 3 is a witness");
+    assertThat(group.run("explain").out()).contains("This member is a witness");
+  }
+
+  private void aMemberThatLostItsDataRejoins(Group group) throws Exception {
+    assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
+    group.running.remove(3L).close();
+    for (String slot : List.of("identity.a", "identity.b")) {
+      Files.delete(group.directory(3).resolve(slot));
     }
+    Throwable refused = catchThrowable(() -> group.start(3, SIZE - 1));
+    assertThat(Failure.of(refused).code()).isEqualTo(ExitCode.DAMAGED);
+
+    RaftNode third = group.start(3, SIZE - 1, "--rejoin").member().raftNode();
+    assertThat(group.run("explain").out()).contains("rejoins as 3~");
+    // This wait is long, and polling the node is much cheaper than running a command.
+    Await.until("member 3 is admitted", () -> third.status().leader() != HardState.NONE);
+    Await.until(
+        "member 3 votes again",
+        () -> group.run("member list").out().matches("(?s).*3~[0-9a-f]{8} +voter +[0-9.:]+\n"));
+    Run back = group.run("member list");
+    assertThat(back.out()).containsPattern("3~[0-9a-f]{8} +voter +" + group.peer(3));
+    assertThat(back.out().lines()).hasSize(4);
+    assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
+    group.run("transfer", "1"); // refused if it leads already
+    Run removed = group.run("member remove 3");
+    assertThat(removed.code()).as(removed.err()).isZero();
+    assertThat(group.run("member list").out()).doesNotContain("3~");
+  }
+
+  private void aFollowerNamesTheLeader(Group group) throws Exception {
+    group.run("transfer", "1");
+    Run status = group.run("transfer", "2");
+    assertThat(status.code()).as(status.err()).isZero();
+    // Whether it can be done is not for a follower to say.
+    String[] twice = {"member", "add", "2", group.peer(2), "--endpoints"};
+    Run follower = Run.client(with(twice, group.client(1)));
+    assertThat(follower.code()).isEqualTo(7);
+    assertThat(follower.err())
+        .contains(group.client(1) + ": balsa: member 1 does not lead; ask member 2, which does");
+    Run followed = Run.client(with(twice, group.client(1) + "," + group.client(2)));
+    assertThat(followed.code()).isEqualTo(1);
+    assertThat(followed.err()).contains("member 2 is a voter already");
+    Run transferred = Run.client("transfer", "3", "--endpoints", group.client(1));
+    assertThat(transferred.code()).isEqualTo(7);
+    assertThat(transferred.err()).contains("ask member 2, which does");
   }
 
   private static String[] with(String[] words, String last) {
@@ -215,52 +234,40 @@ class MemberCommandsTest {
     return all;
   }
 
-  @Test
-  void aCommandThatEndsBeforeItsChangeSaysThatTheChangeGoesOn() throws Exception {
-    try (Group group = new Group()) {
-      assertThat(group.run("set", "k", "v").code()).isZero();
-      Run late = group.run("member add 4 " + group.peer(4), "--timeout", "5");
-      assertThat(late.code()).isEqualTo(8);
-      assertThat(late.err()).contains("it goes on: 'balsa member list' shows it");
-      assertThat(group.run("explain").out()).contains("Member 4 has not answered this leader");
+  private void aChangeContinuesAfterItsCommandExits(Group group) throws Exception {
+    Run late = group.run("member add 6 " + group.peer(4), "--timeout", "5");
+    assertThat(late.code()).isEqualTo(8);
+    assertThat(late.err()).contains("it goes on: 'balsa member list' shows it");
+    assertThat(group.run("explain").out()).contains("Member 6 has not answered this leader");
 
-      List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
-      line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));
-      line.add(group.client(1) + "," + group.client(2) + "," + group.client(3));
-      line.add("--timeout=" + Await.TIMEOUT.toSeconds());
-      Path output = folder.resolve("interrupted");
-      Process process =
-          new ProcessBuilder(line)
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
-      try {
-        Await.until(
-            "the change has begun",
-            () -> !process.isAlive() || group.run("member list").out().contains("5 "));
-        process.destroy();
-        Await.result(process.onExit());
-        assertThat(output).content().contains("it goes on: 'balsa member list' shows it");
-      } finally {
-        process.destroyForcibly();
-      }
+    List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
+    line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));
+    line.add(group.client(1) + "," + group.client(2) + "," + group.client(3));
+    line.add("--timeout=" + Await.TIMEOUT.toSeconds());
+    Path output = folder.resolve("interrupted");
+    Process process =
+        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    try {
+      Await.until(
+          "the change has begun",
+          () -> !process.isAlive() || group.run("member list").out().contains("5 "));
+      process.destroy();
+      Await.result(process.onExit());
+      assertThat(output).content().contains("it goes on: 'balsa member list' shows it");
+    } finally {
+      process.destroyForcibly();
     }
   }
 
-  @Test
-  void whatCannotBeIsRefusedWithAReason() throws Exception {
-    try (Group group = new Group()) {
-      assertThat(group.run("set", "k", "v").code()).isZero();
-      Run twice = group.run("member add 2 " + group.peer(2));
-      assertThat(twice.code()).isEqualTo(1);
-      assertThat(twice.err())
-          .contains("member 2 is a voter already", "--rejoin", "Nothing happened");
-      assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
-      assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
-      assertThat(group.run("member remove 9").err()).contains("member 9 has no place");
-      assertThat(group.run("transfer", "9").err()).contains("member 9 is not another voter");
-      assertThat(group.run("member remove x").code()).isEqualTo(2);
-    }
+  private void invalidChangesAreRejectedWithAReason(Group group) throws Exception {
+    Run twice = group.run("member add 2 " + group.peer(2));
+    assertThat(twice.code()).isEqualTo(1);
+    assertThat(twice.err()).contains("member 2 is a voter already", "--rejoin", "Nothing happened");
+    assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
+    assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
+    assertThat(group.run("member remove 9").err()).contains("member 9 has no place");
+    assertThat(group.run("transfer", "9").err()).contains("member 9 is not another voter");
+    assertThat(group.run("member remove x").code()).isEqualTo(2);
   }
 
   /** Waits until a member stops, and returns what its command would report. */

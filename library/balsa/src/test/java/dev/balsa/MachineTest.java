@@ -138,6 +138,9 @@ class MachineTest {
   void commandsUnderWayAreAppliedOnceWhenTheLeaderStops() throws Exception {
     try (ThreeMembers members = start();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      // If the leader stopped before it had announced its commands, the others would hold theirs
+      // back for a whole request timeout, and none would be in flight.
+      members.all().forEach(each -> add(each, "announced"));
       for (int round = 1; round <= 3; round++) {
         int leader = members.leader();
         Balsa client = members.get(members.follower());

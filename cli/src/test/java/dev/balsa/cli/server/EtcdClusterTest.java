@@ -18,9 +18,11 @@ import dev.balsa.etcd.rpc.MoveLeaderRequest;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.server.ServerConfig;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,6 +140,11 @@ class EtcdClusterTest {
     c.directory = folder.resolve("empty");
     assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
     assertThat(c.directory).doesNotExist();
+    ServerConfig rejoining = ServerFlags.config(Flags.of(c.arguments(all, "--rejoin"), Map.of()));
+    assertThat(rejoining.member()).isEqualTo(3);
+    assertThat(rejoining.cluster().clusterId())
+        .isEqualTo(InitialCluster.parse(all.split("=", 2)[1]).clusterId("etcd-cluster"));
+    assertThat(rejoining.cluster().part().joins()).isTrue();
 
     a.close();
     List<String> force =

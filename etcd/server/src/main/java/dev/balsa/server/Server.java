@@ -173,15 +173,14 @@ public final class Server implements AutoCloseable {
    */
   public boolean awaitReady() throws InterruptedException {
     String logged = "";
-    while (!config.cluster().part().witness()
-        && member.status().phase() == NodeStatus.Phase.RUNNING) {
+    while (!config.cluster().part().witness() && isRunning()) {
       try {
         if (checkReady()) {
           return true;
         }
       } catch (ExecutionException failed) {
         String reason = rootMessage(failed);
-        if (!reason.equals(logged)) {
+        if (isRunning() && !reason.equals(logged)) {
           logged = reason;
           LOG.log(Level.INFO, "waiting for the cluster: " + reason);
         }
@@ -189,6 +188,10 @@ public final class Server implements AutoCloseable {
       Thread.sleep(READY_POLL_MILLIS);
     }
     return false;
+  }
+
+  private boolean isRunning() {
+    return member.status().phase() == NodeStatus.Phase.RUNNING;
   }
 
   private boolean checkReady() throws InterruptedException, ExecutionException {
