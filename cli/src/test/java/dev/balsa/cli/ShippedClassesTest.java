@@ -36,7 +36,7 @@ class ShippedClassesTest {
         .containsOnlyOnce(
             "dev/balsa/core/Voting.class",
             "dev/balsa/Balsa.class",
-            "dev/balsa/server/BalsaServer.class");
+            "dev/balsa/server/ApiServer.class");
   }
 
   private void scan(Path root) throws IOException {

@@ -33,7 +33,7 @@ public final class Server implements AutoCloseable {
 
   private final ServerConfig config;
   private final Balsa member;
-  private final BalsaServer ports;
+  private final ApiServer ports;
   private boolean closed;
 
   /** Receives the steps of {@link #run}. They repeat if the member rejoins its cluster. */
@@ -52,7 +52,7 @@ public final class Server implements AutoCloseable {
     void stopped(boolean exiting);
   }
 
-  private Server(ServerConfig config, Balsa member, BalsaServer ports) {
+  private Server(ServerConfig config, Balsa member, ApiServer ports) {
     this.config = config;
     this.member = member;
     this.ports = ports;
@@ -107,9 +107,9 @@ public final class Server implements AutoCloseable {
             .settings(settings.with(OpenFiles.fit(settings.net(), OpenFiles.free())))
             .observer(events)
             .start(config.member());
-    BalsaServer ports = null;
+    ApiServer ports = null;
     try {
-      ports = new BalsaServer(ServedMember.of(member, events), config.settings(), System::nanoTime);
+      ports = new ApiServer(ServedMember.of(member, events), config.settings(), System::nanoTime);
       Server server = new Server(config, member, ports);
       config.listeners().forEach(server::listen);
       config.peerAddresses().forEach(server::listenForPeers);

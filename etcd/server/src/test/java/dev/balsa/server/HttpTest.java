@@ -356,7 +356,7 @@ class HttpTest {
               served.events,
               handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
               Optional::empty);
-      assertThatThrownBy(() -> BalsaServer.start(served.address(), member, TestSettings.SERVER))
+      assertThatThrownBy(() -> ApiServers.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("cannot listen for clients on")
           .hasMessageContaining("Address already in use");

@@ -71,7 +71,7 @@ class MetricsPortTest {
       served.local.awaitRequests(1);
       open = new RawHttp(metrics);
       assertThat(ask(open, "GET", "/livez").status()).isEqualTo(200);
-      for (int i = 0; i < BalsaServer.METRICS_CONNECTIONS_MAX; i++) {
+      for (int i = 0; i < ApiServer.METRICS_CONNECTIONS_MAX; i++) {
         try (RawHttp another = new RawHttp(metrics)) {
           assertThat(ask(another, "GET", "/livez").status()).isEqualTo(200);
         }

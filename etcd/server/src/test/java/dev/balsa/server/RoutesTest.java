@@ -81,7 +81,7 @@ class RoutesTest {
   private final Served served = new Served(SETTINGS);
   private final TextClient setup = new TextClient(served.address(), null, null);
   private final List<Route> routes = new ArrayList<>();
-  private final List<BalsaServer> servers = new ArrayList<>();
+  private final List<ApiServer> servers = new ArrayList<>();
 
   @BeforeEach
   void listRoutes() {
@@ -106,7 +106,7 @@ class RoutesTest {
   @AfterEach
   void stop() {
     setup.close();
-    servers.forEach(BalsaServer::close);
+    servers.forEach(ApiServer::close);
     served.close();
   }
 
@@ -114,7 +114,7 @@ class RoutesTest {
   void everyRouteOnEveryListenerWhileAMemberStartsRunsAndStops() throws IOException {
     // The store is from before authentication was enabled, and the member cannot catch up yet.
     served.loseQuorum();
-    BalsaServer server = start(SETTINGS, PLAIN);
+    ApiServer server = start(SETTINGS, PLAIN);
     List<Listener> listeners =
         List.of(
             new Listener("client", server.boundAddress(), true, route -> true),
@@ -169,7 +169,7 @@ class RoutesTest {
       assertThat(port.servedCalls("member")).containsExactly("bootstrap id");
       expectNothingElse(port);
 
-      BalsaServer server = BalsaServer.start(ANY_PORT, port.member(), SETTINGS, PLAIN);
+      ApiServer server = ApiServers.start(ANY_PORT, port.member(), SETTINGS, PLAIN);
       servers.add(server);
       assertThat(port.servedCalls("member")).hasSameSizeAs(port.calls().keySet());
       expectNothingElse(port);
@@ -203,7 +203,7 @@ class RoutesTest {
     Path ca = folder.resolve("ca.crt");
     authority.write(ca);
     authority.issue("server", "", List.of("127.0.0.1")).write(folder, "server");
-    BalsaServer server =
+    ApiServer server =
         start(
             SETTINGS,
             new Security.Tls(
@@ -219,7 +219,7 @@ class RoutesTest {
 
   @Test
   void eventsAreDisabledByDefault() {
-    BalsaServer server = start(ServerSettings.STANDARD.withHosts(Set.of("h")), PLAIN);
+    ApiServer server = start(ServerSettings.STANDARD.withHosts(Set.of("h")), PLAIN);
     assertThat(http(server.boundAddress(), "", "GET", "/events", ""))
         .startsWith("404")
         .contains("--enable-events");
@@ -240,15 +240,15 @@ class RoutesTest {
 
   @Test
   void aMemberLoadsItsStateWithoutARequestAndThenServesLocalReadsAlone() {
-    BalsaServer server = start(SETTINGS, PLAIN);
+    ApiServer server = start(SETTINGS, PLAIN);
     served.loseQuorum();
     try (TextClient client = new TextClient(server.boundAddress(), null, null)) {
       client.done("KV/Range", "key:'a' serializable:true");
     }
   }
 
-  private BalsaServer start(ServerSettings settings, Security security) {
-    servers.add(BalsaServer.start(ANY_PORT, served.member(), settings, security));
+  private ApiServer start(ServerSettings settings, Security security) {
+    servers.add(ApiServers.start(ANY_PORT, served.member(), settings, security));
     return servers.getLast();
   }
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 /** A real cluster of one member in this process, with its client port on a free port. */
 public final class RunningMember implements AutoCloseable {
   public final Balsa member;
-  public final BalsaServer server;
+  public final ApiServer server;
 
   public RunningMember(Path directory) throws IOException {
     this(directory, TestSettings.SERVER);
@@ -29,7 +29,7 @@ public final class RunningMember implements AutoCloseable {
             .observer(events)
             .start(1);
     server =
-        BalsaServer.start(
+        ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             ServedMember.of(member, events),
             settings);

@@ -49,7 +49,7 @@ public final class Served implements AutoCloseable {
   public final SteppedMember local;
   public final EventHub events;
   private final ServedMember member;
-  private final BalsaServer server;
+  private final ApiServer server;
 
   private volatile long clusterId = -2;
 
@@ -131,7 +131,7 @@ public final class Served implements AutoCloseable {
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty);
     this.server =
-        BalsaServer.start(
+        ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             member,
             settings.withHosts(HOSTS),
@@ -237,7 +237,7 @@ public final class Served implements AutoCloseable {
         TestSettings.SERVER.services());
   }
 
-  BalsaServer server() {
+  ApiServer server() {
     return server;
   }
 

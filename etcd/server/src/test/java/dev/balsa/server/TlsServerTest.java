@@ -59,23 +59,23 @@ class TlsServerTest {
     return folder.resolve(name + ".key");
   }
 
-  private EtcdClient client(BalsaServer server, SSLContext tls) {
+  private EtcdClient client(ApiServer server, SSLContext tls) {
     return new EtcdClient(
         InetSocketAddress.createUnresolved("127.0.0.1", server.boundAddress().getPort()),
         TestSettings.CLIENT.withTls(tls));
   }
 
-  private BalsaServer serve(Served served, boolean demanding) throws IOException {
+  private ApiServer serve(Served served, boolean demanding) throws IOException {
     return serve(served, demanding, TestSettings.SERVER, System::nanoTime);
   }
 
-  private BalsaServer serve(
+  private ApiServer serve(
       Served served, boolean demanding, ServerSettings settings, LongSupplier nanoClock)
       throws IOException {
     Path trusted = demanding ? folder.resolve("ca.crt") : null;
     TlsFiles files =
         new TlsFiles(issue("server", List.of("127.0.0.1")), key("server"), trusted, null, false);
-    return BalsaServer.start(
+    return ApiServers.start(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
         served.member(),
         settings,
@@ -92,7 +92,7 @@ class TlsServerTest {
   void grpcNeedsACertificateToo() throws Exception {
     Path ca = folder.resolve("ca.crt");
     try (Served served = new Served();
-        BalsaServer server = serve(served, true)) {
+        ApiServer server = serve(served, true)) {
       try (EtcdClient known =
               client(server, TlsSockets.context(ca, issue("client", List.of()), key("client")));
           EtcdClient nameless = client(server, TlsSockets.context(ca, null, null));
@@ -108,7 +108,7 @@ class TlsServerTest {
   @Test
   void aClientWithACertificateIsServedAndOneWithoutIsNot() throws Exception {
     try (Served served = new Served();
-        BalsaServer server = serve(served, true)) {
+        ApiServer server = serve(served, true)) {
       Path ca = folder.resolve("ca.crt");
       InetSocketAddress address = server.boundAddress();
       try (HttpsClient known =
@@ -132,7 +132,7 @@ class TlsServerTest {
     Logger logger = Logger.getLogger(HttpPipeline.class.getPackageName());
     logger.setFilter(line -> logged.complete(line.getMessage()));
     try (Served served = new Served();
-        BalsaServer server = serve(served, true);
+        ApiServer server = serve(served, true);
         EtcdClient nameless =
             client(server, TlsSockets.context(folder.resolve("ca.crt"), null, null))) {
       assertThatThrownBy(() -> put(nameless)).isInstanceOf(ClientException.class);
@@ -147,7 +147,7 @@ class TlsServerTest {
   @Test
   void theMetricsShowWhenEachCertificateExpires() throws Exception {
     try (Served served = new Served();
-        BalsaServer server = serve(served, true);
+        ApiServer server = serve(served, true);
         RawHttp http =
             new RawHttp(
                 server.listenForMetrics(
@@ -167,7 +167,7 @@ class TlsServerTest {
     RateLimits one = RateLimits.STANDARD.withRequests(1, 1);
     ServerSettings settings = TestSettings.SERVER.with(one);
     try (Served served = new Served();
-        BalsaServer server = serve(served, true, settings, () -> 0)) {
+        ApiServer server = serve(served, true, settings, () -> 0)) {
       Path ca = folder.resolve("ca.crt");
       try (EtcdClient app =
               client(server, TlsSockets.context(ca, issue("app", List.of()), key("app")));
@@ -195,7 +195,7 @@ class TlsServerTest {
   @SystemTest
   void certificatesAreReplacedWhileRequestsGoOn() throws Exception {
     try (Served served = new Served();
-        BalsaServer server = serve(served, false)) {
+        ApiServer server = serve(served, false)) {
       Path ca = folder.resolve("ca.crt");
       try (EtcdClient old = client(server, TlsSockets.context(ca, null, null))) {
         assertThat(put(old)).isPositive();
@@ -218,7 +218,7 @@ class TlsServerTest {
   @Test
   void aMemberWhoseCertificateNamesAnotherHostIsNotBelieved() throws Exception {
     try (Served served = new Served();
-        BalsaServer server = serve(served, false);
+        ApiServer server = serve(served, false);
         EtcdClient client =
             new EtcdClient(
                 InetSocketAddress.createUnresolved("localhost", server.boundAddress().getPort()),
@@ -235,10 +235,10 @@ class TlsServerTest {
     try (Served served = new Served()) {
       assertThatExceptionOfType(InsecureListenException.class)
           .isThrownBy(() ->
-              BalsaServer.start(new InetSocketAddress(0), served.member(), TestSettings.SERVER))
+              ApiServers.start(new InetSocketAddress(0), served.member(), TestSettings.SERVER))
           .withMessageContaining("will not listen for clients on 0.0.0.0:0");
-      try (BalsaServer open =
-          BalsaServer.start(
+      try (ApiServer open =
+          ApiServers.start(
               new InetSocketAddress(0),
               served.member(),
               TestSettings.SERVER,
@@ -251,7 +251,7 @@ class TlsServerTest {
   @Test
   void aWatchPassesLongAnswersThatAreUnreadOnItsConnection() throws Exception {
     try (GrpcServed plain = new GrpcServed();
-        BalsaServer server = serve(plain.served, false);
+        ApiServer server = serve(plain.served, false);
         EtcdClient client =
             client(server, TlsSockets.context(folder.resolve("ca.crt"), null, null));
         var range = client.stream(Rpc.RANGE_STREAM);

@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client port of a member: etcd's v3 API as gRPC, and on the same port HTTP/1.1.
+ * The client ports of a {@link Server}: etcd's v3 API as gRPC and, on the same port, HTTP/1.1.
  *
  * <ul>
  *   <li>POST /v3/…: the same methods as JSON, in the shapes of etcd's gateway
@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  * headers how old it may be. An answer that something failed says in the header {@code
  * X-Balsa-Outcome} whether it is certain that nothing happened. Safe for use by many threads.
  */
-public final class BalsaServer implements AutoCloseable {
+public final class ApiServer implements AutoCloseable {
   /** How many connections each port for health checks and metrics has. */
   public static final int METRICS_CONNECTIONS_MAX = 64;
 
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
-  private static final System.Logger LOG = AsyncLogger.of(BalsaServer.class);
+  private static final System.Logger LOG = AsyncLogger.of(ApiServer.class);
 
   private final ServedMember member;
   private final ServerSettings settings;
@@ -67,7 +67,7 @@ public final class BalsaServer implements AutoCloseable {
   private volatile boolean requiresCertificates;
 
   /** Creates the services; no port is open until {@link #listen} is called. */
-  BalsaServer(ServedMember member, ServerSettings settings, LongSupplier nanoClock) {
+  ApiServer(ServedMember member, ServerSettings settings, LongSupplier nanoClock) {
     long id = member.identity().memberId();
     this.member = member;
     this.settings = settings;
@@ -90,55 +90,13 @@ public final class BalsaServer implements AutoCloseable {
   }
 
   /**
-   * Starts to listen for this machine's clients.
+   * Opens a port for gRPC and all HTTP paths. All such ports share their limits and threads.
    *
-   * @param address a loopback address; port 0 for any that is free
-   * @throws UncheckedIOException if the address cannot be listened on
-   * @throws InsecureListenException if it is no loopback address
-   */
-  public static BalsaServer start(
-      InetSocketAddress address, ServedMember member, ServerSettings settings) {
-    return start(address, member, settings, new Security.LoopbackOnly());
-  }
-
-  /**
-   * Starts to listen.
-   *
-   * @param address port 0 for any that is free
-   * @param security how clients are told from strangers; with TLS every client that shows a
-   *     certificate of the trusted authority may do everything, and without such an authority every
-   *     client may
-   * @throws UncheckedIOException if the address cannot be listened on, or, with a {@link
-   *     CertificateFilesException}, there are no certificates that can be used
-   * @throws InsecureListenException if the address is not fit for the security
-   */
-  public static BalsaServer start(
-      InetSocketAddress address, ServedMember member, ServerSettings settings, Security security) {
-    return start(address, member, settings, security, System::nanoTime);
-  }
-
-  /** As {@link #start(InetSocketAddress, ServedMember, ServerSettings, Security)}, by a clock. */
-  static BalsaServer start(
-      InetSocketAddress address,
-      ServedMember member,
-      ServerSettings settings,
-      Security security,
-      LongSupplier nanoClock) {
-    BalsaServer server = new BalsaServer(member, settings, nanoClock);
-    try {
-      server.listen(address, security);
-      return server;
-    } catch (RuntimeException e) {
-      server.close();
-      throw e;
-    }
-  }
-
-  /**
-   * Listens on a further address, with the same services, limits and threads. Arguments and errors
-   * are those of {@link #start(InetSocketAddress, ServedMember, ServerSettings, Security)}.
-   *
-   * @return where it listens
+   * @param address port 0 selects a free port
+   * @return the bound address
+   * @throws UncheckedIOException if the port cannot be opened or, with a {@link
+   *     CertificateFilesException} as the cause, the certificates cannot be used
+   * @throws InsecureListenException if the security does not allow the address
    */
   public InetSocketAddress listen(InetSocketAddress address, Security security) {
     requiresCertificates |= requiresCertificate(security);
