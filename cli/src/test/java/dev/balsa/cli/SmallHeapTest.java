@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.etcd.client.ClientException;
-import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.DeleteRangeRequest;
@@ -15,7 +14,6 @@ import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
@@ -42,7 +40,7 @@ class SmallHeapTest {
 
       assertThat(stored).isBetween(50, 16 << 20);
       assertThat(get(client, key(0)).getCount()).isOne();
-      rejectsAResponseThatIsLargerThanTheHeap(cluster.member(1));
+      rejectsAResponseThatIsLargerThanTheHeap(client);
       client.call(Rpc.DELETE_RANGE, DeleteRangeRequest.newBuilder().setKey(key(0)).build());
       put(client, 0);
       // Every value is replaced while snapshots retain the old ones.
@@ -90,7 +88,7 @@ class SmallHeapTest {
   }
 
   /** Reads the whole store 127 times, in a transaction that also writes. */
-  private static void rejectsAResponseThatIsLargerThanTheHeap(LocalMember member) {
+  private static void rejectsAResponseThatIsLargerThanTheHeap(EtcdClient client) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(ByteString.copyFromUtf8("never"));
     for (int i = 0; i < 127; i++) {
@@ -99,12 +97,9 @@ class SmallHeapTest {
           .setKey(ByteString.copyFromUtf8("key/"))
           .setRangeEnd(ByteString.copyFromUtf8("key0"));
     }
-    try (EtcdClient client =
-        new EtcdClient(member.clientAddress(), ClientSettings.DEFAULT.withExtensions())) {
-      assertThatThrownBy(() -> client.call(Rpc.TXN, txn.build(), Await.TIMEOUT))
-          .isInstanceOf(ClientException.Rejected.class)
-          .hasMessageContaining("the answer would be too large");
-    }
+    assertThatThrownBy(() -> client.call(Rpc.TXN, txn.build()))
+        .isInstanceOf(ClientException.Rejected.class)
+        .hasMessageContaining("the answer would be too large");
   }
 
   private static void put(EtcdClient client, int i) {

@@ -1,7 +1,7 @@
 package dev.balsa.lab;
 
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.lab.check.NodeView;
-import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -156,6 +157,8 @@ final class FolderCommands {
       mixinStandardHelpOptions = true,
       description = "Reports how far a node lags behind the leader, and why.")
   static final class Explain implements Callable<Integer> {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
     @Mixin private LabOptions options = new LabOptions();
 
     @Option(
@@ -180,8 +183,8 @@ final class FolderCommands {
       }
       TreeMap<Long, NodeView> views = new TreeMap<>();
       for (long each : layout.nodes()) {
-        try (NodeClient client = new NodeClient(each, layout.client(each))) {
-          views.put(each, client.view());
+        try (EtcdClient client = new EtcdClient(layout.client(each))) {
+          views.put(each, NodeView.request(client, each, STATUS_TIMEOUT));
         } catch (IOException silent) {
           System.out.println("node " + each + " is not responding");
         }

@@ -1,5 +1,7 @@
 package dev.balsa.lab;
 
+import dev.balsa.core.Check;
+import dev.balsa.faults.run.Fault;
 import dev.balsa.lab.guide.GuidedRun;
 import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
@@ -211,6 +213,7 @@ public final class LabCommand implements Callable<Integer> {
       @Option(names = "--size", description = "Number of nodes (default: 3).", defaultValue = "3")
           int size) {
     atLeastOne("--rounds", count);
+    Check.range("--size", size, 3, Layout.SIZE_MAX);
     return act(
         failoverOptions.plan(PAUSE_AUTO, false),
         size,
@@ -226,7 +229,7 @@ public final class LabCommand implements Callable<Integer> {
       @Mixin LabOptions tortureOptions,
       @Option(
               names = "--kills",
-              description = "Number of kills (default: 200).",
+              description = "Number of kills or other faults (default: 200).",
               defaultValue = "200")
           int kills,
       @Option(
@@ -250,13 +253,23 @@ public final class LabCommand implements Callable<Integer> {
               names = "--changes",
               description =
                   "Also demote and promote members during the run, using joint consensus.")
-          boolean changes) {
-    Torture.Measure measure = new Torture.Measure(kills, seed, nodes, writers, rate, changes);
+          boolean changes,
+      @Option(
+              names = "--faults",
+              paramLabel = "LIST",
+              description =
+                  "Comma-separated faults: "
+                      + Fault.NAMES
+                      + " (default: mostly kill, with kill-two, wrong-members and stale-directory).")
+          @Nullable String faults) {
+    Torture.Settings settings =
+        new Torture.Settings(
+            kills, seed, nodes, writers, rate, Torture.faults(faults, changes, nodes));
     return act(
         tortureOptions.plan(PAUSE_AUTO, false),
         nodes,
         true,
-        (plan, report) -> Torture.run(plan, report, measure));
+        (plan, report) -> Torture.run(plan, report, settings));
   }
 
   @Command(

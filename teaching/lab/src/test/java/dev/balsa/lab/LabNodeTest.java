@@ -3,12 +3,12 @@ package dev.balsa.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.MemberSettings;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.workload.Requests;
 import dev.balsa.lab.check.NodeFiles;
-import dev.balsa.lab.load.NodeClient;
-import dev.balsa.lab.load.Reply;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
@@ -98,10 +98,8 @@ class LabNodeTest {
       Await.until(
           "the second value",
           () -> NodeFiles.read(layout, 1).stateFields().equals(Map.of("V", "b")));
-      try (NodeClient client = new NodeClient(1, layout.client(1), TIMEOUT_MILLIS)) {
-        Reply reply = client.range("V", TIMEOUT_MILLIS);
-        assertThat(((Reply.Done) reply).value()).isEqualTo("b");
-      }
+      assertThat(Requests.value(cluster.client(1).call(Rpc.RANGE, Requests.get("V"))))
+          .contains("b");
       again.interrupt();
       assertThat(again.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
       assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 stops.");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
@@ -59,13 +58,12 @@ class LabPageTest {
     Path recording = folder.resolve(Recording.FILE);
     try (LocalCluster cluster =
             new LabNodes(layout, Launch.java(NodeMain.class), List.of("--no-demo")).cluster();
-        NodeClient first = new NodeClient(1, layout.client(1), Await.TIMEOUT.toMillis());
         Observation seen = Observation.ofChildren(layout, cluster, "V");
         PageServer server =
             new PageServer(
                 new byte[0],
                 0,
-                new PageServer.Source.Live(seen.events(), new LabActions(cluster, _ -> first)))) {
+                new PageServer.Source.Live(seen.events(), new LabActions(cluster)))) {
       page = server.address();
       assertThat(ask("{\"what\":\"start\",\"one\":1},{\"what\":\"start\",\"one\":2}")).isEmpty();
       // A write fails, or has an unknown outcome, whenever an election is in progress.

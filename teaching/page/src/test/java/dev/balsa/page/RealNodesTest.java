@@ -116,14 +116,7 @@ final class RealNodesTest {
             new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster();
         Observation observation = Observation.ofChildren(layout, cluster, "VARIABLE");
         PageServer server =
-            serve(
-                new PageServer.Source.Live(
-                    observation.events(),
-                    new LabActions(
-                        cluster,
-                        _ -> {
-                          throw new AssertionError("the steps need no write from the page");
-                        })))) {
+            serve(new PageServer.Source.Live(observation.events(), new LabActions(cluster)))) {
       cluster.startAll();
       open(server);
       performSteps(node -> press("Crash node", node), node -> press("Restart node", node));

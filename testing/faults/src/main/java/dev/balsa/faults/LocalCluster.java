@@ -44,6 +44,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final ClientSettings CLIENT_SETTINGS =
       ClientSettings.DEFAULT
           .withoutRetryAfter()
+          .withExtensions()
           .withConnectTimeout(TIMEOUT)
           .withRequestTimeout(TIMEOUT);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);

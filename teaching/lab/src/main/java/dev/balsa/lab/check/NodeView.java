@@ -1,7 +1,13 @@
 package dev.balsa.lab.check;
 
+import dev.balsa.etcd.admin.MemberStatus;
+import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.server.client.MemberStatus;
+import java.io.IOException;
+import java.time.Duration;
 
 /**
  * The status of a live node.
@@ -24,17 +30,28 @@ public record NodeView(
     long commitIndex,
     long appliedIndex,
     long lastContactMillis) {
-  /** The part of a status that the lab shows and checks, with nodes instead of directories. */
-  public static NodeView of(MemberStatus status) {
+  /**
+   * Requests the status of a node.
+   *
+   * @throws IOException if the node does not respond in time
+   */
+  public static NodeView request(EtcdClient client, long node, Duration timeout)
+      throws IOException {
+    MemberStatus status;
+    try {
+      status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance(), timeout);
+    } catch (ClientException e) {
+      throw new IOException("node " + node + " does not respond: " + e.reason(), e);
+    }
     return new NodeView(
-        MemberId.number(status.member()),
-        status.role(),
-        status.term(),
-        MemberId.number(status.leader()),
-        status.lastIndex(),
-        status.commitIndex(),
-        status.appliedIndex(),
-        status.lastContactMillis());
+        MemberId.number(status.getMember()),
+        status.getRole(),
+        status.getTerm(),
+        MemberId.number(status.getLeader()),
+        status.getLastIndex(),
+        status.getCommitIndex(),
+        status.getAppliedIndex(),
+        status.getLastContactMillis());
   }
 
   /** Whether it leads. */

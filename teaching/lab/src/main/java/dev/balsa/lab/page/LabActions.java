@@ -1,13 +1,14 @@
 package dev.balsa.lab.page;
 
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.lab.load.NodeClient;
-import dev.balsa.lab.load.Reply;
+import dev.balsa.faults.workload.Requests;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongFunction;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -16,22 +17,16 @@ import tools.jackson.databind.JsonNode;
  */
 public final class LabActions {
   /** Time after which the page gets the message that a write was not answered. */
-  private static final long WRITE_MILLIS = 5_000;
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
   /** The most actions in one request: all links of the largest lab. */
   private static final int ACTIONS_MAX = 100;
 
   private final LocalCluster cluster;
-  private final LongFunction<NodeClient> clients;
 
-  /**
-   * For the nodes of a cluster.
-   *
-   * @param clients gives the client of a node
-   */
-  public LabActions(LocalCluster cluster, LongFunction<NodeClient> clients) {
+  /** Creates the actions for the nodes of a cluster. */
+  public LabActions(LocalCluster cluster) {
     this.cluster = cluster;
-    this.clients = clients;
   }
 
   /**
@@ -96,14 +91,13 @@ public final class LabActions {
       throw new IllegalArgumentException("a write is an object with a key and its value");
     }
     for (Map.Entry<String, JsonNode> pair : command.properties()) {
-      Reply reply =
-          clients.apply(node).put(pair.getKey(), pair.getValue().asString(), WRITE_MILLIS);
-      switch (reply) {
-        case Reply.Done done -> {}
-        case Reply.Refused refused ->
-            throw new IOException("node " + node + " returned an error: " + refused.message());
-        case Reply.Unreachable silent ->
-            throw new IOException("node " + node + " did not respond: " + silent.message());
+      try {
+        cluster
+            .client(node)
+            .call(Rpc.PUT, Requests.put(pair.getKey(), pair.getValue().asString()), WRITE_TIMEOUT);
+      } catch (ClientException e) {
+        String problem = e.responded() ? " returned an error: " : " did not respond: ";
+        throw new IOException("node " + node + problem + e.reason(), e);
       }
     }
   }

@@ -6,6 +6,7 @@ import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +71,8 @@ public final class Pictures implements AutoCloseable {
       return null;
     }
     try {
-      return labCluster.client(node).view(VIEW_MILLIS);
+      return NodeView.request(
+          labCluster.cluster().client(node), node, Duration.ofMillis(VIEW_MILLIS));
     } catch (IOException silent) {
       return null;
     }

@@ -66,7 +66,7 @@ final class DisasterRecovery implements AutoCloseable {
     Poll.millisUntil(
         "the start of the recovered node " + survivor,
         END_MILLIS,
-        () -> labCluster.client(survivor).view().leads());
+        () -> labCluster.view(survivor).leads());
   }
 
   /** The others go on as the former cluster; checks that {@code status} reports two clusters. */

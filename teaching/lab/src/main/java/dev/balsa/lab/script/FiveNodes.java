@@ -1,16 +1,17 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.client.Staleness;
 import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.workload.Requests;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileShapes;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.load.NodeClient;
-import dev.balsa.lab.load.NodeClient.LocalValue;
-import dev.balsa.lab.load.Reply;
-import dev.balsa.server.client.ServerReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,11 +20,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,24 +58,17 @@ final class FiveNodes {
   void staleValue() throws IOException, InterruptedException {
     report.check(Requirement.LC_24, labCluster.awaitLeader());
     NodeView leader = labCluster.leader();
-    write(leader.node(), OLD);
+    labCluster.put(leader.node(), VARIABLE, OLD);
     everyStateIs(OLD);
     long away = labCluster.aliveBut(leader.node()).getFirst();
     ChildProcess process = labCluster.cluster().process(away);
     process.kill();
     process.awaitExit(REQUEST_MILLIS);
-    write(leader.node(), NEW);
+    labCluster.put(leader.node(), VARIABLE, NEW);
     labCluster.cluster().start(away);
     readAtReturn(away);
     everyStateIs(NEW);
     report.check(new FileShapes.Parse(labCluster.files()));
-  }
-
-  private void write(long node, String value) throws IOException {
-    Reply reply = labCluster.client(node).put(VARIABLE, value, REQUEST_MILLIS);
-    if (!reply.done()) {
-      throw new IOException("writing " + VARIABLE + " at node " + node + ": " + reply);
-    }
   }
 
   private void everyStateIs(String value) throws InterruptedException {
@@ -96,29 +91,31 @@ final class FiveNodes {
    * with the old value. On a busy machine all these reads take long, so each has a time of its own.
    */
   private void readAtReturn(long node) throws IOException, InterruptedException {
-    NodeClient client = labCluster.client(node);
+    EtcdClient client = labCluster.cluster().client(node);
+    Duration timeout = Duration.ofMillis(REQUEST_MILLIS);
     long answered = System.nanoTime();
     int fresh = 0;
     int refused = 0;
     int old = 0;
-    LocalValue oldest = null;
+    EtcdClient.SerializableRead oldest = null;
     while (fresh + refused + old < READS
         && System.nanoTime() - answered < LabCluster.PATIENCE_MILLIS * 1_000_000) {
-      if (oldest == null) {
-        oldest = client.localOrNull(VARIABLE, REQUEST_MILLIS);
-      }
-      Reply reply = client.range(VARIABLE, REQUEST_MILLIS);
-      if (reply instanceof Reply.Done || reply instanceof Reply.Refused) {
-        answered = System.nanoTime();
-      }
-      if (reply instanceof Reply.Done done) {
-        if (NEW.equals(done.value())) {
+      try {
+        if (oldest == null) {
+          oldest = client.serializableRange(Requests.get(VARIABLE), timeout);
+        }
+        if (Requests.value(client.call(Rpc.RANGE, Requests.get(VARIABLE), timeout))
+            .equals(Optional.of(NEW))) {
           fresh++;
         } else {
           old++;
         }
-      } else if (reply instanceof Reply.Refused) {
-        refused++;
+        answered = System.nanoTime();
+      } catch (ClientException e) {
+        if (e.responded()) {
+          refused++;
+          answered = System.nanoTime();
+        }
       }
     }
     String found =
@@ -137,14 +134,14 @@ final class FiveNodes {
     localRead(oldest);
   }
 
-  private void localRead(@Nullable LocalValue local) {
+  private void localRead(EtcdClient.@Nullable SerializableRead local) {
     if (local == null) {
       report.check(
           new Fact(
               Requirement.LC_35, false, "a response to a local read", "none before the timeout"));
       return;
     }
-    ServerReply.Age age = local.age();
+    Staleness age = local.staleness();
     report.check(
         new Fact(
             Requirement.LC_35,
@@ -154,11 +151,15 @@ final class FiveNodes {
                 ? "only the value"
                 : "'%s' at applied index %d, %d entries behind, age %d ms"
                     .formatted(
-                        local.value(), age.appliedIndex(), age.commitLag(), age.ageMillis())));
+                        Requests.value(local.response()).orElse(null),
+                        age.appliedIndex(),
+                        age.commitLag(),
+                        age.ageMillis())));
   }
 
   /** A leader that is cut off with a client waiting. */
-  private record Cut(long node, String value, CompletableFuture<Reply> reply, Outcome seen) {}
+  private record Cut(
+      long node, String value, CompletableFuture<Optional<ClientException>> reply, Outcome seen) {}
 
   /**
    * The leader is cut off with a client waiting: the client gets an error, the entry is taken back.
@@ -173,7 +174,7 @@ final class FiveNodes {
         LabCluster.PATIENCE_MILLIS,
         () -> others.contains(leaderAmong(others)));
     long leader = leaderAmong(others);
-    write(leader, MAJORITY);
+    labCluster.put(leader, VARIABLE, MAJORITY);
     report.check(
         new Fact(
             Requirement.LC_36,
@@ -181,13 +182,13 @@ final class FiveNodes {
             "nothing applied",
             "node " + old + " did not apply its entry, and the majority elected node " + leader));
     labCluster.cluster().healPartitions();
-    Reply reply = answer(cut.reply());
+    Optional<ClientException> failure = cut.reply().join();
     report.check(
         new Fact(
             Requirement.LC_36,
-            !reply.done() && !(reply instanceof Reply.Unreachable),
+            failure.filter(ClientException::responded).isPresent(),
             "an error for the waiting client",
-            "the waiting client received " + reply));
+            "the waiting client received " + LabCluster.describe(failure)));
     report.check(Requirement.LC_36, rolledBack(old, leader, cut.value()));
   }
 
@@ -202,7 +203,7 @@ final class FiveNodes {
         return cut;
       }
       labCluster.cluster().healPartitions();
-      answer(cut.reply());
+      cut.reply().join();
       labCluster.awaitLeader();
     }
   }
@@ -210,9 +211,9 @@ final class FiveNodes {
   private Cut cutOff(String value) throws IOException, InterruptedException {
     long old = labCluster.leader().node();
     labCluster.cluster().isolate(old);
-    CompletableFuture<Reply> waiting =
+    CompletableFuture<Optional<ClientException>> waiting =
         CompletableFuture.supplyAsync(
-            () -> labCluster.client(old).put(VARIABLE, value, LabCluster.PATIENCE_MILLIS));
+            () -> labCluster.tryPut(old, VARIABLE, value, LabCluster.PATIENCE_MILLIS));
     Outcome seen =
         Poll.until(
             CUT_MILLIS,
@@ -245,19 +246,11 @@ final class FiveNodes {
 
   private long leaderAmong(List<Long> nodes) throws IOException {
     for (long node : nodes) {
-      if (labCluster.client(node).view().leads()) {
+      if (labCluster.view(node).leads()) {
         return node;
       }
     }
     return 0;
-  }
-
-  private static Reply answer(CompletableFuture<Reply> waiting) throws IOException {
-    try {
-      return waiting.join();
-    } catch (CompletionException failed) {
-      throw new IOException(failed);
-    }
   }
 
   /** A file is deleted under a live node: the node reports it, and the store is not affected. */
@@ -279,7 +272,7 @@ final class FiveNodes {
               return new Fact(
                   Requirement.LC_17, told, "a line with " + file + " and " + pid, lines.getLast());
             }));
-    write(labCluster.leader().node(), NEW);
+    labCluster.put(labCluster.leader().node(), VARIABLE, NEW);
     everyStateIs(NEW);
   }
 

@@ -1,13 +1,15 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.workload.Requests;
 import dev.balsa.lab.check.Leadership;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
-import dev.balsa.lab.load.NodeClient;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.LabActions;
 import dev.balsa.lab.page.Observation;
@@ -18,11 +20,10 @@ import dev.balsa.lab.process.LabNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +40,6 @@ public final class LabCluster implements AutoCloseable {
   private final RunPlan plan;
   private final Layout layout;
   private final LocalCluster cluster;
-  private final Map<Long, NodeClient> clients = new TreeMap<>();
   private final Observation observation;
 
   private LabCluster(RunPlan plan, Layout layout, LocalCluster cluster, Observation observation) {
@@ -47,9 +47,6 @@ public final class LabCluster implements AutoCloseable {
     this.plan = plan;
     this.cluster = cluster;
     this.observation = observation;
-    for (long node : layout.nodes()) {
-      clients.put(node, new NodeClient(node, layout.client(node)));
-    }
   }
 
   /**
@@ -73,7 +70,7 @@ public final class LabCluster implements AutoCloseable {
    * @param page the finished page
    */
   public PageServer serve(byte[] page) throws IOException {
-    LabActions actions = new LabActions(cluster, this::client);
+    LabActions actions = new LabActions(cluster);
     return new PageServer(page, 0, new PageServer.Source.Live(observation.events(), actions));
   }
 
@@ -91,9 +88,49 @@ public final class LabCluster implements AutoCloseable {
     return layout;
   }
 
-  /** How one talks to a node. */
-  public NodeClient client(long node) {
-    return Objects.requireNonNull(clients.get(node), "no such node");
+  /**
+   * Returns the status of a node.
+   *
+   * @throws IOException if the node does not respond
+   */
+  public NodeView view(long node) throws IOException {
+    return NodeView.request(cluster.client(node), node, Duration.ofMillis(PATIENCE_MILLIS));
+  }
+
+  /**
+   * Sends a put to one node, once.
+   *
+   * @return the failure, or nothing if the write took effect
+   */
+  public Optional<ClientException> tryPut(long node, String key, String value, long timeoutMillis) {
+    try {
+      cluster
+          .client(node)
+          .call(Rpc.PUT, Requests.put(key, value), Duration.ofMillis(timeoutMillis));
+      return Optional.empty();
+    } catch (ClientException e) {
+      return Optional.of(e);
+    }
+  }
+
+  /**
+   * Sends a put to one node, once.
+   *
+   * @throws IOException if it fails
+   */
+  public void put(long node, String key, String value) throws IOException {
+    Optional<ClientException> failure = tryPut(node, key, value, PATIENCE_MILLIS);
+    if (failure.isPresent()) {
+      throw new IOException("writing " + key + " at node " + node + ": " + describe(failure));
+    }
+  }
+
+  /** Describes what a client received for {@link #tryPut}. */
+  static String describe(Optional<ClientException> failure) {
+    return failure
+        .map(e ->
+            e.responded() ? "the error '" + e.reason() + "'" : "no response (" + e.reason() + ")")
+        .orElse("an acknowledgment");
   }
 
   /** The present files of all nodes. */
@@ -115,7 +152,7 @@ public final class LabCluster implements AutoCloseable {
   public List<NodeView> views() throws IOException {
     List<NodeView> views = new ArrayList<>();
     for (long node : cluster.aliveIds()) {
-      views.add(client(node).view(PATIENCE_MILLIS));
+      views.add(view(node));
     }
     return views;
   }
@@ -169,13 +206,7 @@ public final class LabCluster implements AutoCloseable {
 
   /** Starts a node and waits until it answers. */
   public ChildProcess startAndAwait(long node) throws IOException, InterruptedException {
-    return startAndAwait(node, List.of());
-  }
-
-  /** The same with further options for this start alone. */
-  public ChildProcess startAndAwait(long node, List<String> moreOptions)
-      throws IOException, InterruptedException {
-    ChildProcess process = cluster.start(node, moreOptions.toArray(String[]::new));
+    ChildProcess process = cluster.start(node);
     awaitAnswer(node);
     return process;
   }
@@ -202,7 +233,7 @@ public final class LabCluster implements AutoCloseable {
           if (!cluster.isAlive(node)) {
             throw new DeadNodeException(node, errors(node));
           }
-          return client(node).view(PATIENCE_MILLIS).node() == node;
+          return view(node).node() == node;
         });
   }
 
@@ -253,6 +284,5 @@ public final class LabCluster implements AutoCloseable {
   public void close() {
     cluster.close();
     observation.close();
-    clients.values().forEach(NodeClient::close);
   }
 }

@@ -7,7 +7,6 @@ import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.lesson.Narrator;
-import dev.balsa.lab.load.Reply;
 import java.io.IOException;
 import java.util.List;
 
@@ -54,10 +53,7 @@ final class SnapshotPath {
     long before = begins(leader);
     for (int i = 0; i < WRITES; i++) {
       String text = value + " " + i + " " + "x".repeat(VALUE_CHARACTERS);
-      Reply reply = labCluster.client(leader).put("key" + i % KEYS, text, REQUEST_MILLIS);
-      if (!reply.done()) {
-        throw new IOException("writing at node " + leader + ": " + reply);
-      }
+      labCluster.put(leader, "key" + i % KEYS, text);
     }
     report.check(
         Requirement.LC_39,

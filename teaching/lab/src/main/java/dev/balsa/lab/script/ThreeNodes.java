@@ -1,5 +1,6 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.etcd.client.ClientException;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
 import dev.balsa.lab.check.FileShapes;
@@ -9,11 +10,11 @@ import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.check.Writes;
-import dev.balsa.lab.load.Reply;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Steps 2a, 2b and 2c on three nodes: first election and value, loss of the leader, its return.
@@ -195,7 +196,7 @@ public final class ThreeNodes {
                 new Writes.CaughtUp(
                     labCluster.files(old),
                     labCluster.files(labCluster.aliveBut(old)),
-                    labCluster.client(old).view(),
+                    labCluster.view(old),
                     labCluster.leaderNow(),
                     leader,
                     (System.nanoTime() - begun) / 1_000_000));
@@ -240,14 +241,17 @@ public final class ThreeNodes {
         LabCluster.PATIENCE_MILLIS,
         () -> labCluster.files(last).leader().equals("None"));
     NodeFiles before = labCluster.files(last);
-    Reply reply = labCluster.client(last).put(plan.variable(), "lost", 8_000);
-    boolean refused = reply instanceof Reply.Refused no && !no.message().isBlank() && no.certain();
+    Optional<ClientException> failure = labCluster.tryPut(last, plan.variable(), "lost", 8_000);
+    boolean refused =
+        failure.orElse(null) instanceof ClientException.NotDone rejection
+            && rejection.responded()
+            && !rejection.reason().isBlank();
     report.check(
         new Fact(
             Requirement.LC_29,
             refused,
             "a rejection with a reason",
-            "the client received " + reply));
+            "the client received " + LabCluster.describe(failure)));
     long window = plan.thorough() ? 30_000 : 1_500;
     Poll.watch(window);
     report.check(new Leadership.NoLeader(Requirement.LC_29, labCluster.views(), window));

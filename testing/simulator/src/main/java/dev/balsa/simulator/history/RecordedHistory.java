@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In columns: {@code INFO jepsen.util - PROCESS :invoke|:ok|:fail|:info :read|:write|:cas
  * VALUE}, one register. Braced: <code>
- * {:process P, :type :invoke|:ok, :f :get|:put|:append, :key "K", :value "V"}</code>, one register
- * a key that starts as the empty text.
+ * {:process P, :type :invoke|:ok, :f :get|:put|:append|:cas, :key "K", :value "V"}</code>, one
+ * register a key that starts as the empty text. The value of a {@code :cas} is {@code "[EXPECTED
+ * NEW]"}.
  */
 public final class RecordedHistory {
   private static final Pattern TABBED =
@@ -23,9 +24,9 @@ public final class RecordedHistory {
               + " (\\d{1,9})\\s+:(invoke|ok|fail|info)\\s+:(read|write|cas)\\s+(.*)");
   private static final Pattern BRACED =
       Pattern.compile(
-          "\\{:process (\\d{1,9}), :type :(invoke|ok|fail|info), :f :(get|put|append), :key"
+          "\\{:process (\\d{1,9}), :type :(invoke|ok|fail|info), :f :(get|put|append|cas), :key"
               + " \"(.*?)\", :value (nil|\".*\")\\}");
-  private static final Pattern PAIR = Pattern.compile("\\[(\\S+) (\\S+)\\]");
+  private static final Pattern PAIR = Pattern.compile("\\[(\\S*) (\\S+)\\]");
 
   private final Register model;
   private final List<Operation<Register.Action>> operations;

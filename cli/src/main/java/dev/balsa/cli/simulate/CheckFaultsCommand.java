@@ -1,10 +1,17 @@
-package dev.balsa.lab.faults;
+package dev.balsa.cli.simulate;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.faults.FileTrees;
 import dev.balsa.faults.Launch;
-import dev.balsa.lab.faults.Judges.Judgement;
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.MemberCommand;
+import dev.balsa.faults.history.CheckResult;
+import dev.balsa.faults.history.Checkers;
+import dev.balsa.faults.history.History;
+import dev.balsa.faults.run.Fault;
+import dev.balsa.faults.run.FaultRun;
+import dev.balsa.faults.workload.Workload;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,31 +29,33 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs a {@link FaultRun} and prints what the {@link Judges} say. */
+/** Performs a {@link FaultRun} on three members and prints the results of the {@link Checkers}. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "check-faults",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Kills, pauses and partitions real members, and judges what clients saw.",
+      "Kills, pauses and partitions real members, and checks what clients observed.",
       "Starts three processes of 'balsa etcd' on this machine. Clients use puts,"
           + " transactions, watches, leases and locks over gRPC. No write may be lost, no"
-          + " event skipped, no lease ended early, and no lock held twice."
+          + " event skipped, no lease expired early, and no lock held twice."
     },
     footer = {
       "",
       "Examples:",
       "  balsa check-faults",
+      "  balsa check-faults --faults kill,partition,membership",
       "  balsa check-faults --seed 7 --seconds 600 --json",
       "",
-      "Ends with 1 if a judge objects, or a member stops or does not recover. The"
+      "Exits with code 1 if a check fails, or if a member exits or does not recover. The"
           + " data, the logs and the history are kept then."
     })
 public final class CheckFaultsCommand implements Callable<Integer> {
   /** Members and clients keep all events in memory. */
   private static final int SECONDS_MAX = 600;
 
+  private static final int MEMBERS = 3;
   private static final int VIOLATIONS_SHOWN = 5;
 
   @Spec private CommandSpec spec;
@@ -62,9 +71,15 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "SECONDS",
       description =
-          "How long faults go on, at most 600; each of the five kinds comes at least once"
+          "How long to inject faults, at most 600; each kind occurs at least once"
               + " (default: ${DEFAULT-VALUE}).")
   private int seconds = 60;
+
+  @Option(
+      names = "--faults",
+      paramLabel = "LIST",
+      description = "Comma-separated faults: " + Fault.NAMES + " (default: ${DEFAULT-VALUE}).")
+  private String faultNames = "kill,kill-all,pause,partition,cut-link";
 
   @Option(
       names = "--program",
@@ -78,35 +93,44 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Check.range("--seconds", seconds, 1, SECONDS_MAX);
+    List<Fault> kinds = Fault.parse(faultNames, MEMBERS);
     PrintWriter err = spec.commandLine().getErr();
     Launch launch = program == null ? Launch.current() : Launch.of(List.of(program.toString()));
-    Path folder = Files.createTempDirectory("balsa-faults-");
-    err.println("Seed " + seed + ". Starting three members in " + folder);
+    Path directory = Files.createTempDirectory("balsa-faults-");
+    err.println("Seed " + seed + ". Starting three members in " + directory);
     List<String> faults = new ArrayList<>();
-    Observations seen;
-    try (EtcdProcesses cluster = new EtcdProcesses(launch.with("etcd"), folder)) {
-      Consumer<String> shown =
-          fault -> {
-            faults.add(fault);
-            err.println("Fault " + faults.size() + ": " + fault);
-          };
-      seen = new FaultRun(cluster, seed, shown).run(Duration.ofSeconds(seconds));
+    Consumer<String> progress =
+        fault -> {
+          faults.add(fault);
+          err.println("Fault " + faults.size() + ": " + fault);
+        };
+    History history;
+    MemberCommand command = MemberCommand.etcd(launch.with("etcd"));
+    try (LocalCluster cluster = LocalCluster.createWithProxies(MEMBERS, command, directory)) {
+      history =
+          new FaultRun(cluster, seed)
+              .workloads(
+                  Workload.registers(8), Workload.leases(8), Workload.locks(4), Workload.watches(4))
+              .faults(kinds)
+              .pace(Duration.ofMillis(2500), Duration.ofSeconds(5))
+              .onFault(progress)
+              .run(Duration.ofSeconds(seconds));
     }
-    List<Judgement> judgements = Judges.all(seen);
-    boolean passed = judgements.stream().allMatch(Judgement::passed);
-    spec.commandLine().getOut().println(json ? json(passed, faults, judgements) : text(judgements));
+    List<CheckResult> results = Checkers.all(history);
+    boolean passed = results.stream().allMatch(CheckResult::passed);
+    spec.commandLine().getOut().println(json ? json(passed, faults, results) : text(results));
     if (passed) {
-      FileTrees.delete(folder);
+      FileTrees.delete(directory);
       return ExitCode.DONE.number();
     }
-    seen.save(folder.resolve("history.txt"));
-    err.println("The data, the logs and history.txt are in " + folder);
+    history.save(directory.resolve("history.txt"));
+    err.println("The data, the logs and history.txt are in " + directory);
     return ExitCode.FAILED.number();
   }
 
-  private static String text(List<Judgement> judgements) {
+  private static String text(List<CheckResult> results) {
     List<String> lines = new ArrayList<>();
-    for (Judgement each : judgements) {
+    for (CheckResult each : results) {
       lines.add(
           "%-6s %-12s %7s %s"
               .formatted(
@@ -119,9 +143,9 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     return String.join("\n", lines);
   }
 
-  private String json(boolean passed, List<String> faults, List<Judgement> judgements) {
+  private String json(boolean passed, List<String> faults, List<CheckResult> results) {
     JsonWriter judges = new JsonWriter();
-    for (Judgement each : judgements) {
+    for (CheckResult each : results) {
       List<String> violations = each.violations().stream().map(JsonWriter::quoted).toList();
       judges.json(
           each.name(),

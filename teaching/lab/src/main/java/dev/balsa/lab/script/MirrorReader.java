@@ -1,4 +1,4 @@
-package dev.balsa.lab.load;
+package dev.balsa.lab.script;
 
 import dev.balsa.lab.check.FileShapes;
 import dev.balsa.lab.check.NodeFiles;

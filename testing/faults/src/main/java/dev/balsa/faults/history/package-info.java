@@ -1,0 +1,5 @@
+/** What clients observed during a fault run, and the checkers that verify it. */
+@NullMarked
+package dev.balsa.faults.history;
+
+import org.jspecify.annotations.NullMarked;

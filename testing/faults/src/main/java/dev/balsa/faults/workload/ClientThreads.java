@@ -1,0 +1,139 @@
+package dev.balsa.faults.workload;
+
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.LocalMember;
+import dev.balsa.faults.history.History;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * The threads and connections of the workloads of one run. Only one thread may start and stop them.
+ */
+public final class ClientThreads implements AutoCloseable {
+  /** A starting member needs the processor more than clients that cannot reach it. */
+  private static final Duration BACKOFF = Duration.ofMillis(100);
+
+  private static final List<String> EXPECTED_REJECTIONS =
+      List.of("requested lease not found", "session is expired", "not supported for learner");
+
+  private final LocalCluster cluster;
+  private final History history;
+  private final SplittableRandom seeds;
+  private final List<EtcdClient> clients = new ArrayList<>();
+  private final List<Thread> writers = new ArrayList<>();
+  private final List<Thread> observers = new ArrayList<>();
+  private final List<Runnable> finalSteps = new ArrayList<>();
+  private final AtomicBoolean writing = new AtomicBoolean(true);
+  private final AtomicBoolean observing = new AtomicBoolean(true);
+
+  /** Prepares two connections to each member: with and without Balsa's extensions. */
+  public ClientThreads(LocalCluster cluster, History history, SplittableRandom seeds) {
+    this.cluster = cluster;
+    this.history = history;
+    this.seeds = seeds;
+    ClientSettings settings = ClientSettings.DEFAULT.withoutRetryAfter();
+    for (LocalMember member : cluster.members()) {
+      clients.add(new EtcdClient(member.clientAddress(), settings));
+      clients.add(new EtcdClient(member.clientAddress(), settings.withExtensions()));
+    }
+  }
+
+  LocalCluster cluster() {
+    return cluster;
+  }
+
+  History history() {
+    return history;
+  }
+
+  /** Returns a new generator, for one thread. */
+  RandomGenerator random() {
+    return seeds.split();
+  }
+
+  EtcdClient anyMember(RandomGenerator random) {
+    return clients.get(random.nextInt(clients.size()));
+  }
+
+  /** Repeats a step with a random member and a random pause, until {@link #stopWriters}. */
+  void start(Duration maxPause, Consumer<EtcdClient> step) {
+    writers.add(repeat(writing, maxPause, step));
+  }
+
+  /** Like {@link #start}, but continues until {@link #finish}. */
+  void startObserver(Duration maxPause, Consumer<EtcdClient> step) {
+    observers.add(repeat(observing, maxPause, step));
+  }
+
+  /** Adds a step that runs after all threads have stopped, on a cluster without faults. */
+  void atFinish(Runnable step) {
+    finalSteps.add(step);
+  }
+
+  private Thread repeat(AtomicBoolean running, Duration maxPause, Consumer<EtcdClient> step) {
+    RandomGenerator random = random();
+    Runnable loop =
+        () -> {
+          while (running.get()) {
+            long pauseNanos = random.nextLong(maxPause.toNanos() + 1);
+            try {
+              step.accept(anyMember(random));
+            } catch (ClientException e) {
+              if (!isCausedByFault(e)) {
+                history.unexpectedErrors.add(e.toString());
+              }
+              pauseNanos += BACKOFF.toNanos();
+            }
+            LockSupport.parkNanos(pauseNanos);
+          }
+        };
+    return Thread.ofPlatform()
+        .name("workload")
+        .daemon()
+        .uncaughtExceptionHandler((_, e) -> history.unexpectedErrors.add(e.toString()))
+        .start(loop);
+  }
+
+  /** Returns whether a lost member, an expired lease or a demotion explains a failure. */
+  static boolean isCausedByFault(ClientException failure) {
+    return failure.isTransient()
+        || EXPECTED_REJECTIONS.stream().anyMatch(failure.reason()::endsWith);
+  }
+
+  /** Stops the clients that write, after their current request. */
+  public void stopWriters() throws InterruptedException {
+    stop(writing, writers);
+  }
+
+  /** Stops all clients and runs their final steps. */
+  public void finish() throws InterruptedException {
+    stopWriters();
+    stop(observing, observers);
+    finalSteps.forEach(Runnable::run);
+  }
+
+  private static void stop(AtomicBoolean running, List<Thread> threads)
+      throws InterruptedException {
+    running.set(false);
+    for (Thread thread : threads) {
+      thread.join();
+    }
+  }
+
+  /** Cancels all requests, without waiting for the threads. */
+  @Override
+  public void close() {
+    writing.set(false);
+    observing.set(false);
+    clients.forEach(EtcdClient::close);
+  }
+}
