@@ -4,6 +4,8 @@ import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.QuiescentCore;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.List;
 
 /** At the end, without requests, a group must fall asleep if groups sleep in this run. */

@@ -6,11 +6,15 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.simulator.clients.Clients;
 import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.faults.MemberChanges;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.store.StoreClients;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,6 +37,9 @@ final class LivenessPhase {
   private static final Bytes KEY = Bytes.utf8("recovered");
 
   private final World world;
+  private final Clients clients;
+  private final StoreClients storeClients;
+  private final MemberChanges changes;
   private final SeededRandom random;
   private final long electionNanos;
   private final List<Machine> healed = new ArrayList<>();
@@ -40,8 +47,11 @@ final class LivenessPhase {
   private int writtenIn;
   private int attempts;
 
-  LivenessPhase(World world) {
+  LivenessPhase(World world, Clients clients, StoreClients storeClients, MemberChanges changes) {
     this.world = world;
+    this.clients = clients;
+    this.storeClients = storeClients;
+    this.changes = changes;
     this.random = new SeededRandom(world.plan().seed()).fork("recovery");
     this.electionNanos = world.plan().electionNanos();
   }
@@ -257,7 +267,7 @@ final class LivenessPhase {
     long changeNanos = world.plan().limits().timeouts().changeTimeoutMillis() * 2_000_000L;
     long deadline = world.nowNanos() + changeNanos + SETTLE_TIMEOUTS_MAX * electionNanos;
     while (!configuration().isStable()
-        || world.changes().open() > 0
+        || changes.open() > 0
         || members().stream().anyMatch(this::isChanging)) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
@@ -302,9 +312,9 @@ final class LivenessPhase {
   }
 
   private void settle() {
-    world.storeClients().waitUntilLeasesEnd();
-    world.storeClients().fallSilent();
-    world.clients().fallSilent();
+    storeClients.waitUntilLeasesEnd();
+    storeClients.fallSilent();
+    clients.fallSilent();
     long requestNanos = world.plan().limits().timeouts().requestTimeoutMillis() * 2_000_000L;
     long deadline = world.nowNanos() + requestNanos + SETTLE_TIMEOUTS_MAX * electionNanos;
     while (!settled()) {
@@ -377,7 +387,7 @@ final class LivenessPhase {
   }
 
   private int openHere() {
-    return world.clients().openAt(healed);
+    return clients.openAt(healed);
   }
 
   private String state() {

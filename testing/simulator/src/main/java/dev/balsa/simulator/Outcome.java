@@ -1,6 +1,7 @@
 package dev.balsa.simulator;
 
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.marks.MarkCounts;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,6 @@
 package dev.balsa.simulator;
 
+import dev.balsa.simulator.marks.MarkCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,9 @@
 package dev.balsa.simulator;
 
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.plan.Fault;
+import dev.balsa.simulator.plan.MembershipPlan;
+import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +40,7 @@ final class Shrinker {
    * @return the mildest plan found, or nothing if the given one breaks nothing
    */
   static Optional<Plan> shrink(Plan plan, Consumer<String> told) {
-    Outcome outcome = new World(plan, null).run();
+    Outcome outcome = new Run(plan, null).run();
     BrokenProperty broken = outcome.broken();
     if (broken == null) {
       return Optional.empty();
@@ -89,7 +92,7 @@ final class Shrinker {
     if (plan.equals(best)) {
       return false;
     }
-    Outcome tried = new World(plan, null).run();
+    Outcome tried = new Run(plan, null).run();
     boolean same = tried.broken() != null && tried.broken().property().equals(property);
     if (same) {
       best = plan;

@@ -2,6 +2,7 @@ package dev.balsa.simulator;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.Settings;
+import dev.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -161,7 +162,7 @@ public final class Simulation {
     if (line != null) {
       line.accept(plan.toString());
     }
-    Outcome outcome = new World(plan, line).run();
+    Outcome outcome = new Run(plan, line).run();
     if (line != null) {
       line.accept(
           String.format(
@@ -223,7 +224,7 @@ public final class Simulation {
   private static Speed round(List<Plan> plans) {
     Report report = new Report();
     double start = cpuSeconds();
-    plans.forEach(plan -> report.add(new World(plan, null).run()));
+    plans.forEach(plan -> report.add(new Run(plan, null).run()));
     return new Speed(report, cpuSeconds() - start);
   }
 

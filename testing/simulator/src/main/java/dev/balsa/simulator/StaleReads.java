@@ -7,6 +7,8 @@ import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.faults.Nemesis;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;

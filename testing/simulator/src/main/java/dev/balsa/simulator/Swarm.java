@@ -1,5 +1,6 @@
 package dev.balsa.simulator;
 
+import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PrimitiveIterator;
@@ -73,7 +74,7 @@ public final class Swarm {
   private void work(PrimitiveIterator.OfLong left, Consumer<Outcome> ended) {
     try {
       for (Long seed = next(left); seed != null; seed = next(left)) {
-        Outcome outcome = new World(plans.apply(seed), null).run();
+        Outcome outcome = new Run(plans.apply(seed), null).run();
         synchronized (left) {
           if (over) {
             return;

@@ -8,6 +8,7 @@ import dev.balsa.simulator.disk.DiskStep;
 import dev.balsa.simulator.invariants.LogFacts;
 import dev.balsa.simulator.invariants.Member;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package dev.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -32,6 +33,6 @@ class DeterminismTest {
   }
 
   private static Outcome run(long seed) {
-    return new World(Plan.of(seed).reduced(List.of(), SAFETY_NANOS), null).run();
+    return new Run(Plan.of(seed).reduced(List.of(), SAFETY_NANOS), null).run();
   }
 }

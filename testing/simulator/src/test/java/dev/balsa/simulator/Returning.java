@@ -5,6 +5,11 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.simulator.machine.DataLoss;
 import dev.balsa.simulator.machine.SimDataDirectory;
+import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
+import dev.balsa.simulator.plan.MembershipPlan;
+import dev.balsa.simulator.plan.Plan;
 import java.util.Objects;
 import java.util.function.Consumer;
 

@@ -16,6 +16,10 @@ import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
+import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +45,7 @@ public final class Scenario {
   static final int SHORT_SEGMENT_BYTES = 8192;
   static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(2_000, 0, 1024, 2, 150, 900);
 
+  private final Run run;
   private final World world;
 
   private Scenario(long seed, int members, Plan.Network network) {
@@ -58,7 +63,8 @@ public final class Scenario {
   }
 
   private Scenario(Plan plan) {
-    world = new World(plan, null);
+    run = new Run(plan, null);
+    world = run.world();
     world.machines().forEach(Machine::start);
   }
 
@@ -125,7 +131,7 @@ public final class Scenario {
   }
 
   void finish() {
-    new LivenessPhase(world).run();
+    run.checkLiveness();
     world.machines().forEach(Machine::examine);
   }
 

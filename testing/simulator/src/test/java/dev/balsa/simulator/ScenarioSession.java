@@ -13,6 +13,7 @@ import dev.balsa.node.sessions.ClientSession;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.node.sessions.SessionTicker;
 import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.simulator.machine.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

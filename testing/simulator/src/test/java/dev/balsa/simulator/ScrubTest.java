@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.OpenedLog;
+import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

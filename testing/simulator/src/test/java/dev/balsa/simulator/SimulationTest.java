@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.simulator.Simulation.Campaign;
 import dev.balsa.simulator.Simulation.Options;
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.marks.MarkCounts;
+import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,8 @@
 package dev.balsa.simulator;
 
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,6 +1,9 @@
 package dev.balsa.simulator;
 
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
+import dev.balsa.simulator.plan.Plan;
 import java.util.function.Consumer;
 
 /** What stories of members with slow disks ask for. */

@@ -1,6 +1,8 @@
 package dev.balsa.simulator;
 
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
 import java.util.function.Consumer;
 
 /** Runs scenarios on links with a finite rate. */

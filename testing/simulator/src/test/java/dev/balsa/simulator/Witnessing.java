@@ -1,5 +1,7 @@
 package dev.balsa.simulator;
 
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
 import java.util.List;
 import java.util.function.Consumer;
 

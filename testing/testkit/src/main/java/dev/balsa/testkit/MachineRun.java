@@ -10,7 +10,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.machine.MachineTypes;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.RequestException;
-import dev.balsa.simulator.CalmPlan;
+import dev.balsa.simulator.plan.CalmPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -11,9 +11,9 @@ import dev.balsa.node.NodeObserver;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.driver.RaftNode;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

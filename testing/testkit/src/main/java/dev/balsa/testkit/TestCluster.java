@@ -5,12 +5,13 @@ import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.kv.Store;
 import dev.balsa.machine.CombinedMachine;
-import dev.balsa.simulator.CalmPlan;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.World;
+import dev.balsa.simulator.Run;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -88,7 +89,7 @@ public final class TestCluster implements AutoCloseable {
     }
     this.cluster = program.apply(Cluster.of(all));
     this.running = new Running[members];
-    this.world = new World(plan, trace);
+    this.world = new Run(plan, trace).world();
     this.scheduler = new ThreadScheduler(world);
     world.program(this::machines);
     world.onStart(this::started);

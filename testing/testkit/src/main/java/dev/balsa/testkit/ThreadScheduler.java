@@ -1,8 +1,8 @@
 package dev.balsa.testkit;
 
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

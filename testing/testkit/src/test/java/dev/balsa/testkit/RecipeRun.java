@@ -11,7 +11,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.recipes.LockLostException;
-import dev.balsa.simulator.CalmPlan;
+import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.testing.Effort;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.balsa.simulator.disk;
 
-import dev.balsa.simulator.SimMarks;
+import dev.balsa.simulator.marks.SimMarks;
 
 /** The ways in which synced bytes can change. */
 public enum Damage {

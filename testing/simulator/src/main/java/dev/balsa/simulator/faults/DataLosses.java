@@ -1,15 +1,15 @@
 package dev.balsa.simulator.faults;
 
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.Damage;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.SimDataDirectory;
+import dev.balsa.simulator.machine.World;
 
 /**
- * Takes data away from machines, as far as the {@link FaultAtlas} admits it and as soon as others
- * can notice it.
+ * Takes data away from machines, as far as the {@link dev.balsa.simulator.machine.FaultAtlas}
+ * admits it and as soon as others can notice it.
  */
 final class DataLosses {
   private static final int TRIES_MAX = 100;

@@ -1,11 +1,11 @@
 package dev.balsa.simulator.faults;
 
 import dev.balsa.core.RoleName;
-import dev.balsa.simulator.Fault;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.Fault;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.balsa.simulator.faults;
 
 import dev.balsa.node.Consistency;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
 
 /**
  * Reads by lease at a leader that was cut off, about when its lease has to end: a leader that

@@ -6,13 +6,13 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,13 +27,15 @@ public final class MemberChanges {
   private record Wish(Incarnation process, CompletableFuture<MembershipView> outcome) {}
 
   private final World world;
+  private final Nemesis nemesis;
   private final SeededRandom random;
   private final long meanNanos;
   private final List<Wish> wishes = new ArrayList<>();
   private boolean over;
 
-  public MemberChanges(World world, SeededRandom random) {
+  public MemberChanges(World world, Nemesis nemesis, SeededRandom random) {
     this.world = world;
+    this.nemesis = nemesis;
     this.random = random;
     this.meanNanos = world.plan().membership().changeNanos();
   }
@@ -280,7 +282,7 @@ public final class MemberChanges {
         return promoted();
       }
       List<Long> chosen = List.of(own.pick(voters), own.pick(others));
-      chosen.forEach(id -> world.nemesis().newVoter(world.machine(id)));
+      chosen.forEach(id -> nemesis.newVoter(world.machine(id)));
       List<Long> learners = new ArrayList<>(present);
       learners.removeAll(chosen);
       learners.sort(null);

@@ -2,11 +2,11 @@ package dev.balsa.simulator.faults;
 
 import dev.balsa.core.HardState;
 import dev.balsa.node.RequestException;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,13 +20,15 @@ public final class Transfers {
   private record Wish(Incarnation process, CompletableFuture<Long> outcome) {}
 
   private final World world;
+  private final Nemesis nemesis;
   private final SeededRandom random;
   private final long meanNanos;
   private final List<Wish> wishes = new ArrayList<>();
   private boolean over;
 
-  public Transfers(World world, SeededRandom random) {
+  public Transfers(World world, Nemesis nemesis, SeededRandom random) {
     this.world = world;
+    this.nemesis = nemesis;
     this.random = random;
     this.meanNanos = world.plan().leadership().transferNanos();
   }
@@ -63,7 +65,7 @@ public final class Transfers {
     CompletableFuture<Long> outcome = process.node().transferLeadership(to);
     wishes.add(new Wish(process, outcome));
     process.asked();
-    world.nemesis().handsOver(process.machine());
+    nemesis.handsOver(process.machine());
     var unused = outcome.whenComplete((leader, failure) -> ended(to, leader, failure));
   }
 

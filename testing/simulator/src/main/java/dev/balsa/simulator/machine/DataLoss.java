@@ -2,9 +2,8 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.Damage;
+import dev.balsa.simulator.marks.SimMarks;
 
 /** How the data directory of a machine is damaged or lost, and the way back (docs/repair.md). */
 public final class DataLoss {

@@ -5,10 +5,9 @@ import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.RemovedException;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.InjectedException;
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.marks.SimMarks;
 
 /** Judges a node that gave up by itself. */
 final class FailureCheck {

@@ -16,12 +16,10 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.Scheduler;
-import dev.balsa.simulator.Digest;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
+import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -272,10 +270,10 @@ public final class Incarnation implements NodeObserver {
     diskWorks = true;
     quiescentCore.workBegins();
     if (world.checker().cluster().member(machine.member()).losesTailTo(written)) {
-      world.nemesis().tailCut(machine);
+      world.observer().truncating(machine);
     }
     if (agent == SNAPSHOTTER && machine.disk().syncsInFlight() > 0) {
-      world.nemesis().snapshotWritten(machine);
+      world.observer().syncingSnapshot(machine);
     }
     world.at(world.nowNanos() + machine.diskNanos(), this::writtenAll);
   }
@@ -372,7 +370,7 @@ public final class Incarnation implements NodeObserver {
       if (effect instanceof Effect.Noted noted) {
         world.mark(noted.mark().text());
       } else if (effect instanceof Effect.Commit commit) {
-        world.staleReads().committed(commit.index());
+        world.observer().committed(commit.index());
       }
     }
     world.trace(machine.member(), events, effects);
@@ -386,7 +384,7 @@ public final class Incarnation implements NodeObserver {
   private void diskFull(boolean full) {
     world.mark(full ? SimMarks.DISK_FULL : SimMarks.DISK_HAS_ROOM);
     if (full) {
-      world.nemesis().diskFull(machine);
+      world.observer().diskFull(machine);
     }
   }
 
@@ -397,8 +395,7 @@ public final class Incarnation implements NodeObserver {
       world.checker().applied(machine.member(), entry, stateMachine.hash());
       if (!stateMachine.witnesses()) {
         world.corruption().applied(entry);
-        world.clients().applied(entry, result);
-        world.storeClients().applied(entry, result, store().view());
+        world.observer().applied(entry, result, store().view());
       }
     });
   }

@@ -6,16 +6,14 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.node.PeerMessage;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.Damage;
-import dev.balsa.simulator.disk.DiskPace;
 import dev.balsa.simulator.disk.InjectedException;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.Plan;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -342,7 +340,7 @@ public final class Machine {
       dead.end();
       world.checker().ended(member());
       world.network().ended(id);
-      world.clients().processEnded(dead);
+      world.observer().stopped(dead);
     }
   }
 

@@ -8,10 +8,9 @@ import dev.balsa.groups.HostLimits;
 import dev.balsa.groups.Quiescence;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.IdlePolicy;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.Plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,7 @@ package dev.balsa.simulator.machine;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.transport.QueuedMessage;
 import dev.balsa.node.transport.SendQueue;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.function.Consumer;
 
 /**

@@ -1,7 +1,6 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.invariants.LogFacts;
 import java.io.IOException;

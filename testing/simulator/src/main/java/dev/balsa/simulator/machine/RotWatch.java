@@ -3,10 +3,10 @@ package dev.balsa.simulator.machine;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.segments.Scrub;
 import dev.balsa.node.ScrubLimits;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.plan.Plan;
+import dev.balsa.simulator.plan.Scrubbing;
 import org.jspecify.annotations.Nullable;
 
 /**

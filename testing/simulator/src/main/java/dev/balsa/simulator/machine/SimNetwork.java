@@ -2,10 +2,9 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.PeerMessage;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -10,7 +10,6 @@ import dev.balsa.node.turns.AgentRunner;
 import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Scheduler;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SimClock;
 import java.util.EnumMap;
 import java.util.Map;

@@ -7,8 +7,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Witness;
 import dev.balsa.node.sessions.Sessions;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.List;
 
 /** The state machine of one process. */

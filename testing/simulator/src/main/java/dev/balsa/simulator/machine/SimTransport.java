@@ -4,7 +4,6 @@ import dev.balsa.core.Configuration;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.Admission;
-import dev.balsa.simulator.World;
 
 /** The transport of a simulated node. */
 public final class SimTransport implements Transport {

@@ -1,9 +1,8 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.node.NodeEvent;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.marks.SimMarks;
 
 /** Looks at snapshots that have come from other members, some of it taken from an older one. */
 final class SnapshotArrivalCheck {

@@ -1,15 +1,11 @@
 package dev.balsa.simulator.machine;
 
-import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.sessions.SessionCommand;
-import dev.balsa.simulator.Fault;
-import dev.balsa.simulator.SimMarks;
-import dev.balsa.simulator.World;
-import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,8 +37,6 @@ public final class StateCorruption {
   /** Corruptions that the final report names, at most. */
   private static final int TOLD_MAX = 8;
 
-  private static final long SECOND = 1_000_000_000;
-
   private record Bend(long member, long index) {}
 
   private record Saying(Incarnation by, Divergence divergence) {}
@@ -56,19 +50,6 @@ public final class StateCorruption {
 
   public StateCorruption(World world) {
     this.world = world;
-  }
-
-  /**
-   * Chooses the frequency. Without a majority of correct states, a cluster could only report the
-   * difference.
-   */
-  public static void choose(
-      SeededRandom random, Configuration configuration, Map<Fault, Long> faults) {
-    boolean chosen = random.below(2) == 0;
-    long meanNanos = random.spread(2 * SECOND, 40 * SECOND);
-    if (chosen && configuration.voters().size() >= 3) {
-      faults.put(Fault.BENT_STATE, meanNanos);
-    }
   }
 
   /** Some command that a member is not the first to apply is applied otherwise there. */
@@ -88,7 +69,7 @@ public final class StateCorruption {
             || (due.contains(machine.id())
                 && entry.index() <= appliedIndex
                 && SessionCommand.decode(entry.payload()) instanceof SessionCommand.Plain
-                && world.clients().openAt(List.of(machine)) == 0);
+                && !world.observer().hasOpenRequests(machine));
     if (strikes) {
       due.remove(machine.id());
       bends.add(new Bend(machine.id(), entry.index()));

@@ -1,4 +1,4 @@
-/** One simulated machine, its processes and their network. */
+/** The simulated machines, their processes, their network, and the clock that drives them. */
 @NullMarked
 package dev.balsa.simulator.machine;
 

@@ -12,12 +12,12 @@ import dev.balsa.kv.duties.LeaderDuties;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.responses.Response;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.World;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.QuiescentCore;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.Plan;
 
 /**
  * In one seed of six, clients use the rest of etcd's API beside those of the registers:

@@ -1,9 +1,9 @@
 package dev.balsa.simulator.mutants;
 
-import dev.balsa.simulator.Fault;
 import dev.balsa.simulator.Outcome;
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.World;
+import dev.balsa.simulator.Run;
+import dev.balsa.simulator.plan.Fault;
+import dev.balsa.simulator.plan.Plan;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public final class MutantSeeds implements LongFunction<@Nullable String> {
   /** The property that a seed breaks, or null. */
   @Override
   public @Nullable String apply(long seed) {
-    Outcome outcome = new World(plan(seed), null).run();
+    Outcome outcome = new Run(plan(seed), null).run();
     return outcome.broken() == null ? null : outcome.broken().property();
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.simulator.Damages;
 import dev.balsa.simulator.Scenario;
-import dev.balsa.simulator.SimMarks;
 import dev.balsa.simulator.SlowDisks;
+import dev.balsa.simulator.marks.SimMarks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -1,28 +1,19 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.machine;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Effect;
+import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
 import dev.balsa.core.Trace;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.StateMachine;
-import dev.balsa.simulator.clients.Clients;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.faults.FaultAtlas;
-import dev.balsa.simulator.faults.MemberChanges;
-import dev.balsa.simulator.faults.Nemesis;
-import dev.balsa.simulator.faults.Transfers;
-import dev.balsa.simulator.history.Linearizability;
-import dev.balsa.simulator.history.Register;
-import dev.balsa.simulator.history.Verdict;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.invariants.InvariantChecker;
-import dev.balsa.simulator.machine.Incarnation;
-import dev.balsa.simulator.machine.Machine;
-import dev.balsa.simulator.machine.QuiescentCore;
-import dev.balsa.simulator.machine.SimNetwork;
-import dev.balsa.simulator.machine.StateCorruption;
-import dev.balsa.simulator.store.StoreClients;
+import dev.balsa.simulator.marks.MarkCounts;
+import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,14 +22,11 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a whole cluster, in one thread, from one seed. */
+/**
+ * The environment of a simulated cluster: its machines, its network, and its clock. Events run on
+ * one thread in the order of the schedule, so the same plan always gives the same run.
+ */
 public final class World {
-  /*
-   * First faults happen (safety phase), then a majority is healed and has to recover (LivenessPhase,
-   * liveness phase), then the operations of clients are checked. Everything happens in the
-   * schedule's order, and all chance comes from the seed, so the same plan gives the same run.
-   */
-
   /** More events than this at one moment mean an endless loop. */
   private static final int EVENTS_AT_ONCE_MAX = 200_000;
 
@@ -50,9 +38,6 @@ public final class World {
     QUIET.forEach(each -> each.setLevel(Level.OFF));
   }
 
-  /** Steps that are enough for every history except those with dozens of unknown outcomes. */
-  private static final long STEPS_MAX = 2_000_000;
-
   private final Plan plan;
   private final @Nullable Consumer<String> trace;
   private final Schedule schedule = new Schedule();
@@ -60,12 +45,7 @@ public final class World {
   private final MarkCounts marks = new MarkCounts();
   private final InvariantChecker checker;
   private final SimNetwork network;
-  private final Clients clients;
-  private final StoreClients storeClients;
-  private final StaleReads staleReads;
-  private final Transfers transfers;
-  private final MemberChanges changes;
-  private final Nemesis nemesis;
+  private final Observer observer;
   private final FaultAtlas atlas;
   private final StateCorruption corruption = new StateCorruption(this);
   private final List<Machine> machines = new ArrayList<>();
@@ -77,13 +57,41 @@ public final class World {
   private long events;
   private int eventsAtOnce;
 
+  /** Follows the members, to check their results and to inject faults at critical moments. */
+  public interface Observer {
+    /** Reports that a process is about to take its first turn. */
+    void started(Incarnation process);
+
+    /** Reports that a process has stopped or crashed. */
+    void stopped(Incarnation process);
+
+    /** Reports that some member knows that the log is committed up to an index. */
+    void committed(long index);
+
+    /** Reports that a member has applied an entry to its store. */
+    void applied(Entry entry, Bytes result, StoreView view);
+
+    /** Reports that a machine has started a write that truncates its log. */
+    void truncating(Machine machine);
+
+    /** Reports that a machine has started to sync a snapshot. */
+    void syncingSnapshot(Machine machine);
+
+    /** Reports that the disk of a machine is full. */
+    void diskFull(Machine machine);
+
+    /** Returns whether a client is waiting for a response from a machine. */
+    boolean hasOpenRequests(Machine machine);
+  }
+
   /**
-   * A world that has not begun.
+   * Creates a world whose machines have not started.
    *
-   * @param trace where every turn is printed, or null
+   * @param trace receives a line for every event, or null
    */
-  public World(Plan plan, @Nullable Consumer<String> trace) {
+  public World(Plan plan, @Nullable Consumer<String> trace, Observer observer) {
     SeededRandom random = new SeededRandom(plan.seed());
+    this.observer = observer;
     this.plan = plan;
     this.trace = trace;
     this.diskBehaviour = plan.disk();
@@ -95,12 +103,6 @@ public final class World {
             plan.leadership().leaseDriftPermille(),
             id -> machine(id).clockNanos());
     this.network = new SimNetwork(this, random.fork("network"), plan.network(), plan.machines());
-    this.clients = new Clients(this, random.fork("clients"));
-    this.storeClients = new StoreClients(this, random.fork("store clients"));
-    this.staleReads = new StaleReads(this, random.fork("stale reads"));
-    this.transfers = new Transfers(this, random.fork("transfers"));
-    this.changes = new MemberChanges(this, random.fork("member changes"));
-    this.nemesis = new Nemesis(this, random.fork("nemesis"));
     this.atlas =
         plan.membership().rejoins()
             ? FaultAtlas.ofChanging(checker.cluster())
@@ -108,42 +110,6 @@ public final class World {
     for (long id = 1; id <= plan.machines(); id++) {
       machines.add(new Machine(this, id));
     }
-  }
-
-  /** Runs to the end, or to the first property that does not hold. */
-  public Outcome run() {
-    try {
-      machines.forEach(Machine::start);
-      clients.begin();
-      storeClients.begin();
-      staleReads.begin();
-      transfers.begin();
-      changes.begin();
-      nemesis.begin();
-      runUntil(plan.safetyNanos());
-      nemesis.end();
-      transfers.end();
-      changes.end();
-      new LivenessPhase(this).run();
-      transfers.check();
-      changes.check();
-      machines.forEach(Machine::examine);
-      judge();
-    } catch (BrokenProperty found) {
-      broken = broken == null ? found : broken;
-    } catch (RuntimeException unexpected) {
-      broken = new BrokenProperty("nothing throws", unexpected.toString());
-      broken.initCause(unexpected);
-    }
-    return new Outcome(
-        plan.seed(),
-        broken,
-        digest.value(),
-        events,
-        nowNanos,
-        clients.answered(),
-        machines.size(),
-        marks);
   }
 
   /** Lets things happen until a time. */
@@ -176,29 +142,6 @@ public final class World {
     }
   }
 
-  private void judge() {
-    clients.end();
-    Linearizability checker = new Linearizability(STEPS_MAX);
-    if (checker.check(Register.EMPTY, clients.toldHistory()) instanceof Verdict.Linearizable) {
-      return;
-    }
-    Verdict verdict = checker.check(Register.EMPTY, clients.history());
-    switch (verdict) {
-      case Verdict.Linearizable none -> {}
-      case Verdict.NotLinearizable no ->
-          throw new BrokenProperty(
-              "the operations of clients are linearizable",
-              no.key()
-                  + " cannot be explained; stuck at "
-                  + String.valueOf(clients.history().get(no.stuck()))
-                      .replace(Register.ABSENT, "nothing"));
-      case Verdict.OutOfSteps out ->
-          throw new BrokenProperty(
-              "the operations of clients can be judged",
-              out.key() + " took " + out.steps() + " steps");
-    }
-  }
-
   /** Calls back with each process before its first turn. */
   public void onStart(Consumer<Incarnation> listener) {
     startListener = listener;
@@ -220,7 +163,7 @@ public final class World {
 
   /** A process is about to take its first turn. */
   public void starts(Incarnation process) {
-    storeClients.starts(process);
+    observer.started(process);
     startListener.accept(process);
   }
 
@@ -246,7 +189,7 @@ public final class World {
   }
 
   /** How often rare events happened so far. */
-  MarkCounts marks() {
+  public MarkCounts marks() {
     return marks;
   }
 
@@ -274,6 +217,20 @@ public final class World {
     return QuiescentCore.isLull(plan, nowNanos);
   }
 
+  Observer observer() {
+    return observer;
+  }
+
+  /** Returns the first violation that {@link #guard} has caught, or null. */
+  public @Nullable BrokenProperty violation() {
+    return broken;
+  }
+
+  /** Returns the number of events so far. */
+  public long events() {
+    return events;
+  }
+
   public Plan plan() {
     return plan;
   }
@@ -298,28 +255,8 @@ public final class World {
     return corruption;
   }
 
-  public Nemesis nemesis() {
-    return nemesis;
-  }
-
   public SimNetwork network() {
     return network;
-  }
-
-  MemberChanges changes() {
-    return changes;
-  }
-
-  public StaleReads staleReads() {
-    return staleReads;
-  }
-
-  public StoreClients storeClients() {
-    return storeClients;
-  }
-
-  public Clients clients() {
-    return clients;
   }
 
   public List<Machine> machines() {
@@ -356,7 +293,7 @@ public final class World {
   }
 
   /** From now on disks are as fast as they usually are. */
-  void calmDisks() {
+  public void calmDisks() {
     diskBehaviour = new Plan.Disk(diskBehaviour.syncNanos(), 0, 0, diskBehaviour.journaled());
   }
 }

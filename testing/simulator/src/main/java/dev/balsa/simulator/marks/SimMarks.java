@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.marks;
 
 import dev.balsa.node.RequestException;
 import java.util.List;
@@ -67,8 +67,8 @@ public final class SimMarks {
   public static final String MEMBERS_NOT_CHANGED = "change of the members not done";
   public static final String MEMBERS_UNKNOWN = "change of the members ended unknown";
   public static final String MEMBER_REMOVED = "node stopped, the cluster has removed it";
-  static final String STALENESS_TOLD = "stale read says how stale";
-  static final String STALENESS_UNKNOWN = "stale read cannot say how stale";
+  public static final String STALENESS_TOLD = "stale read says how stale";
+  public static final String STALENESS_UNKNOWN = "stale read cannot say how stale";
   public static final String UNKNOWN_APPLIED = "proposal of unknown outcome applied after all";
   public static final String SESSION_REPEATED =
       "command of a session came again, answered from the first";
@@ -88,7 +88,7 @@ public final class SimMarks {
   public static final String WOKE = "member woke by itself, or because a connection broke";
   public static final String WOKE_BY_MESSAGE = "member woke by a message";
   public static final String WOKE_BY_REQUEST = "member woke by a request";
-  static final String WOKE_WITHOUT_LEADER = "sleeping group elected another leader";
+  public static final String WOKE_WITHOUT_LEADER = "sleeping group elected another leader";
   public static final String WIPED = "data directory wiped";
   public static final String ENTRIES_LOST = "node stopped, it lacks entries that it acknowledged";
   public static final String WRONG_LIST = "wiped directory started with another list of members";
@@ -111,7 +111,7 @@ public final class SimMarks {
   public static final String MISDIRECTED_NOTICED = "misdirected write noticed";
 
   /** All marks. */
-  static final List<String> ALL =
+  public static final List<String> ALL =
       List.of(
           KILLED_WHILE_WRITING,
           KILLED_WHILE_STARTING,

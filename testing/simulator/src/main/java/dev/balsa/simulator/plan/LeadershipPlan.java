@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import dev.balsa.core.Settings;
 import dev.balsa.simulator.disk.SeededRandom;
@@ -26,7 +26,7 @@ public record LeadershipPlan(
     long witness,
     int quietTimeouts) {
   /** No priorities, no transfers, no leases. */
-  static final LeadershipPlan PLAIN = new LeadershipPlan(List.of(), 0, 0, 0, 0, 0, 0);
+  public static final LeadershipPlan PLAIN = new LeadershipPlan(List.of(), 0, 0, 0, 0, 0, 0);
 
   private static final long MILLI = 1_000_000;
 

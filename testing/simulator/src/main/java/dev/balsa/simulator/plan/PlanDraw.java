@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
@@ -6,7 +6,6 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.machine.StateCorruption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -225,7 +224,7 @@ final class PlanDraw {
     if (!membership.any()) {
       // These assume fixed members.
       damages(random.fork("damage"), configuration, faults);
-      StateCorruption.choose(random.fork("bends"), configuration, faults);
+      chooseStateCorruption(random.fork("bends"), configuration, faults);
     } else if (membership.rejoins()) {
       lossesOfThePast(random.fork("losses of the past"), faults);
     }
@@ -261,6 +260,19 @@ final class PlanDraw {
       if (chosen) {
         faults.put(fault, meanNanos);
       }
+    }
+  }
+
+  /**
+   * Chooses how often states are corrupted. Without a majority of correct states, a cluster could
+   * only report the difference.
+   */
+  private static void chooseStateCorruption(
+      SeededRandom random, Configuration configuration, Map<Fault, Long> faults) {
+    boolean chosen = random.below(2) == 0;
+    long meanNanos = random.spread(2 * SECOND, 40 * SECOND);
+    if (chosen && configuration.voters().size() >= 3) {
+      faults.put(Fault.BENT_STATE, meanNanos);
     }
   }
 }

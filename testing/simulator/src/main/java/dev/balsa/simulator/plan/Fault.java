@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import java.util.List;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import dev.balsa.core.Settings;
 import dev.balsa.simulator.disk.SeededRandom;

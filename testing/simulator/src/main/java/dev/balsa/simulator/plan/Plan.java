@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
@@ -6,7 +6,6 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.simulator.machine.Scrubbing;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -75,7 +74,7 @@ public record Plan(
       return new Network(delayNanos, 0, 0, 0, 0, true, true, 0);
     }
 
-    Network withRate(long newBytesPerSecond) {
+    public Network withRate(long newBytesPerSecond) {
       return new Network(
           delayNanos, late, lateNanos, lost, doubled, ordered, noticing, newBytesPerSecond);
     }
@@ -193,7 +192,7 @@ public record Plan(
   }
 
   /** The mean distance of a kind of fault that is chosen, in nanoseconds. */
-  long meanNanos(Fault fault) {
+  public long meanNanos(Fault fault) {
     return faults.getOrDefault(fault, Long.MAX_VALUE);
   }
 
@@ -205,7 +204,7 @@ public record Plan(
   }
 
   /** The same plan with one kind of fault rarer by a factor. */
-  Plan rarer(Fault fault, int times) {
+  public Plan rarer(Fault fault, int times) {
     Map<Fault, Long> rarer = new TreeMap<>(faults);
     rarer.computeIfPresent(fault, (same, meanNanos) -> meanNanos * times);
     return with(network, disk, workload, rarer, safetyNanos);
@@ -219,7 +218,7 @@ public record Plan(
   }
 
   /** The same plan with half as many clients. */
-  Plan fewerClients() {
+  public Plan fewerClients() {
     Workload fewer =
         new Workload(
             Math.max(1, workload.clients() / 2),
@@ -234,7 +233,7 @@ public record Plan(
   }
 
   /** The same plan with client ports that do everything at once. */
-  Plan idlePorts() {
+  public Plan idlePorts() {
     Workload same =
         new Workload(
             workload.clients(),
@@ -249,7 +248,7 @@ public record Plan(
   }
 
   /** The same plan with a network and disks that do all they can. */
-  Plan smooth(boolean smoothNetwork, boolean smoothDisk) {
+  public Plan smooth(boolean smoothNetwork, boolean smoothDisk) {
     Network best = Network.reliable(network.delayNanos());
     return with(
         smoothNetwork ? best : network,
@@ -260,7 +259,7 @@ public record Plan(
   }
 
   /** The same plan with clocks that are right and threads that never wait for their turn. */
-  Plan steady() {
+  public Plan steady() {
     return new Plan(
         seed,
         configuration,
@@ -280,7 +279,7 @@ public record Plan(
   }
 
   /** The same plan with members that change otherwise. */
-  Plan withMoves(MembershipPlan newMoves) {
+  public Plan withMoves(MembershipPlan newMoves) {
     return new Plan(
         seed,
         configuration,
@@ -300,7 +299,7 @@ public record Plan(
   }
 
   /** The same plan with the standard timeouts. */
-  Plan withShippedTimeouts() {
+  public Plan withShippedTimeouts() {
     Settings shipped =
         new Settings(
             Settings.STANDARD.electionTimeoutMillis(),
@@ -330,7 +329,7 @@ public record Plan(
   }
 
   /** The same with other disks. */
-  Plan withDisk(Disk newDisk) {
+  public Plan withDisk(Disk newDisk) {
     return with(network, newDisk, workload, faults, safetyNanos);
   }
 

@@ -1,4 +1,4 @@
-package dev.balsa.simulator.faults;
+package dev.balsa.simulator.machine;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.simulator.invariants.ObservedCluster;
@@ -52,7 +52,7 @@ public final class FaultAtlas {
   }
 
   /** Whether this member's disk may be damaged now; each is at most once. */
-  boolean admits(long member) {
+  public boolean admits(long member) {
     Set<Long> lost = new TreeSet<>(hit);
     return lost.add(member) && survivable.is(member, lost);
   }
@@ -68,7 +68,7 @@ public final class FaultAtlas {
   }
 
   /** Whether enough of some voters are good to decide. */
-  boolean mayDecide(List<Long> voters) {
+  public boolean mayDecide(List<Long> voters) {
     return leavesMajority(new Configuration(voters), hit);
   }
 }

@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.machine;
 
 import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.core.Effect;
@@ -19,7 +19,7 @@ public final class Digest {
   private long value = 0x62616c7361L;
 
   /** The digest so far. */
-  long value() {
+  public long value() {
     return value;
   }
 

@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
@@ -11,22 +11,22 @@ import java.util.stream.LongStream;
 /** Plans of small clusters in which nothing goes wrong by itself. */
 public final class CalmPlan {
   /** The longest command in {@link #of}. */
-  static final int COMMAND_BYTES_MAX = 2048;
+  public static final int COMMAND_BYTES_MAX = 2048;
 
   private static final int ELECTION_MILLIS = 150;
   private static final int SMALL_SEGMENT_BYTES = 2 << 20;
   private static final long MILLI = 1_000_000;
 
   /** A network that does all it can. */
-  static final Plan.Network CALM = Plan.Network.reliable(MILLI);
+  public static final Plan.Network CALM = Plan.Network.reliable(MILLI);
 
   /** A network that doubles, delays, reorders and loses. */
-  static final Plan.Network NOISY =
+  public static final Plan.Network NOISY =
       new Plan.Network(5 * MILLI, 0.2, 300 * MILLI, 0.05, 0.5, false, true, 0);
 
   private CalmPlan() {}
 
-  static Plan of(
+  public static Plan of(
       long seed,
       int members,
       Plan.Network network,

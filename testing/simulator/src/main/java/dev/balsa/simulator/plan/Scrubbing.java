@@ -1,7 +1,6 @@
-package dev.balsa.simulator.machine;
+package dev.balsa.simulator.plan;
 
 import dev.balsa.node.ScrubLimits;
-import dev.balsa.simulator.Plan;
 import dev.balsa.simulator.disk.SeededRandom;
 
 /** How often the members of a run read their disks again. */

@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,8 @@
-package dev.balsa.simulator.disk;
+package dev.balsa.simulator.machine;
 
-import dev.balsa.simulator.Plan;
-import dev.balsa.simulator.World;
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.disk.SimDisk;
+import dev.balsa.simulator.plan.Plan;
 import java.util.function.Supplier;
 
 /** How long the disk of one machine takes. */

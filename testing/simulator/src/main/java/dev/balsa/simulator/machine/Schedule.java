@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.machine;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;

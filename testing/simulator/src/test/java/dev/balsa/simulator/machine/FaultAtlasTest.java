@@ -1,4 +1,4 @@
-package dev.balsa.simulator.faults;
+package dev.balsa.simulator.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.balsa.simulator;
+package dev.balsa.simulator.plan;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.simulator.disk.SeededRandom;
@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record MembershipPlan(int machines, long changeNanos, boolean rejoins) {
   /** The members do not change. */
-  static final MembershipPlan NONE = new MembershipPlan(0, 0, false);
+  public static final MembershipPlan NONE = new MembershipPlan(0, 0, false);
 
   private static final long MILLI = 1_000_000;
 
@@ -43,7 +43,7 @@ public record MembershipPlan(int machines, long changeNanos, boolean rejoins) {
   }
 
   /** Whether the members ever change. */
-  boolean any() {
+  public boolean any() {
     return machines > 0;
   }
 }

@@ -1,0 +1,173 @@
+package dev.balsa.simulator;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.kv.StoreView;
+import dev.balsa.simulator.clients.Clients;
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.faults.MemberChanges;
+import dev.balsa.simulator.faults.Nemesis;
+import dev.balsa.simulator.faults.Transfers;
+import dev.balsa.simulator.history.Linearizability;
+import dev.balsa.simulator.history.Register;
+import dev.balsa.simulator.history.Verdict;
+import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.Plan;
+import dev.balsa.simulator.store.StoreClients;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a simulated cluster from one seed: a {@link World} with clients and faults. */
+public final class Run {
+  /*
+   * First, faults are injected (the safety phase). Then a majority is healed and must recover
+   * (LivenessPhase). Finally, the history of the clients is checked.
+   */
+
+  /** Steps that are enough for every history except those with dozens of unknown outcomes. */
+  private static final long STEPS_MAX = 2_000_000;
+
+  private final World world;
+  private final Clients clients;
+  private final StoreClients storeClients;
+  private final StaleReads staleReads;
+  private final Nemesis nemesis;
+  private final Transfers transfers;
+  private final MemberChanges changes;
+
+  /**
+   * Creates a run that has not started.
+   *
+   * @param trace receives a line for every event, or null
+   */
+  public Run(Plan plan, @Nullable Consumer<String> trace) {
+    SeededRandom random = new SeededRandom(plan.seed());
+    this.world = new World(plan, trace, new Dispatcher());
+    this.clients = new Clients(world, random.fork("clients"));
+    this.storeClients = new StoreClients(world, random.fork("store clients"));
+    this.staleReads = new StaleReads(world, random.fork("stale reads"));
+    this.nemesis = new Nemesis(world, random.fork("nemesis"));
+    this.transfers = new Transfers(world, nemesis, random.fork("transfers"));
+    this.changes = new MemberChanges(world, nemesis, random.fork("member changes"));
+  }
+
+  /** Returns the world, for a caller that drives it instead of calling {@link #run}. */
+  public World world() {
+    return world;
+  }
+
+  /** Runs to the end, or to the first property that does not hold. */
+  public Outcome run() {
+    BrokenProperty broken;
+    try {
+      world.machines().forEach(Machine::start);
+      clients.begin();
+      storeClients.begin();
+      staleReads.begin();
+      transfers.begin();
+      changes.begin();
+      nemesis.begin();
+      world.runUntil(world.plan().safetyNanos());
+      nemesis.end();
+      transfers.end();
+      changes.end();
+      checkLiveness();
+      transfers.check();
+      changes.check();
+      world.machines().forEach(Machine::examine);
+      judge();
+      broken = world.violation();
+    } catch (BrokenProperty found) {
+      broken = Objects.requireNonNullElse(world.violation(), found);
+    } catch (RuntimeException unexpected) {
+      broken = new BrokenProperty("nothing throws", unexpected.toString());
+      broken.initCause(unexpected);
+    }
+    return new Outcome(
+        world.plan().seed(),
+        broken,
+        world.digest().value(),
+        world.events(),
+        world.nowNanos(),
+        clients.answered(),
+        world.size(),
+        world.marks());
+  }
+
+  /** Heals a majority, and checks that it recovers. */
+  void checkLiveness() {
+    new LivenessPhase(world, clients, storeClients, changes).run();
+  }
+
+  private void judge() {
+    clients.end();
+    Linearizability checker = new Linearizability(STEPS_MAX);
+    if (checker.check(Register.EMPTY, clients.toldHistory()) instanceof Verdict.Linearizable) {
+      return;
+    }
+    Verdict verdict = checker.check(Register.EMPTY, clients.history());
+    switch (verdict) {
+      case Verdict.Linearizable none -> {}
+      case Verdict.NotLinearizable no ->
+          throw new BrokenProperty(
+              "the operations of clients are linearizable",
+              no.key()
+                  + " cannot be explained; stuck at "
+                  + String.valueOf(clients.history().get(no.stuck()))
+                      .replace(Register.ABSENT, "nothing"));
+      case Verdict.OutOfSteps out ->
+          throw new BrokenProperty(
+              "the operations of clients can be judged",
+              out.key() + " took " + out.steps() + " steps");
+    }
+  }
+
+  /** Passes the events of the members to the clients and the nemesis. */
+  private final class Dispatcher implements World.Observer {
+    @Override
+    public void started(Incarnation process) {
+      storeClients.starts(process);
+    }
+
+    @Override
+    public void stopped(Incarnation process) {
+      clients.processEnded(process);
+    }
+
+    @Override
+    public void committed(long index) {
+      staleReads.committed(index);
+    }
+
+    @Override
+    public void applied(Entry entry, Bytes result, StoreView view) {
+      clients.applied(entry, result);
+      storeClients.applied(entry, result, view);
+    }
+
+    @Override
+    public void truncating(Machine machine) {
+      nemesis.tailCut(machine);
+    }
+
+    @Override
+    public void syncingSnapshot(Machine machine) {
+      nemesis.snapshotWritten(machine);
+    }
+
+    @Override
+    public void diskFull(Machine machine) {
+      nemesis.diskFull(machine);
+    }
+
+    @Override
+    public boolean hasOpenRequests(Machine machine) {
+      return clients.openAt(List.of(machine)) > 0;
+    }
+  }
+}

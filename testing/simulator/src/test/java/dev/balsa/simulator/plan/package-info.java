@@ -1,0 +1,5 @@
+/** Tests of the plans. */
+@NullMarked
+package dev.balsa.simulator.plan;
+
+import org.jspecify.annotations.NullMarked;
