@@ -200,7 +200,7 @@ class MainTest {
     for (String packageName :
         List.of(
             "dev.balsa.server.transport.",
-            "dev.balsa.node.RaftNode ",
+            "dev.balsa.node.driver.RaftNode ",
             "dev.balsa.lab.",
             "dev.balsa.simulator.",
             "tools.jackson.")) {
