@@ -21,7 +21,7 @@ final class AuthFlags {
         jwt(flags),
         flags.number(Flag.AUTH_TOKEN_TTL, 1, AuthSettings.TTL_SECONDS_MAX),
         flags.integer(Flag.BCRYPT_COST, 4, 31),
-        flags.isOn(Flag.CLIENT_CERT_AUTH) && Default.COMMON_NAME_IS_USER.of(flags));
+        flags.isOn(Flag.CLIENT_CERT_AUTH) && FormDefault.COMMON_NAME_IS_USER.of(flags));
   }
 
   private static @Nullable JsonWebTokens jwt(Flags flags) {

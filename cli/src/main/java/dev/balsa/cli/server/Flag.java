@@ -13,8 +13,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flags of the server. The defaults here are etcd's; {@link Default} has those that differ with
- * {@code --id}, and {@link UnusedFlags} has etcd's flags that have no effect.
+ * The flags of the server. The defaults here are etcd's; {@link FormDefault} has those that differ
+ * with {@code --id}, and {@link UnusedFlags} has etcd's flags that have no effect.
  */
 enum Flag {
   NAME(NAMED, "NAME", "default", "The name of this member."),

@@ -27,7 +27,7 @@ final class FlagSettings {
     MemberSettings base = MemberSettings.STANDARD.withCommandBytes(requestBytes(flags));
     StoreLimits store = base.store();
     boolean unlimitedHistory =
-        Default.UNLIMITED_HISTORY.of(flags)
+        FormDefault.UNLIMITED_HISTORY.of(flags)
             || flags.has(Flag.AUTO_COMPACTION_RETENTION)
             || flags.isOn(Flag.KEEP_HISTORY);
     return base.with(base.consensus().withTimes(election, heartbeat))
@@ -39,7 +39,7 @@ final class FlagSettings {
         .with(scrub(flags))
         .with(
             new StoreLimits(
-                Default.KEY_BYTES_MAX.of(flags),
+                FormDefault.KEY_BYTES_MAX.of(flags),
                 store.commandBytesMax(),
                 store.commandBytesMax(),
                 flags.integer(Flag.MAX_TXN_OPS, 1, 10_000),
@@ -95,7 +95,7 @@ final class FlagSettings {
 
   /** As in etcd, a request outlasts an election. */
   private static int requestMillis(Flags flags) {
-    return Default.REQUEST_BASE_MILLIS.of(flags) + 2 * electionMillis(flags);
+    return FormDefault.REQUEST_BASE_MILLIS.of(flags) + 2 * electionMillis(flags);
   }
 
   private static int requestBytes(Flags flags) {
@@ -115,7 +115,7 @@ final class FlagSettings {
                   Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
     }
     if (asked == 0) {
-      return Default.LARGEST_QUOTA.of(flags)
+      return FormDefault.LARGEST_QUOTA.of(flags)
           ? Math.min(StoreLimits.STANDARD.storeBytesMax(), most)
           : MemberSettings.STANDARD.store().storeBytesMax();
     }

@@ -264,7 +264,7 @@ public final class Flags {
       return value;
     }
     return isNumbered()
-        ? Default.NUMBERED_FLAGS.getOrDefault(flag, flag.defaultValue)
+        ? FormDefault.NUMBERED_FLAGS.getOrDefault(flag, flag.defaultValue)
         : flag.defaultValue;
   }
 

@@ -97,9 +97,9 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   private static OptionSpec option(Flag flag) {
-    String numbered = Default.NUMBERED_FLAGS.get(flag);
+    String numbered = FormDefault.NUMBERED_FLAGS.get(flag);
     String defaults =
-        (flag.defaultValue.isEmpty() ? "" : " Default: " + flag.defaultValue)
+        (flag.defaultValue.isEmpty() ? "" : " FormDefault: " + flag.defaultValue)
             + (numbered == null ? "" : " (" + numbered + " with --id)");
     OptionSpec.Builder option =
         OptionSpec.builder(flag.toString()).description(flag.help + defaults);
@@ -141,7 +141,7 @@ public final class ServerCommand implements Callable<Integer> {
       return ExitCode.DONE.number();
     } catch (MemberStoppedException stopped) {
       if (stopped.reason() instanceof RemovedException
-          && Default.REMOVED.of(flags) == ExitCode.DONE) {
+          && FormDefault.REMOVED.of(flags) == ExitCode.DONE) {
         return ExitCode.DONE.number();
       }
       throw stopped;

@@ -115,7 +115,7 @@ public final class ServerFlags {
 
   private static @Nullable Advertisement advertisement(Flags flags) {
     boolean hasUrls = flags.has(Flag.ADVERTISE_CLIENT_URLS);
-    if (!hasUrls && !Default.ADVERTISES.of(flags)) {
+    if (!hasUrls && !FormDefault.ADVERTISES.of(flags)) {
       return null;
     }
     // A restore drops the published peer URLs, and the flag's default must not replace them.

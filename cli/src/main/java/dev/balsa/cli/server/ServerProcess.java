@@ -29,7 +29,7 @@ final class ServerProcess implements Server.Lifecycle {
     if (!isWitness) {
       WarmUp.start(flags, server.clientAddress());
     }
-    boolean awaitsQuorum = Default.SYSTEMD_AWAITS_QUORUM.of(flags) && !isWitness;
+    boolean awaitsQuorum = FormDefault.SYSTEMD_AWAITS_QUORUM.of(flags) && !isWitness;
     if (!awaitsQuorum) {
       notifySystemd();
     }

@@ -164,7 +164,7 @@ enum TlsFlags {
           "TLS needs " + certificate + " and " + key + ", or " + generates);
     }
     TlsRules.PeerName peerName =
-        isGenerated ? TlsRules.PeerName.UNCHECKED : Default.PEER_NAME.of(flags);
+        isGenerated ? TlsRules.PeerName.UNCHECKED : FormDefault.PEER_NAME.of(flags);
     if (this == PEER && !flags.has(trusted)) {
       if (peerName == TlsRules.PeerName.MEMBER) {
         throw new IllegalArgumentException(certificate + " needs " + trusted);
@@ -179,7 +179,7 @@ enum TlsFlags {
             peerName,
             this == PEER ? flags.list(Flag.PEER_CERT_ALLOWED_CN) : List.of(),
             flags.list(hosts),
-            Default.REVOCATION.of(flags));
+            FormDefault.REVOCATION.of(flags));
     return new TlsFiles(certificateFile, keyFile, flags.path(trusted), flags.path(revoked), rules);
   }
 

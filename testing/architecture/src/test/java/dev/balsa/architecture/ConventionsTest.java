@@ -62,6 +62,9 @@ final class ConventionsTest {
         .that(in("engine", "library/balsa", "etcd/server"))
         .and()
         .haveNameNotMatching(".*\\.AsyncLogger(\\$.*)?")
+        .and()
+        // Its shutdown hook flushes the console after the member has stopped.
+        .doNotHaveFullyQualifiedName("dev.balsa.server.Server")
         .should(
             avoid(
                 "a console can block; use AsyncLogger",

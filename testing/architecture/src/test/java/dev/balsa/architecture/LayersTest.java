@@ -31,7 +31,7 @@ final class LayersTest {
 
   @Test
   void packagesHaveNoCycles() {
-    slices().matching("dev.balsa.(server**)").should().beFreeOfCycles().check(MAIN);
+    slices().matching("dev.(**)").should().beFreeOfCycles().check(MAIN);
   }
 
   @Test

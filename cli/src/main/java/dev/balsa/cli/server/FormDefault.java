@@ -13,7 +13,7 @@ import java.util.Map;
  * @param named the value with {@code --name}, which is compatible with etcd
  * @param numbered the value with {@code --id}, and in the lab
  */
-record Default<T>(T named, T numbered) {
+record FormDefault<T>(T named, T numbered) {
   /** The defaults with {@code --id} that replace those in {@link Flag}. */
   static final Map<Flag, String> NUMBERED_FLAGS =
       Map.of(
@@ -25,33 +25,33 @@ record Default<T>(T named, T numbered) {
           Flag.UNSAFE_WITHOUT_TLS, "false");
 
   /** A request times out after this plus two election timeouts: by default 7 s or 5 s. */
-  static final Default<Integer> REQUEST_BASE_MILLIS = new Default<>(5_000, 4_200);
+  static final FormDefault<Integer> REQUEST_BASE_MILLIS = new FormDefault<>(5_000, 4_200);
 
-  static final Default<Integer> KEY_BYTES_MAX =
-      new Default<>(1 << 20, StoreLimits.STANDARD.keyBytesMax());
+  static final FormDefault<Integer> KEY_BYTES_MAX =
+      new FormDefault<>(1 << 20, StoreLimits.STANDARD.keyBytesMax());
 
   /** Whether the quota is the largest that fits, rather than a quarter of the heap. */
-  static final Default<Boolean> LARGEST_QUOTA = new Default<>(true, false);
+  static final FormDefault<Boolean> LARGEST_QUOTA = new FormDefault<>(true, false);
 
   /** Whether compaction is left to clients, rather than keeping a few minutes of history. */
-  static final Default<Boolean> UNLIMITED_HISTORY = new Default<>(true, false);
+  static final FormDefault<Boolean> UNLIMITED_HISTORY = new FormDefault<>(true, false);
 
-  static final Default<PeerName> PEER_NAME = new Default<>(PeerName.HOST, PeerName.MEMBER);
+  static final FormDefault<PeerName> PEER_NAME = new FormDefault<>(PeerName.HOST, PeerName.MEMBER);
 
-  static final Default<Revocation> REVOCATION =
-      new Default<>(Revocation.NOT_LISTED, Revocation.CURRENT_LIST);
+  static final FormDefault<Revocation> REVOCATION =
+      new FormDefault<>(Revocation.NOT_LISTED, Revocation.CURRENT_LIST);
 
   /** Whether {@code --client-cert-auth} also logs a client in as its certificate's common name. */
-  static final Default<Boolean> COMMON_NAME_IS_USER = new Default<>(true, false);
+  static final FormDefault<Boolean> COMMON_NAME_IS_USER = new FormDefault<>(true, false);
 
   /** Whether the member publishes its name and URLs without {@code --advertise-client-urls}. */
-  static final Default<Boolean> ADVERTISES = new Default<>(true, false);
+  static final FormDefault<Boolean> ADVERTISES = new FormDefault<>(true, false);
 
   /** Whether systemd is notified once clients are served, rather than once the ports are open. */
-  static final Default<Boolean> SYSTEMD_AWAITS_QUORUM = new Default<>(true, false);
+  static final FormDefault<Boolean> SYSTEMD_AWAITS_QUORUM = new FormDefault<>(true, false);
 
   /** Units that were written for etcd restart a removed member unless it exits with 0. */
-  static final Default<ExitCode> REMOVED = new Default<>(ExitCode.DONE, ExitCode.REMOVED);
+  static final FormDefault<ExitCode> REMOVED = new FormDefault<>(ExitCode.DONE, ExitCode.REMOVED);
 
   T of(Flags flags) {
     return flags.isNumbered() ? numbered : named;
