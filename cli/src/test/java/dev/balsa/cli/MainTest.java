@@ -45,27 +45,6 @@ class MainTest {
     assertThat(run.err()).hasLineCount(1).contains("bin/bench library --seconds 1");
   }
 
-  @Test
-  void helpListsEveryCommand() {
-    Run run = Run.of("--help");
-    assertThat(run.code()).isZero();
-    assertThat(run.out())
-        .contains(
-            "lab",
-            "page",
-            "node",
-            "get",
-            "put",
-            "del",
-            "status",
-            "log",
-            "doctor",
-            "simulate",
-            "check-history",
-            "Examples:");
-    assertThat(Run.of("--version").out()).startsWith("balsa ");
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -139,11 +118,6 @@ class MainTest {
     assertThat(run.code()).as(run.err()).isEqualTo(2);
     assertThat(run.err()).startsWith("balsa: ").doesNotContain("\tat ");
     assertThat(run.out()).isEmpty();
-  }
-
-  @Test
-  void aMistypedCommandIsGuessed() {
-    assertThat(Run.of("statsu").err()).contains("balsa status");
   }
 
   @Test

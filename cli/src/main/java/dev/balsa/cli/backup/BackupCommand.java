@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  balsa backup monday --data-dir data",
+      "  balsa backup /mnt/backups/monday --data-dir data --json",
       "",
       "Then copy the folder to another machine. Ends with 5 if the member's data are damaged. See docs/backup.md."
     })

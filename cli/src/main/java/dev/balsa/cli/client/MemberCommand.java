@@ -119,7 +119,13 @@ public final class MemberCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Lists the members, as known to the first member that responds.")
+      description = "Lists the members, as known to the first member that responds.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa member list",
+        "  balsa member list --json --endpoints 10.0.0.1:2379"
+      })
   int list(@Mixin Common common) {
     return common.list(spec);
   }
@@ -127,7 +133,13 @@ public final class MemberCommand {
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
-      description = "Adds a member that has been started with 'balsa node --join'.")
+      description = "Adds a member that has been started with 'balsa node --join'.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa member add 4 10.0.0.4:2380",
+        "  balsa member add 4 10.0.0.4:2380 --learner"
+      })
   int add(
       @Mixin Common common,
       @Parameters(paramLabel = "ID", description = "Its number, which no member has now.") long id,
@@ -144,7 +156,13 @@ public final class MemberCommand {
   @Command(
       name = "promote",
       mixinStandardHelpOptions = true,
-      description = "Makes a learner a voter, when it has caught up.")
+      description = "Makes a learner a voter, when it has caught up.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa member promote 4",
+        "  balsa member promote 4 --endpoints 10.0.0.1:2379"
+      })
   int promote(
       @Mixin Common common,
       @Parameters(paramLabel = "ID", description = "The learner's number.") long id) {
@@ -155,7 +173,13 @@ public final class MemberCommand {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Removes a member, dead or alive. A living one is told so, and stops.")
+      description = "Removes a member, dead or alive. A living one is told so, and stops.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa member remove 3",
+        "  balsa member remove 3 --endpoints 10.0.0.1:2379"
+      })
   int remove(
       @Mixin Common common,
       @Parameters(paramLabel = "ID", description = "The member's number.") long id) {
@@ -166,7 +190,13 @@ public final class MemberCommand {
   @Command(
       name = "replace",
       mixinStandardHelpOptions = true,
-      description = "Puts a new voter in the place of another one, in one step.")
+      description = "Puts a new voter in the place of another one, in one step.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa member replace 3 5 10.0.0.5:2380",
+        "  balsa member replace 3 5 10.0.0.5:2380 --endpoints 10.0.0.1:2379"
+      })
   int replace(
       @Mixin Common common,
       @Parameters(paramLabel = "OLD", description = "The member that leaves, dead or alive.")
@@ -186,7 +216,13 @@ public final class MemberCommand {
   @Command(
       name = "move",
       mixinStandardHelpOptions = true,
-      description = "Tells the others the new address of a member; it stays the same member.")
+      description = "Tells the others the new address of a member; it stays the same member.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa member move 2 10.0.0.9:2380",
+        "  balsa member move 2 10.0.0.9:2380 --endpoints 10.0.0.1:2379"
+      })
   int move(
       @Mixin Common common,
       @Parameters(paramLabel = "ID", description = "The member's number.") long id,

@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
+      "  balsa cert --members 1=127.0.0.1:2380 --out certificates",
       "  balsa cert --members 1=10.0.0.1:2380,2=10.0.0.2:2380,3=10.0.0.3:2380 \\",
       "      --out certificates",
       "  balsa get --cacert certificates/ca.crt --cert certificates/client.crt \\",

@@ -8,5 +8,6 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     description = "Shows and checks the log of a node; takes no lock, so the node may be running.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {LogCatCommand.class, LogVerifyCommand.class})
+    subcommands = {LogCatCommand.class, LogVerifyCommand.class},
+    footer = {"", "Examples:", "  balsa log cat --node 1", "  balsa log verify balsa-lab/node1"})
 public final class LogCommand {}

@@ -155,7 +155,13 @@ final class FolderCommands {
   @Command(
       name = "explain",
       mixinStandardHelpOptions = true,
-      description = "Reports how far a node lags behind the leader, and why.")
+      description = "Reports how far a node lags behind the leader, and why.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa lab explain --node 2",
+        "  balsa lab explain --node 2 --dir my-lab"
+      })
   static final class Explain implements Callable<Integer> {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 

@@ -308,6 +308,12 @@ final class SubmissionCommands {
             + "Blackboard, and grades each student's newest upload. Nothing in an upload is executed.",
         "Exit codes: 0 the class was graded, even if students failed; 1 no submission was found, or "
             + "the challenges cannot be replayed; 2 invalid usage."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  balsa lab grade submissions.zip",
+        "  balsa lab grade --course cs440.properties submissions.zip"
       })
   static final class Grade extends SubmissionCommand {
     static final class Format {
