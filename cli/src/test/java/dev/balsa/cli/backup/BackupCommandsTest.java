@@ -9,7 +9,6 @@ import dev.balsa.backup.Backups;
 import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.server.InProcessMember;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -19,6 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class BackupCommandsTest {
   @TempDir Path folder;
@@ -107,9 +108,10 @@ class BackupCommandsTest {
       member.run("set", "k", "right");
       member.run("set", "k", "wrong");
       last =
-          JsonValue.parse(done("backup", path("backup"), "--data-dir", path("data"), "--json"))
+          JsonMapper.shared()
+              .readTree(done("backup", path("backup"), "--data-dir", path("data"), "--json"))
               .get("lastIndex")
-              .number();
+              .asLong();
       assertThat(
               done(
                   "import",
@@ -131,8 +133,8 @@ class BackupCommandsTest {
       assertThat(restored.run("get", "k").out()).isEqualTo("right\n");
       assertThat(imported.run("get", "k").out()).isEqualTo("wrong\n");
       imported.run("set", "k", "new");
-      JsonValue pair = JsonValue.parse(imported.run("get", "k", "--json").out());
-      assertThat(pair.get("modRevision").number()).isGreaterThan(1_000_000_000);
+      JsonNode pair = JsonMapper.shared().readTree(imported.run("get", "k", "--json").out());
+      assertThat(pair.get("modRevision").asLong()).isGreaterThan(1_000_000_000);
     }
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.server.InProcessMember;
 import dev.balsa.server.Server;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -20,6 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Two of three members are lost for good. */
 class RecoverCommandTest {
@@ -71,9 +72,9 @@ class RecoverCommandTest {
 
     Run shown = recover(data, address, "--json");
     assertThat(shown.code()).as(shown.err()).isZero();
-    JsonValue holding = JsonValue.parse(shown.out());
-    assertThat(holding.get("lastIndex").number()).isPositive();
-    assertThat(holding.get("voters").elements()).hasSize(3);
+    JsonNode holding = JsonMapper.shared().readTree(shown.out());
+    assertThat(holding.get("lastIndex").asLong()).isPositive();
+    assertThat(holding.get("voters")).hasSize(3);
     assertThat(recover(data, address).out())
         .contains("voters as it knows them  1, 2, 3", "when 2 of 3 voters have it", "last entry");
     assertThat(recover(data, address, "--as", "balsa").code()).isEqualTo(2);

@@ -3,7 +3,6 @@ package dev.balsa.cli.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.Run;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.simulator.FailedSeed;
 import dev.balsa.simulator.Report;
 import dev.balsa.simulator.Simulation.Campaign;
@@ -12,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Uses seeds 10 and 11 because their runs are short. */
 @SuppressWarnings("NullAway.Init")
@@ -44,7 +44,10 @@ class SimulateCommandTest {
 
   /** Ignores whether the seed passes: it is random, and the test's result must not be. */
   private static long firstSeed() {
-    return JsonValue.parse(Run.of("simulate", "--seeds", "1", "--json").out()).get("from").number();
+    return JsonMapper.shared()
+        .readTree(Run.of("simulate", "--seeds", "1", "--json").out())
+        .get("from")
+        .asLong();
   }
 
   @Test

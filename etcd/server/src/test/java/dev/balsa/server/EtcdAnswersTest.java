@@ -2,13 +2,14 @@ package dev.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.server.json.JsonValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Answers what etcd 3.4.23 answered when it was asked the same, one request after the other from an
@@ -22,11 +23,11 @@ class EtcdAnswersTest {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       for (String line : lines) {
-        JsonValue recorded = JsonValue.parse(line);
+        JsonNode recorded = JsonMapper.shared().readTree(line);
         // The request goes out as it was written down, not as it was understood.
         String request = part(line, "\"request\":", ",\"status\":");
-        RawHttp.Reply reply = http.post(recorded.get("path").text(), request);
-        assertThat(reply.status()).as(line).isEqualTo((int) recorded.get("status").number());
+        RawHttp.Reply reply = http.post(recorded.get("path").stringValue(), request);
+        assertThat(reply.status()).as(line).isEqualTo((int) recorded.get("status").asLong());
         assertThat(withoutIds(reply.json())).as(line).isEqualTo(recorded.get("response"));
         assertThat(reply.headers()).containsEntry("content-type", "application/json");
       }
@@ -37,14 +38,14 @@ class EtcdAnswersTest {
     return line.substring(line.indexOf(after) + after.length(), line.lastIndexOf(before));
   }
 
-  private static JsonValue withoutIds(JsonValue response) {
-    if (response.get("header") instanceof JsonValue.Obj header) {
-      assertThat(header.get("cluster_id").text()).isEqualTo("18446744073709551614");
-      assertThat(header.get("member_id").text()).isEqualTo("1");
-      assertThat(header.get("raft_term").text()).isEqualTo("3");
-      header.members().keySet().removeAll(List.of("cluster_id", "member_id", "raft_term"));
-      assertThat(header.members()).containsOnlyKeys("revision");
-      assertThat(((JsonValue.Obj) response).members()).containsEntry("header", header);
+  private static JsonNode withoutIds(JsonNode response) {
+    if (response.get("header") instanceof ObjectNode header) {
+      assertThat(header.get("cluster_id").stringValue()).isEqualTo("18446744073709551614");
+      assertThat(header.get("member_id").stringValue()).isEqualTo("1");
+      assertThat(header.get("raft_term").stringValue()).isEqualTo("3");
+      header.remove(List.of("cluster_id", "member_id", "raft_term"));
+      assertThat(header.propertyNames()).containsExactly("revision");
+      assertThat(response.get("header")).isEqualTo(header);
     }
     return response;
   }
@@ -57,7 +58,7 @@ class EtcdAnswersTest {
 
   @Test
   void theTestSeesADifference() {
-    assertThat(JsonValue.parse("{\"count\":\"1\"}"))
-        .isNotEqualTo(new JsonValue.Obj(Map.of("count", new JsonValue.Num("1"))));
+    assertThat(JsonMapper.shared().readTree("{\"count\":\"1\"}"))
+        .isNotEqualTo(JsonMapper.shared().createObjectNode().put("count", 1));
   }
 }

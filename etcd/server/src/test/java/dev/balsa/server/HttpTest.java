@@ -38,7 +38,7 @@ class HttpTest {
       Thread sender = Thread.ofVirtual().start(() -> http.send(ahead.toString()));
       for (int i = 0; i < 3000; i++) {
         RawHttp.Reply put = http.receive();
-        assertThat(put.json().get("header").get("revision").number()).isEqualTo(i + 2);
+        assertThat(put.json().get("header").get("revision").asLong()).isEqualTo(i + 2);
         assertThat(http.receive().body()).contains("nothing is at /nothing/" + i + "\"");
       }
       sender.join();
@@ -124,7 +124,8 @@ class HttpTest {
         RawHttp http = served.connect()) {
       RawHttp.Reply path = http.post("/v3/kv/nope?x=1", "{}");
       assertThat(path.status()).isEqualTo(404);
-      assertThat(path.json().get("error").text()).isEqualTo("balsa: nothing is at /v3/kv/nope");
+      assertThat(path.json().get("error").stringValue())
+          .isEqualTo("balsa: nothing is at /v3/kv/nope");
       http.send(RawHttp.request("GET", RANGE, ""));
       RawHttp.Reply method = http.receive();
       assertThat(method.status()).isEqualTo(405);
@@ -210,7 +211,7 @@ class HttpTest {
       http.send(bytes);
       RawHttp.Reply reply = http.receive();
       assertThat(reply.status()).as(reply.body()).isEqualTo(400);
-      assertThat(reply.json().get("code").number()).isEqualTo(3);
+      assertThat(reply.json().get("code").asLong()).isEqualTo(3);
       assertThat(http.isClosed()).isTrue();
     }
   }
@@ -337,7 +338,7 @@ class HttpTest {
       http.send("GET /version HTTP/1.1\r\nHost: h:1\r\nOrigin: http://evil.example\r\n\r\n");
       RawHttp.Reply reply = http.receive();
       assertThat(reply.status()).isEqualTo(403);
-      assertThat(reply.json().get("code").number()).isEqualTo(7);
+      assertThat(reply.json().get("code").asLong()).isEqualTo(7);
       http.send("GET /version HTTP/1.1\r\nHost: h:1\r\nOrigin: http://h:1\r\n\r\n");
       assertThat(http.receive().status()).isEqualTo(200);
     }

@@ -71,8 +71,8 @@ class KvGatewayTest {
         RawHttp http = served.connect()) {
       RawHttp.Reply reply = http.post(RANGE, body);
       assertThat(reply.status()).as(reply.body()).isEqualTo(400);
-      assertThat(reply.json().get("code").number()).isEqualTo(3);
-      assertThat(reply.json().get("error").text()).isNotBlank();
+      assertThat(reply.json().get("code").asLong()).isEqualTo(3);
+      assertThat(reply.json().get("error").stringValue()).isNotBlank();
       assertThat(reply.json().get("message")).isEqualTo(reply.json().get("error"));
       assertThat(http.post(RANGE, SOME_RANGE).status()).isEqualTo(200);
     }
@@ -248,7 +248,7 @@ class KvGatewayTest {
         http.post(PUT, "{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}");
       }
       RawHttp.Reply reply = http.post(RANGE, "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
-      assertThat(reply.json().get("kvs").elements()).hasSize(200);
+      assertThat(reply.json().get("kvs")).hasSize(200);
     }
   }
 
@@ -283,7 +283,7 @@ class KvGatewayTest {
           .startsWith(
               "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
           .doesNotContain("$");
-      assertThat(served.get("/balsa/status").json().get("store").get("keys").number()).isEqualTo(1);
+      assertThat(served.get("/balsa/status").json().get("store").get("keys").asLong()).isEqualTo(1);
       assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
       served.loseQuorum();
       RawHttp.Reply ill = served.get("/health");

@@ -8,12 +8,12 @@ import dev.balsa.etcd.admin.MemberStatusRequest;
 import dev.balsa.etcd.client.AdminRpc;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
-import dev.balsa.server.json.JsonValue;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The whole way from the client port to the disk, with a cluster of one. */
 class OneMemberTest {
@@ -33,7 +33,8 @@ class OneMemberTest {
         while (!kinds.containsAll(Set.of("role", "leader"))) {
           EtcdCalls.next(events)
               .getLinesList()
-              .forEach(line -> kinds.add(JsonValue.parse(line).get("kind").text()));
+              .forEach(
+                  line -> kinds.add(JsonMapper.shared().readTree(line).get("kind").stringValue()));
         }
       }
     }

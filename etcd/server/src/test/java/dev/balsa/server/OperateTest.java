@@ -2,7 +2,6 @@ package dev.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.stepped.SteppedCluster.Kind;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What machines and people ask of a member that runs: metrics, health, members. */
 class OperateTest {
@@ -93,7 +93,7 @@ class OperateTest {
           .contains(
               "[-]linearizable_read failed: this member is a witness and answers no clients\n");
       assertThat(get(http, "/balsa/explain").body()).contains("This member is a witness");
-      assertThat(get(http, "/balsa/status").json().get("witness").isTrue()).isTrue();
+      assertThat(get(http, "/balsa/status").json().get("witness").booleanValue()).isTrue();
       assertThat(http.post("/v3/kv/range", "{\"key\":\"YQ==\",\"serializable\":true}").body())
           .contains("witness");
     }
@@ -103,9 +103,9 @@ class OperateTest {
   void membersAreListedAndWrongChangesRefused() {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
-      JsonValue members = get(http, "/balsa/members").json();
-      assertThat(members.get("members").elements()).hasSize(2);
-      assertThat(members.get("changing").isTrue()).isFalse();
+      JsonNode members = get(http, "/balsa/members").json();
+      assertThat(members.get("members")).hasSize(2);
+      assertThat(members.get("changing").booleanValue()).isFalse();
       for (String body :
           new String[] {
             "", "[", "{\"id\":0,\"address\":\"a:1\"}", "{\"id\":4}", "{\"id\":4,\"address\":\"a\"}"
@@ -120,9 +120,9 @@ class OperateTest {
   void aMemberExplainsItself() {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
-      JsonValue said = get(http, "/balsa/explain").json();
-      assertThat(said.get("member").number()).isEqualTo(1);
-      assertThat(said.get("lines").elements()).isNotEmpty();
+      JsonNode said = get(http, "/balsa/explain").json();
+      assertThat(said.get("member").asLong()).isEqualTo(1);
+      assertThat(said.get("lines")).isNotEmpty();
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.server;
 
-import dev.balsa.server.json.JsonValue;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A socket on which a test says exactly the bytes it wants to say. */
 public final class RawHttp implements AutoCloseable {
@@ -21,8 +22,8 @@ public final class RawHttp implements AutoCloseable {
 
   /** An answer as it was received. */
   public record Reply(int status, Map<String, String> headers, String body) {
-    public JsonValue json() {
-      return JsonValue.parse(body);
+    public JsonNode json() {
+      return JsonMapper.shared().readTree(body);
     }
   }
 

@@ -22,7 +22,6 @@ import dev.balsa.etcd.rpc.RpcLeaseProto;
 import dev.balsa.etcd.rpc.RpcMaintenanceProto;
 import dev.balsa.etcd.rpc.RpcProto;
 import dev.balsa.etcd.rpc.RpcWatchProto;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
 import java.io.BufferedReader;
@@ -39,6 +38,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Calls any method of etcd's API by its name, with a request in protobuf's text format. */
 public final class TextClient implements AutoCloseable {
@@ -66,25 +67,22 @@ public final class TextClient implements AutoCloseable {
   public record Answer(SortedMap<String, String> fields) {
     static Answer of(String json) {
       Answer answer = new Answer(new TreeMap<>());
-      answer.add("", JsonValue.parse(json));
+      answer.add("", JsonMapper.shared().readTree(json));
       return answer;
     }
 
-    private void add(String path, JsonValue value) {
-      switch (value) {
-        case JsonValue.Obj object when !object.members().isEmpty() ->
-            object
-                .members()
-                .forEach((name, member) -> add(path.isEmpty() ? name : path + "." + name, member));
-        case JsonValue.Array array -> {
-          for (int i = 0; i < array.elements().size(); i++) {
-            add(path + "." + i, array.elements().get(i));
-          }
+    private void add(String path, JsonNode value) {
+      if (value.isObject() && !value.isEmpty()) {
+        value.forEachEntry(
+            (name, member) -> add(path.isEmpty() ? name : path + "." + name, member));
+      } else if (value.isArray()) {
+        for (int i = 0; i < value.size(); i++) {
+          add(path + "." + i, value.get(i));
         }
-        case JsonValue.Text text -> fields.put(path, text.value());
-        case JsonValue.Num number -> fields.put(path, number.literal());
-        case JsonValue.Bool bool -> fields.put(path, Boolean.toString(bool.value()));
-        default -> fields.put(path, "{}");
+      } else if (value.isValueNode() && !value.isNull()) {
+        fields.put(path, value.asString());
+      } else {
+        fields.put(path, "{}");
       }
     }
 

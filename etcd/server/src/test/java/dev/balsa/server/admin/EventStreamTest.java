@@ -9,11 +9,12 @@ import dev.balsa.server.Served;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class EventStreamTest {
   @Test
@@ -21,20 +22,20 @@ class EventStreamTest {
     try (Served served = new Served();
         Lines lines = new Lines(served, "/events")) {
       Served.lead(served.events, 1);
-      assertThat(lines.next().get("kind").text()).isEqualTo("role");
-      JsonValue state = lines.next();
-      assertThat(state.get("kind").text()).isEqualTo("state");
-      long before = state.get("seq").number() - 1;
+      assertThat(lines.next().get("kind").stringValue()).isEqualTo("role");
+      JsonNode state = lines.next();
+      assertThat(state.get("kind").stringValue()).isEqualTo("state");
+      long before = state.get("seq").asLong() - 1;
       for (int term = 2; term <= 100; term++) {
         Served.lead(served.events, term);
-        JsonValue line = lines.next();
-        assertThat(line.get("seq").number()).isEqualTo(before + term);
-        assertThat(line.get("node").number()).isEqualTo(1);
-        assertThat(line.get("nanos").number()).isPositive();
-        assertThat(line.get("kind").text()).isEqualTo("role");
-        assertThat(line.get("text").text()).isEqualTo("role leader term=" + term);
-        assertThat(line.get("role").text()).isEqualTo("leader");
-        assertThat(line.get("term").number()).isEqualTo(term);
+        JsonNode line = lines.next();
+        assertThat(line.get("seq").asLong()).isEqualTo(before + term);
+        assertThat(line.get("node").asLong()).isEqualTo(1);
+        assertThat(line.get("nanos").asLong()).isPositive();
+        assertThat(line.get("kind").stringValue()).isEqualTo("role");
+        assertThat(line.get("text").stringValue()).isEqualTo("role leader term=" + term);
+        assertThat(line.get("role").stringValue()).isEqualTo("leader");
+        assertThat(line.get("term").asLong()).isEqualTo(term);
       }
     }
   }
@@ -45,11 +46,11 @@ class EventStreamTest {
       Served.lead(served.events, 4);
       Served.lead(served.events, 5);
       try (Lines lines = new Lines(served, "/events")) {
-        assertThat(lines.next().get("term").number()).isEqualTo(4);
-        assertThat(lines.next().get("term").number()).isEqualTo(5);
+        assertThat(lines.next().get("term").asLong()).isEqualTo(4);
+        assertThat(lines.next().get("term").asLong()).isEqualTo(5);
       }
       try (Lines lines = new Lines(served, "/events?after=1")) {
-        assertThat(lines.next().get("term").number()).isEqualTo(5);
+        assertThat(lines.next().get("term").asLong()).isEqualTo(5);
       }
     }
   }
@@ -60,22 +61,22 @@ class EventStreamTest {
     try (Served served = new Served(TestSettings.SERVER, StoreLimits.STANDARD, hub);
         Lines lines = new Lines(served, "/events")) {
       Served.lead(hub, 1);
-      assertThat(lines.next().get("term").number()).isEqualTo(1);
+      assertThat(lines.next().get("term").asLong()).isEqualTo(1);
       for (int term = 2; term <= 200_000; term++) {
         Served.lead(hub, term);
       }
       long seen = 1;
       long dropped = 0;
       while (seen + dropped < 200_000) {
-        JsonValue line = lines.next();
-        if (line.get("kind").text().equals("dropped")) {
-          dropped += line.get("count").number();
-          assertThat(line.get("total").number()).isEqualTo(dropped);
-        } else if (line.get("seq").number() > seen + dropped) {
+        JsonNode line = lines.next();
+        if (line.get("kind").stringValue().equals("dropped")) {
+          dropped += line.get("count").asLong();
+          assertThat(line.get("total").asLong()).isEqualTo(dropped);
+        } else if (line.get("seq").asLong() > seen + dropped) {
           seen++;
-          assertThat(line.get("seq").number()).isEqualTo(seen + dropped);
+          assertThat(line.get("seq").asLong()).isEqualTo(seen + dropped);
         } else {
-          assertThat(line.get("kind").text()).as("what is now").isEqualTo("state");
+          assertThat(line.get("kind").stringValue()).as("what is now").isEqualTo("state");
         }
       }
       assertThat(dropped).isPositive();
@@ -115,7 +116,7 @@ class EventStreamTest {
       served.awaitConnections(0);
       try (Lines lines = new Lines(served, "/events")) {
         Served.lead(served.events, 1);
-        assertThat(lines.next().get("term").number()).isEqualTo(1);
+        assertThat(lines.next().get("term").asLong()).isEqualTo(1);
       }
     }
   }
@@ -141,7 +142,7 @@ class EventStreamTest {
       assertThat(head.headers()).containsEntry("content-type", "application/x-ndjson");
     }
 
-    JsonValue next() {
+    JsonNode next() {
       while (rest.isEmpty()) {
         int length = Integer.parseInt(http.line(), 16);
         StringBuilder chunk = new StringBuilder();
@@ -154,7 +155,7 @@ class EventStreamTest {
       int end = rest.indexOf('\n');
       String line = rest.substring(0, end);
       rest = rest.substring(end + 1);
-      return JsonValue.parse(line);
+      return JsonMapper.shared().readTree(line);
     }
 
     @Override

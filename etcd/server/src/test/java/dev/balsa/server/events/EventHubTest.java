@@ -24,11 +24,12 @@ import dev.balsa.core.Settings;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.TermRun;
 import dev.balsa.node.NodeEvent;
-import dev.balsa.server.json.JsonValue;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class EventHubTest {
   private static final MemberState STATE = MemberState.stopped(3, HardState.INITIAL, 0);
@@ -67,9 +68,9 @@ class EventHubTest {
             new Effect.Noted(Mark.SNAPSHOT_KNOWN)));
     hub.on(APPLIED);
     hub.on(new NodeEvent.Failed(new IllegalStateException("disk \"gone\"")));
-    List<JsonValue> lines = reader.fetch(100).stream().map(JsonValue::parse).toList();
+    List<JsonNode> lines = reader.fetch(100).stream().map(JsonMapper.shared()::readTree).toList();
     assertThat(lines)
-        .extracting(line -> line.get("kind").text())
+        .extracting(line -> line.get("kind").stringValue())
         .containsExactly(
             "received",
             "received",
@@ -92,20 +93,20 @@ class EventHubTest {
             "applied",
             "failed",
             "state");
-    assertThat(lines).extracting(line -> line.get("node").number()).containsOnly(3L);
-    assertThat(lines.get(0).get("message").text()).isEqualTo("RequestVote");
-    assertThat(lines.get(0).get("from").number()).isEqualTo(1);
-    assertThat(lines.get(2).get("granted").isTrue()).isTrue();
+    assertThat(lines).extracting(line -> line.get("node").asLong()).containsOnly(3L);
+    assertThat(lines.get(0).get("message").stringValue()).isEqualTo("RequestVote");
+    assertThat(lines.get(0).get("from").asLong()).isEqualTo(1);
+    assertThat(lines.get(2).get("granted").booleanValue()).isTrue();
     assertThat(entries(lines.get(7))).containsExactly("[7, 2, x]");
-    assertThat(lines.get(10).get("index").number()).isEqualTo(7);
-    assertThat(lines.get(13).get("reason").text()).isEqualTo("not-leader");
-    assertThat(lines.get(14).get("role").text()).isEqualTo("pre-candidate");
-    assertThat(lines.get(15).get("leader").number()).isEqualTo(1);
-    assertThat(lines.get(18).get("text").text()).isEqualTo("applied 7/2");
-    assertThat(lines.get(19).get("text").text()).contains("disk \"gone\"");
-    assertThat(lines.get(20).get("running").isTrue()).isFalse();
+    assertThat(lines.get(10).get("index").asLong()).isEqualTo(7);
+    assertThat(lines.get(13).get("reason").stringValue()).isEqualTo("not-leader");
+    assertThat(lines.get(14).get("role").stringValue()).isEqualTo("pre-candidate");
+    assertThat(lines.get(15).get("leader").asLong()).isEqualTo(1);
+    assertThat(lines.get(18).get("text").stringValue()).isEqualTo("applied 7/2");
+    assertThat(lines.get(19).get("text").stringValue()).contains("disk \"gone\"");
+    assertThat(lines.get(20).get("running").booleanValue()).isFalse();
     for (int i = 0; i < lines.size(); i++) {
-      assertThat(lines.get(i).get("seq").number()).isEqualTo(i + 1);
+      assertThat(lines.get(i).get("seq").asLong()).isEqualTo(i + 1);
     }
   }
 
@@ -165,9 +166,9 @@ class EventHubTest {
                 List.of(new AppendEntriesResponse(3, 1, 2, 4, true, 6, 7, 0, 0)))));
     List<String> lines = reader.fetch(10);
     assertThat(lines).hasSize(1);
-    JsonValue line = JsonValue.parse(lines.getFirst());
-    assertThat(line.get("text").text()).startsWith("send AppendEntriesResponse 3->1");
-    assertThat(line.get("match").number()).isEqualTo(7);
+    JsonNode line = JsonMapper.shared().readTree(lines.getFirst());
+    assertThat(line.get("text").stringValue()).startsWith("send AppendEntriesResponse 3->1");
+    assertThat(line.get("match").asLong()).isEqualTo(7);
   }
 
   @Test
@@ -177,13 +178,13 @@ class EventHubTest {
       turned(small, List.of(), List.of(new Effect.LeaderChanged(term, 1)));
     }
     EventCursor reader = small.read(2, false, () -> {});
-    List<JsonValue> lines = reader.fetch(100).stream().map(JsonValue::parse).toList();
+    List<JsonNode> lines = reader.fetch(100).stream().map(JsonMapper.shared()::readTree).toList();
     assertThat(lines).hasSize(6);
-    assertThat(lines.getFirst().get("kind").text()).isEqualTo("dropped");
-    assertThat(lines.getFirst().get("count").number()).isEqualTo(4);
-    assertThat(lines.get(1).get("seq").number()).isEqualTo(7);
+    assertThat(lines.getFirst().get("kind").stringValue()).isEqualTo("dropped");
+    assertThat(lines.getFirst().get("count").asLong()).isEqualTo(4);
+    assertThat(lines.get(1).get("seq").asLong()).isEqualTo(7);
     assertThat(reader.dropped()).isEqualTo(4);
-    assertThat(lines.get(5).get("kind").text()).isEqualTo("state");
+    assertThat(lines.get(5).get("kind").stringValue()).isEqualTo("state");
     assertThat(reader.fetch(100)).isEmpty();
   }
 
@@ -207,8 +208,8 @@ class EventHubTest {
     List<Long> voters = addresses.stream().map(Address::member).toList();
     MembershipTarget members = new MembershipTarget(voters, List.of(), addresses);
     turned(hub, List.of(new Event.ChangeMembership(1, members)), List.of());
-    JsonValue line = JsonValue.parse(reader.fetch(1).getFirst());
-    assertThat(line.get("text").text()).hasSize(1000).endsWith("…");
+    JsonNode line = JsonMapper.shared().readTree(reader.fetch(1).getFirst());
+    assertThat(line.get("text").stringValue()).hasSize(1000).endsWith("…");
   }
 
   @Test
@@ -218,16 +219,16 @@ class EventHubTest {
         .withMessage("linesKept is 0; it must be from 1 to 1000000");
   }
 
-  private static List<String> entries(JsonValue line) {
-    return line.get("entries").elements().stream()
+  private static List<String> entries(JsonNode line) {
+    return line.get("entries")
+        .valueStream()
         .map(entry -> {
-          List<JsonValue> parts = entry.elements();
           return "["
-              + parts.get(0).number()
+              + entry.get(0).asLong()
               + ", "
-              + parts.get(1).number()
+              + entry.get(1).asLong()
               + ", "
-              + parts.get(2).text()
+              + entry.get(2).stringValue()
               + "]";
         })
         .toList();
@@ -244,17 +245,17 @@ class EventHubTest {
     turned(hub, List.of(), List.of(new Effect.Persist(1, null, entries, List.of())));
   }
 
-  private JsonValue lastLine(EventCursor reader) {
-    return JsonValue.parse(reader.fetch(100).getLast());
+  private JsonNode lastLine(EventCursor reader) {
+    return JsonMapper.shared().readTree(reader.fetch(100).getLast());
   }
 
   @Test
   void ofManyEntriesTheLastAreToldAndTheOthersCounted() {
     EventCursor reader = hub.read(0, false, () -> {});
     write(entries(1, 100, 2));
-    JsonValue line = JsonValue.parse(reader.fetch(100).getFirst());
+    JsonNode line = JsonMapper.shared().readTree(reader.fetch(100).getFirst());
     assertThat(entries(line)).hasSize(EventHub.ENTRIES_TOLD_MAX).startsWith("[85, 2, c85]");
-    assertThat(line.get("omitted").number()).isEqualTo(84);
+    assertThat(line.get("omitted").asLong()).isEqualTo(84);
   }
 
   @Test
@@ -270,7 +271,7 @@ class EventHubTest {
             "[1, 1, " + "x".repeat(EntryText.LENGTH_MAX - 1) + "…]",
             "[2, 1, more than 1024 bytes]",
             "[3, 1, ]");
-    assertThat(entries(JsonValue.parse(reader.fetch(100).getFirst()))).isEqualTo(told);
+    assertThat(entries(JsonMapper.shared().readTree(reader.fetch(100).getFirst()))).isEqualTo(told);
     assertThat(entries(lastLine(hub.read(0, false, () -> {})))).isEqualTo(told);
   }
 
@@ -288,12 +289,12 @@ class EventHubTest {
     write(entries(39, 41, 3));
     List<String> lines = hub.read(0, false, () -> {}).fetch(100);
     assertThat(lines).as("the start, and what is now").hasSize(2);
-    JsonValue started = JsonValue.parse(lines.getFirst());
-    assertThat(started.get("kind").text()).isEqualTo("started");
+    JsonNode started = JsonMapper.shared().readTree(lines.getFirst());
+    assertThat(started.get("kind").stringValue()).isEqualTo("started");
     assertThat(entries(started)).hasSize(10).endsWith("[30, 2, c30]");
-    JsonValue now = JsonValue.parse(lines.getLast());
-    assertThat(now.get("kind").text()).isEqualTo("state");
-    assertThat(now.get("vote").number()).isZero();
+    JsonNode now = JsonMapper.shared().readTree(lines.getLast());
+    assertThat(now.get("kind").stringValue()).isEqualTo("state");
+    assertThat(now.get("vote").asLong()).isZero();
     assertThat(entries(now))
         .hasSize(EventHub.ENTRIES_TOLD_MAX)
         .startsWith("[26, 2, c26]")
@@ -317,12 +318,12 @@ class EventHubTest {
           List.of(),
           List.of(new Effect.Persist(term, null, entries(term, term, term), List.of())));
     }
-    List<JsonValue> lines = reader.fetch(100).stream().map(JsonValue::parse).toList();
+    List<JsonNode> lines = reader.fetch(100).stream().map(JsonMapper.shared()::readTree).toList();
     assertThat(lines)
-        .extracting(line -> line.get("kind").text())
+        .extracting(line -> line.get("kind").stringValue())
         .containsExactly("dropped", "state");
     assertThat(entries(lines.getLast())).hasSize(10).endsWith("[10, 10, c10]");
-    assertThat(lines.getLast().get("seq").number()).isEqualTo(reader.dropped());
+    assertThat(lines.getLast().get("seq").asLong()).isEqualTo(reader.dropped());
     turned(small, List.of(), List.of(new Effect.Commit(1)));
     assertThat(kinds(reader)).containsExactly("commit");
   }
@@ -335,7 +336,7 @@ class EventHubTest {
     long before = System.nanoTime();
     hub.on(new NodeEvent.TurnEnded(nodeNanos, runs, List.of(), List.of()));
     long after = System.nanoTime();
-    assertThat(lastLine(hub.read(0, false, () -> {})).get("deadline").number() - 1_000_000_000)
+    assertThat(lastLine(hub.read(0, false, () -> {})).get("deadline").asLong() - 1_000_000_000)
         .isBetween(before, after);
   }
 
@@ -345,7 +346,7 @@ class EventHubTest {
 
   private static List<String> kinds(EventCursor reader) {
     return reader.fetch(100).stream()
-        .map(line -> JsonValue.parse(line).get("kind").text())
+        .map(line -> JsonMapper.shared().readTree(line).get("kind").stringValue())
         .filter(kind -> !kind.equals("state"))
         .toList();
   }

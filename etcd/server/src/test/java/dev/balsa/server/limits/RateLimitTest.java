@@ -55,7 +55,7 @@ class RateLimitTest {
       assertThat(refused.headers())
           .containsEntry("retry-after", "1")
           .containsEntry("x-balsa-outcome", "not-done");
-      assertThat(refused.json().get("code").number()).isEqualTo(8);
+      assertThat(refused.json().get("code").asLong()).isEqualTo(8);
       assertThat(refused.body())
           .contains("client 127.0.0.1 is over its limit of 1 requests per second");
       assertThat(served.local.store().revision()).as("nothing happened").isEqualTo(2);
