@@ -9,7 +9,6 @@ import dev.balsa.core.HardState;
 import dev.balsa.faults.Launch;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.Server;
-import dev.balsa.server.json.JsonValue;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
@@ -27,6 +26,8 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Members come, move up, lead and leave by the command line. */
 @SystemTest
@@ -133,9 +134,9 @@ class MemberCommandsTest {
     Run added = group.run("member add 4 " + group.peer(4));
     assertThat(added.code()).as(added.err()).isZero();
     assertThat(added.out()).containsPattern("4 +voter +" + group.peer(4));
-    JsonValue members = JsonValue.parse(group.run("member list", "--json").out());
-    assertThat(members.get("members").elements()).hasSize(4);
-    assertThat(members.get("changing").isTrue()).isFalse();
+    JsonNode members = JsonMapper.shared().readTree(group.run("member list", "--json").out());
+    assertThat(members.get("members")).hasSize(4);
+    assertThat(members.get("changing").booleanValue()).isFalse();
     assertThat(Run.client("get", "k", "--endpoints", group.client(4)).out()).isEqualTo("v\n");
 
     assertThat(group.run("snapshot").out()).contains("is being written");
