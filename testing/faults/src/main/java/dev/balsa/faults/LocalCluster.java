@@ -304,7 +304,7 @@ public final class LocalCluster implements AutoCloseable {
           term = status.getRaftTerm();
         }
       } catch (ClientException unavailable) {
-        continue;
+        // A member that does not respond cannot be identified as the leader.
       }
     }
     return leader;

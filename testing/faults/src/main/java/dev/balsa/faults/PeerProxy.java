@@ -46,7 +46,7 @@ final class PeerProxy implements AutoCloseable {
 
   private void serve(Socket dialer) {
     try (dialer;
-        Socket target = new Socket(LocalMember.HOST, memberPort)) {
+        Socket target = new Socket(listener.getInetAddress(), memberPort)) {
       dialer.setTcpNoDelay(true);
       target.setTcpNoDelay(true);
       InputStream in = new BufferedInputStream(dialer.getInputStream());

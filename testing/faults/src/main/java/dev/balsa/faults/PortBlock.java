@@ -33,7 +33,7 @@ public final class PortBlock implements AutoCloseable {
       try {
         return new PortBlock(listen(first));
       } catch (BindException claimed) {
-        continue;
+        // Try the next one.
       }
     }
     throw new IOException("no unused block of ports below " + FIRST_EPHEMERAL);
@@ -58,7 +58,7 @@ public final class PortBlock implements AutoCloseable {
       try (ServerSocket probe = listen(last)) {
         return probe.getLocalPort();
       } catch (BindException inUse) {
-        continue;
+        // Try the next one.
       }
     }
     throw new IOException("too few unused ports from " + claim.getLocalPort() + " to " + last);

@@ -1,19 +1,16 @@
 package dev.balsa.lab.script;
 
+import dev.balsa.faults.FileTrees;
 import dev.balsa.lab.mirror.ConsoleWording;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Makes and clears working folders. It deletes only files with names that the lab itself gives. */
 public final class Folder {
@@ -45,7 +42,7 @@ public final class Folder {
     for (long node : all.nodes()) {
       for (Path path : made(all, node)) {
         if (Files.exists(path)) {
-          delete(path);
+          FileTrees.delete(path);
           deleted.add(layout.folder().relativize(path).toString());
         }
       }
@@ -71,28 +68,5 @@ public final class Folder {
     made.add(layout.transcript(node));
     made.add(layout.store(node));
     return made;
-  }
-
-  private static void delete(Path path) throws IOException {
-    Files.walkFileTree(
-        path,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failed)
-              throws IOException {
-            if (failed != null) {
-              throw failed;
-            }
-            Files.delete(directory);
-            return FileVisitResult.CONTINUE;
-          }
-        });
   }
 }

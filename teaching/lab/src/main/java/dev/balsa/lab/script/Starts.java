@@ -62,7 +62,7 @@ public final class Starts {
   }
 
   private void unknownNode() throws IOException, InterruptedException {
-    long unknown = labCluster.layout().size() + 1;
+    long unknown = labCluster.layout().size() + 1L;
     List<String> before = LabCluster.listing(labCluster.layout().folder());
     ChildProcess wrong = labCluster.spawn(unknown);
     int code = wrong.awaitExit(EXIT_MILLIS);
