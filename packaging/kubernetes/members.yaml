@@ -47,7 +47,7 @@ spec:
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --data-dir=/data/member
             - --rejoin # Kubernetes has no other numbers: a member that lost its volume, or was removed, returns with the same one
-            # Every pod that reaches a port is trusted. For certificates see docs/security.md.
+            # Every pod that reaches a port is trusted. For certificates see docs/server/security.md.
             - --unsafe-without-tls
           ports:
             - name: client

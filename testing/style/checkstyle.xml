@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- The rules of docs/style.md that need the source text. The lint tier runs them. -->
+<!-- The rules of docs/internals/style.md that need the source text. The lint tier runs them. -->
 <module name="Checker">
   <module name="LineLength">
     <property name="fileExtensions" value="java" />

@@ -42,7 +42,7 @@ class ServiceDiscoveryTest {
 
   @Test
   void thePageShowsThisProgram() throws IOException {
-    String page = Files.readString(Path.of("../../docs/etcd-clients.md"));
+    String page = Files.readString(Path.of("../../docs/server/clients.md"));
     String shown = page.split("```java\n")[1].split("```")[0];
     String source = Files.readString(Path.of("src/main/java/example/ServiceDiscovery.java"));
     assertTrue(source.replaceAll("(?m)^ {4}", "").contains(shown));

@@ -23,7 +23,7 @@ class ExitCodeTest {
   void thePageListsEveryCodeAndNoOther() throws Exception {
     Matcher rows =
         Pattern.compile("(?m)^\\| (\\d+) \\| `(\\w+)` \\|")
-            .matcher(Files.readString(docs().resolve("exit-codes.md")));
+            .matcher(Files.readString(docs().resolve("reference/exit-codes.md")));
     List<String> written = new ArrayList<>();
     while (rows.find()) {
       written.add(rows.group(1) + " " + rows.group(2));

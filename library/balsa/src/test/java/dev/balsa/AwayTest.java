@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A member comes back that does not know the present leader, because the members were changed while
- * it was away; see docs/repair.md.
+ * it was away; see docs/server/repair.md.
  */
 @SystemTest
 class AwayTest {

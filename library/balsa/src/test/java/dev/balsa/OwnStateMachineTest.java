@@ -13,7 +13,7 @@ class OwnStateMachineTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @CsvSource({"Bank, docs/state-machine.md", "Sum, docs/embed.md"})
+  @CsvSource({"Bank, docs/library/state-machine.md", "Sum, docs/library/README.md"})
   void thePageShowsExactlyThisSource(String name, String page) throws Exception {
     String mark = name.toLowerCase(java.util.Locale.ROOT);
     assertThat(ExampleProgram.page(page))

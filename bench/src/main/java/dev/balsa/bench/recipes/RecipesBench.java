@@ -10,7 +10,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Prints the table of docs/recipes/tests.md. */
+/** Prints the table of docs/library/recipes/tests.md. */
 @Command(
     name = "recipes",
     description = {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "  balsa backup monday --data-dir data",
       "  balsa backup /mnt/backups/monday --data-dir data --json",
       "",
-      "Then copy the folder to another machine. Ends with 5 if the member's data are damaged. See docs/backup.md."
+      "Then copy the folder to another machine. Ends with 5 if the member's data are damaged. See docs/server/backup.md."
     })
 public final class BackupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
       "  balsa import snap.db --data-dir new",
       "  balsa import --from 10.0.0.1:2379 --follow --data-dir new",
       "",
-      "Ends with 5 if the file is damaged, and with 7 if the cluster does not answer. See docs/migration.md."
+      "Ends with 5 if the file is damaged, and with 7 if the cluster does not answer. See docs/server/migration.md."
     })
 public final class ImportCommand implements Callable<Integer> {
   /** Reads a store into memory. */

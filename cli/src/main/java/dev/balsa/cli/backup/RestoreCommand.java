@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
       "  balsa restore monday --data-dir new --id 1 --members 1=10.0.0.1:2380",
       "",
       "Ends with 1 if the former cluster is running, and with 5 if the backup is damaged. See"
-          + " docs/backup.md."
+          + " docs/server/backup.md."
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "Makes certificates for trying out.",
       "Writes ca.crt, and a certificate with its key for each member and for clients. The key of"
           + " the authority is deleted, so no more certificates can be issued or revoked. For a"
-          + " permanent cluster use an authority of your own; docs/security.md has a recipe."
+          + " permanent cluster use an authority of your own; docs/server/security.md has a recipe."
     },
     footer = {
       "",

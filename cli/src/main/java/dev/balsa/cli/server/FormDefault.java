@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * A default that depends on how the member is identified. The constants are all the differences
- * between the two forms, and docs/production.md lists them.
+ * between the two forms, and docs/server/production.md lists them.
  *
  * @param named the value with {@code --name}, which is compatible with etcd
  * @param numbered the value with {@code --id}, and in the lab

@@ -96,7 +96,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
               + directory
               + " holds the data of etcd, and nothing was changed. Run 'etcdctl snapshot save"
               + " snap.db' against etcd, and then 'balsa import snap.db --data-dir NEW'; "
-              + "docs/migration.md has the steps.");
+              + "docs/server/migration.md has the steps.");
     }
   }
 

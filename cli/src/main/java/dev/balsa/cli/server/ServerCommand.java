@@ -60,7 +60,7 @@ public final class ServerCommand implements Callable<Integer> {
                 : "Runs a member of your own cluster, or a node of the lab.",
             "Every flag except the lab's is also a variable: --data-dir is BALSA_DATA_DIR or,"
                 + " without --id, ETCD_DATA_DIR. Flags that tune etcd's storage are accepted and"
-                + " have no effect; docs/etcd.md lists the differences.")
+                + " have no effect; docs/server/README.md lists the differences.")
         .footer(footer(isEtcd));
     return spec;
   }
@@ -85,7 +85,7 @@ public final class ServerCommand implements Callable<Integer> {
         "Exit codes: 2 invalid flag, 3 already running, 4 port in use, 5 corrupt log, 6 data of"
             + " another member or of etcd, 9 reachable without TLS, 10 failed while running, 11"
             + " rejected by the cluster, 13 removed (0 without --id), 143 SIGTERM;"
-            + " docs/exit-codes.md lists all.";
+            + " docs/reference/exit-codes.md lists all.";
     return ("\nExamples:\n" + examples + "\n" + exitCodes).lines().toArray(String[]::new);
   }
 

@@ -104,7 +104,7 @@ class RecoverCommandTest {
     }
   }
 
-  /** The steps that docs/production.md gives for a backup and for restoring it. */
+  /** The steps that docs/server/production.md gives for a backup and for restoring it. */
   @Test
   @SystemTest
   void aCopyOfAStoppedMemberHoldsAllThatItHadConfirmed() throws Exception {

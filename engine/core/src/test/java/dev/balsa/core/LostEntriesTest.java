@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A server whose log lacks entries that it had acknowledged: its disk lost data, or an old copy of
- * its data directory was put back (docs/identity.md).
+ * its data directory was put back (docs/server/identity.md).
  */
 class LostEntriesTest {
   private static Message append(

@@ -74,14 +74,14 @@ public sealed interface NetEvent {
 
   /**
    * A known peer has found that the data of this member are old, copied or replaced. The member
-   * must stop for good; see docs/identity.md.
+   * must stop for good; see docs/server/identity.md.
    */
   record Retired(FencedDirectory fencedDirectory, String text) implements NetEvent {}
 
   /**
    * A member came with another data directory than the one that is known. It is sent away until a
    * configuration names it, or let in as a provisional peer if it has one that names both. Repeated
-   * with each attempt, or as often while it is provisional; see docs/repair.md.
+   * with each attempt, or as often while it is provisional; see docs/server/repair.md.
    */
   record JoinRequested(Identity successor) implements NetEvent {}
 

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Persists what a transport learns about its peers, and detects that this member is fenced (see
- * docs/identity.md). Writes on a dedicated thread, so that the network does not wait for the disk.
+ * docs/server/identity.md). Writes on a dedicated thread, so that the network does not wait for the disk.
  * Thread-safe.
  */
 public final class PeerStore implements NetListener, AutoCloseable {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the place of a member that lost its data directory to its replacement: the old member is
  * removed, and the replacement catches up and votes, by joint consensus (dissertation §4.3). Works
- * on the leader. For one thread. See docs/repair.md.
+ * on the leader. For one thread. See docs/server/repair.md.
  */
 public final class ReplicaReplacement {
   /*

@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** The rules of docs/style.md that can be checked on compiled classes. */
+/** The rules of docs/internals/style.md that can be checked on compiled classes. */
 final class ConventionsTest {
   private static final int MAX_FILES_PER_PACKAGE = 30;
 

@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/testing.md are tests of this module. */
+/** The examples of docs/library/testing.md are tests of this module. */
 class TestingPageTest {
   @Test
   void thePageShowsExactlyTheseTests() throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/testing.md")))
+    assertThat(Files.readString(Path.of("../../docs/library/testing.md")))
         .contains(shown("OrderNumbersTest", "@BalsaTest", "example"))
         .contains(shown("BankTest", "class BankTest", "seeds"));
   }

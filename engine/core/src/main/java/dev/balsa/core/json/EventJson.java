@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * Adds the kind and the fields of an event to a line of JSON. A real node, a simulated one and a
- * recording use the same fields; they are listed in docs/http-api.md.
+ * recording use the same fields; they are listed in docs/reference/http-api.md.
  */
 public final class EventJson {
   private final int entriesMax;

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
  * The id of a member in configurations and messages. It contains the member's number from the
  * settings and, after the member has lost its data directory, a random part for the new directory.
  * So an id with another directory is another voter, and the votes and acknowledgements of the lost
- * directory are not expected from its replacement. See docs/repair.md.
+ * directory are not expected from its replacement. See docs/server/repair.md.
  */
 public final class MemberId {
   /*

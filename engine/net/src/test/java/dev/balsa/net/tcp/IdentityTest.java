@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The rows of docs/identity.md. */
+/** The rows of docs/server/identity.md. */
 @SystemTest
 class IdentityTest {
   private final Members members = new Members(3);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A replacement reaches members that have not heard of it yet, if its configuration names both, and
- * takes no place from another member; see docs/repair.md.
+ * takes no place from another member; see docs/server/repair.md.
  */
 @SystemTest
 class ProvisionalPeersTest {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownPeers {
   /*
-   * docs/identity.md explains the rules. Three of them protect safety. An emptied directory under
+   * docs/server/identity.md explains the rules. Three of them protect safety. An emptied directory under
    * an old member id has forgotten its vote and its acknowledgements (checked by directory id). So
    * has an old copy that was put back (boot counter). Of two copies that both run, only one can be
    * right (incarnations). The rules hold only while the directory is remembered. So voters, and

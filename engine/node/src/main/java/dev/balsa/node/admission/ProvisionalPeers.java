@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Peers that may connect although no configuration or setting on this member names them: a newer
  * configuration may. They are replacements of known members, and members with new numbers. See
- * docs/repair.md.
+ * docs/server/repair.md.
  */
 final class ProvisionalPeers {
   /*

@@ -43,7 +43,7 @@ public enum RefusalReason {
   /** An earlier incarnation of the member is still connected, and is asked for a sign of life. */
   FORMER_LIFE(16),
   /**
-   * The member uses its first data directory, and a replacement has its place (docs/repair.md). A
+   * The member uses its first data directory, and a replacement has its place (docs/server/repair.md). A
    * member with any data does not stop for this reason alone: the replacement may still be catching
    * up.
    */

@@ -8,7 +8,7 @@ public sealed interface Verdict {
    * @param restarted whether it was started again since it was last met, so that connections to its
    *     earlier incarnation are dead
    * @param asksToJoin whether it has another data directory than the known one, so that the leader
-   *     may have to add it to the cluster (docs/repair.md)
+   *     may have to add it to the cluster (docs/server/repair.md)
    */
   record Admit(boolean restarted, boolean asksToJoin) implements Verdict {}
 

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param auth how clients prove who they are
  * @param hosts names under which clients may ask this port, besides {@code localhost} and
  *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
- *     speaks TLS, and none where it is not; see docs/security.md
+ *     speaks TLS, and none where it is not; see docs/server/security.md
  * @param events whether {@code /events} is served; disabled by default
  */
 public record ServiceSettings(

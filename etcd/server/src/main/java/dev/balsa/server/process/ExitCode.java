@@ -9,7 +9,7 @@ import dev.balsa.node.RemovedException;
 import java.io.UncheckedIOException;
 
 /**
- * How a member's process and the {@code balsa} command end. The table in docs/exit-codes.md says
+ * How a member's process and the {@code balsa} command end. The table in docs/reference/exit-codes.md says
  * the same.
  */
 public enum ExitCode {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * A course profile: the names and values that differ from course to course. Its file has one {@code
- * key = value} per line; see docs/teaching.md. Immutable.
+ * key = value} per line; see docs/teaching/instructors.md. Immutable.
  */
 public final class Course {
   /** The largest profile, in bytes. */

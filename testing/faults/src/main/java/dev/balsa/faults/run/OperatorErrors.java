@@ -19,7 +19,7 @@ import java.util.List;
 
 /** Mistakes that operators make when they restart a member, and what the member must do then. */
 final class OperatorErrors {
-  // See docs/exit-codes.md.
+  // See docs/reference/exit-codes.md.
   private static final int FENCED = 11;
   private static final int OTHER_MEMBERS = 14;
 

@@ -27,7 +27,7 @@ final class DataLosses {
 
   /**
    * Whether the next loss is noticed for sure: a replacement remembers no peers, and would let in
-   * an old directory that waits to be started (docs/repair.md, What remains). So where members
+   * an old directory that waits to be started (docs/server/repair.md, What remains). So where members
    * rejoin, one loss is noticed before the next one comes.
    */
   private boolean isNextNoticed() {

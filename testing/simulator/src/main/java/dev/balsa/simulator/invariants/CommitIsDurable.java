@@ -2,7 +2,7 @@ package dev.balsa.simulator.invariants;
 
 /**
  * The commit index handed to the state machine does not exceed the durable entries of this member
- * (rule 4 of docs/design.md), so that a crash never loses an applied entry.
+ * (rule 4 of docs/internals/design.md), so that a crash never loses an applied entry.
  */
 final class CommitIsDurable implements Property {
   @Override

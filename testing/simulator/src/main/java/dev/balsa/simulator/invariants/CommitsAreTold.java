@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * A leader reports commits to each member that has been sent the whole log: within a millisecond,
- * and in the same turn if a client of that member waits for it (docs/life-of-a-write.md).
+ * and in the same turn if a client of that member waits for it (docs/internals/life-of-a-write.md).
  */
 final class CommitsAreTold implements Property {
   /*

@@ -6,7 +6,7 @@ import dev.balsa.core.RoleName;
 /**
  * A replacement gets the place of a member only if the leader has heard nothing from that member
  * for ten election timeouts: a machine that asks to join may have its number by mistake
- * (docs/repair.md).
+ * (docs/server/repair.md).
  */
 final class HeardKeepItsPlace implements Property {
   private static final int SILENT_TIMEOUTS = 10;

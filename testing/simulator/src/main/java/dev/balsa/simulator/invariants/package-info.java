@@ -19,7 +19,7 @@
  * <tr><td>committed entries are durable on a majority, and stay there</td><td>§5.3,
  * §5.4</td><td>CommittedOnMajority</td></tr>
  * <tr><td>the commit index does not exceed the durable entries here</td><td>rule 4 of
- * docs/design.md</td><td>CommitIsDurable</td></tr>
+ * docs/internals/design.md</td><td>CommitIsDurable</td></tr>
  * <tr><td>entries are applied once, in order</td><td>§5.3</td><td>AppliedOnce</td></tr>
  * <tr><td>each term begins with an election</td><td>§5.1</td><td>TermsBeginWithElections</td></tr>
  * <tr><td>a higher term is adopted</td><td>§5.1</td><td>EntersHigherTerms</td></tr>
@@ -35,7 +35,7 @@
  * <tr><td>a leader counts copies of its own term's entries
  * only</td><td>§5.4.2</td><td>CommitsOwnTerm</td></tr>
  * <tr><td>followers are told of commits within a millisecond, and at once if a client waits
- * there</td><td>docs/life-of-a-write.md</td><td>CommitsAreTold</td></tr>
+ * there</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreTold</td></tr>
  * <tr><td>a follower commits what it is told</td><td>Figure 2, AppendEntries, receiver
  * 5</td><td>FollowerCommits</td></tr>
  * <tr><td>a leader goes back by terms, not by
@@ -79,7 +79,7 @@
  * entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
  * <tr><td>a snapshot that arrives is whole, also if it has copied
  * chunks</td><td>§7</td><td>Arrivals, beside this package</td></tr>
- * <tr><td>a living member keeps its place</td><td>docs/repair.md,
+ * <tr><td>a living member keeps its place</td><td>docs/server/repair.md,
  * readmission</td><td>HeardKeepItsPlace</td></tr>
  * <tr><td>equal logs make equal states</td><td>§2</td><td>EqualStates</td></tr>
  * <tr><td>a good copy of committed entries stays</td><td>P1, with a minority

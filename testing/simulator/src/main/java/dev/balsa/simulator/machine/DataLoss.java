@@ -5,7 +5,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.simulator.disk.Damage;
 import dev.balsa.simulator.marks.SimMarks;
 
-/** How the data directory of a machine is damaged or lost, and the way back (docs/repair.md). */
+/** How the data directory of a machine is damaged or lost, and the way back (docs/server/repair.md). */
 public final class DataLoss {
   /*
    * A process on an emptied or old directory may have forgotten votes and entries. Its peers
@@ -84,7 +84,7 @@ public final class DataLoss {
   /**
    * Whether all other machines remember a later start of this directory than that of a copy, or any
    * start if the directory would be empty. If not, a peer could take the copy for the newest state,
-   * which is a limit of what the members can know (docs/identity.md).
+   * which is a limit of what the members can know (docs/server/identity.md).
    */
   public boolean isRememberedSince(long bootCounter) {
     return world.machines().stream()

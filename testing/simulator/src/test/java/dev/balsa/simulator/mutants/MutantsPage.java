@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** The page that shows which mistake is found by what. */
 final class MutantsPage {
-  static final Path FILE = Sources.root().resolve("docs/mutants.md");
+  static final Path FILE = Sources.root().resolve("docs/internals/mutants.md");
 
   private static final String HEAD =
       """

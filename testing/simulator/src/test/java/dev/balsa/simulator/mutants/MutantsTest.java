@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Checks that the simulator detects planted bugs. The sources determine which few are tried; {@code
  * -Dbalsa.effort=long} tries all, {@code -Dbalsa.mutants=M01,R3} those two. With all of them,
- * {@code -Dbalsa.mutants.write=true} writes the results to {@code docs/mutants.md}.
+ * {@code -Dbalsa.mutants.write=true} writes the results to {@code docs/internals/mutants.md}.
  */
 class MutantsTest {
   /** How many are tried unless told. */

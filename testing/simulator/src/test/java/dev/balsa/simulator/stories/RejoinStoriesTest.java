@@ -7,7 +7,7 @@ import dev.balsa.simulator.Moving;
 import dev.balsa.simulator.Returning;
 import org.junit.jupiter.api.Test;
 
-/** Members that have lost their data and rejoin by themselves (docs/repair.md). */
+/** Members that have lost their data and rejoin by themselves (docs/server/repair.md). */
 class RejoinStoriesTest {
   /** A leader waits about this long for a change before it accepts the next join request. */
   private static final double CHANGE_TIMEOUTS = 140;

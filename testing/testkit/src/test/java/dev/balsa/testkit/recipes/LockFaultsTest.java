@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The rows of the table of faults in docs/recipes/README.md. */
+/** The rows of the table of faults in docs/library/recipes/README.md. */
 @BalsaTest
 class LockFaultsTest {
   static int follower(TestCluster cluster) {

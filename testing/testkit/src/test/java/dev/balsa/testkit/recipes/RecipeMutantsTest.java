@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Plants one bug at a time in the real classes, and expects a test to fail with the right property.
- * The same tests pass without the bug. See docs/recipes/tests.md.
+ * The same tests pass without the bug. See docs/library/recipes/tests.md.
  */
 class RecipeMutantsTest {
   private static final int SEEDS_MAX = 60;

@@ -54,7 +54,7 @@ class RecipePagesTest {
             .toList();
     assertThat(examples).hasSize(11);
     for (var example : examples) {
-      assertThat(Path.of("../../docs/recipes", example.group(1)))
+      assertThat(Path.of("../../docs/library/recipes", example.group(1)))
           .content()
           .contains("```java\n" + example.group(2).indent(-4) + "```");
     }
@@ -62,7 +62,7 @@ class RecipePagesTest {
 
   @Test
   void theEtcdPortIsOpenedAsInTheSuite() throws IOException {
-    String page = Files.readString(Path.of("../../docs/recipes/etcd-clients.md"));
+    String page = Files.readString(Path.of("../../docs/library/recipes/etcd-clients.md"));
     List<String> shown = page.split("```java\n|\n  …", -1)[1].lines().toList();
     assertThat(
             Path.of("../../etcd/server/src/test/java/dev/balsa/server/process/LockContender.java"))
