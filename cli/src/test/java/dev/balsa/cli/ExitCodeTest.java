@@ -20,20 +20,6 @@ class ExitCodeTest {
   }
 
   @Test
-  void thePageListsEveryCodeAndNoOther() throws Exception {
-    Matcher rows =
-        Pattern.compile("(?m)^\\| (\\d+) \\| `(\\w+)` \\|")
-            .matcher(Files.readString(docs().resolve("reference/exit-codes.md")));
-    List<String> written = new ArrayList<>();
-    while (rows.find()) {
-      written.add(rows.group(1) + " " + rows.group(2));
-    }
-    assertThat(written)
-        .containsExactlyElementsOf(
-            Arrays.stream(ExitCode.values()).map(code -> code.number() + " " + code).toList());
-  }
-
-  @Test
   void everyCodeHasItsSection() {
     assertThat(ExitCode.values()).allSatisfy(code -> assertThat(Faq.of(code)).isNotNull());
     assertThat(ExitCode.of(99)).isEqualTo(ExitCode.FAILED);

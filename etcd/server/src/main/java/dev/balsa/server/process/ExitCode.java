@@ -8,58 +8,44 @@ import dev.balsa.node.DivergedException;
 import dev.balsa.node.RemovedException;
 import java.io.UncheckedIOException;
 
-/**
- * How a member's process and the {@code balsa} command end. The table in docs/reference/exit-codes.md says
- * the same.
- */
+/** The exit codes of the {@code balsa} command. */
 public enum ExitCode {
-  /** It worked. */
-  DONE(0),
-  /** It did not work, and nothing happened. */
-  FAILED(1),
-  /** The command line or the machine has to be corrected. */
-  USAGE(2),
-  /** A living process uses this node's data directory. */
-  SECOND_COPY(3),
-  /** Another process listens on the address. */
-  ADDRESS_BUSY(4),
-  /** The data in the directory are damaged. */
-  DAMAGED(5),
-  /** The data directory belongs to another cluster or another member. */
-  WRONG_IDENTITY(6),
-  /** No member answers, or there is no leader; nothing happened. */
-  UNAVAILABLE(7),
-  /** The request may have taken effect or not. */
-  UNKNOWN(8),
-  /** Refuses to open a port to other machines without authentication. */
-  INSECURE(9),
-  /** A running node could not go on. */
-  NODE_FAILED(10),
-  /** Other members have refused the data directory for good. */
-  RETIRED(11),
-  /** The state of a node differed from that of a majority, and the node stopped. */
-  DIVERGED(12),
-  /** The cluster has removed this member. */
-  REMOVED(13),
-  /** The list names other members than the cluster has. */
-  OTHER_MEMBERS(14),
-  /** The data directory of a running node is not where it was any more. */
-  DIRECTORY_GONE(15),
-  /** The data has a format version that this release cannot read. */
-  UNSUPPORTED_FORMAT(16),
-  /** Ctrl-C. */
-  INTERRUPTED(130),
-  /** A member used up its memory, and Java or the system ended it. */
-  OUT_OF_MEMORY(137);
+  DONE(0, "Success."),
+  FAILED(1, "The command failed without changing anything: for example, a key was not found or a check failed."),
+  USAGE(2, "An argument or the environment is invalid: for example, an unknown flag or a heap that is too small."),
+  SECOND_COPY(3, "Another process is using the data directory."),
+  ADDRESS_BUSY(4, "The address is already in use."),
+  DAMAGED(5, "The data directory, backup or snapshot is corrupt."),
+  WRONG_IDENTITY(6, "The data directory belongs to another cluster or member."),
+  UNAVAILABLE(7, "No member responded, or there is no leader. The request had no effect and can be retried."),
+  UNKNOWN(8, "The request may have taken effect. Check the result before you retry it."),
+  INSECURE(9, "A port would be reachable from other machines without authentication."),
+  NODE_FAILED(10, "The member stopped because of a disk error or a command that it could not apply."),
+  RETIRED(11, "The data directory is fenced because it is a stale copy, a clone, or has lost entries."),
+  DIVERGED(12, "The member stopped because its state differs from the majority's."),
+  REMOVED(13, "The member was removed from the cluster. A member that is identified by name exits with 0, as in etcd."),
+  OTHER_MEMBERS(14, "The member list does not match the cluster's membership."),
+  DIRECTORY_GONE(15, "The data directory was deleted, renamed, replaced or unmounted while the member was running."),
+  UNSUPPORTED_FORMAT(16, "The data has a format version that this release cannot read."),
+  INTERRUPTED(130, "The command was interrupted with Ctrl-C."),
+  OUT_OF_MEMORY(137, "The member ran out of memory or was killed with SIGKILL. Acknowledged writes are on disk.");
 
   private final int number;
+  private final String description;
 
-  ExitCode(int number) {
+  ExitCode(int number, String description) {
     this.number = number;
+    this.description = description;
   }
 
+  /** Returns the process exit status. */
   public int number() {
     return number;
+  }
+
+  /** Returns the meaning, as listed in docs/reference/exit-codes.md. */
+  public String description() {
+    return description;
   }
 
   /** The code for a member that could not start, or was refused by the others later. */

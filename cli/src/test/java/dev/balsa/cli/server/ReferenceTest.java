@@ -1,0 +1,95 @@
+package dev.balsa.cli.server;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.cli.output.Faq;
+import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Sources;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Generates the tables in docs/reference from the code, and fails if a page is out of date. */
+final class ReferenceTest {
+  private static final String MARKER = "<!-- ReferenceTest generates the rest of this page. -->\n";
+  private static final Pattern METRIC =
+      Pattern.compile("(?m)^# HELP (\\S+) (.*)\\n# TYPE \\S+ (\\w+)");
+
+  @Test
+  void flags() throws IOException {
+    StringBuilder tables = new StringBuilder();
+    for (Flag.Section section : Flag.Section.values()) {
+      tables.append("\n## " + section.heading + "\n");
+      tables.append(
+          table(
+              "Flag | Default | Description",
+              Stream.of(Flag.values())
+                  .filter(flag -> flag.section == section)
+                  .map(ReferenceTest::row)));
+    }
+    check("flags.md", tables.toString());
+  }
+
+  @Test
+  void exitCodes() throws IOException {
+    Stream<String> rows =
+        Stream.of(ExitCode.values())
+            .map(code ->
+                "[%d](../faq.md#%s) | %s"
+                    .formatted(code.number(), Faq.of(code).anchor(), code.description()));
+    check("exit-codes.md", table("Code | Meaning", rows));
+  }
+
+  @Test
+  @SystemTest
+  @EnabledOnOs(OS.LINUX) // some process metrics come from /proc
+  void metrics(@TempDir Path directory) throws Exception {
+    try (EtcdFixture member = EtcdFixture.of(directory, 1).getFirst()) {
+      member.start("--metrics=extensive").ready();
+      member.put("key", "value");
+      Stream<String> rows =
+          METRIC
+              .matcher(member.http("GET /metrics"))
+              .results()
+              .map(each -> "`%s` | %s | %s".formatted(each.group(1), each.group(3), each.group(2)))
+              .sorted();
+      check("metrics.md", table("Name | Type | Description", rows));
+    }
+  }
+
+  private static String row(Flag flag) {
+    String numbered = FormDefault.NUMBERED_FLAGS.get(flag);
+    return "`%s` | %s%s | %s"
+        .formatted(
+            (flag + " " + flag.label).strip(),
+            flag.defaultValue.isEmpty() ? "–" : "`" + flag.defaultValue + "`",
+            numbered == null ? "" : " (`" + numbered + "` with `--id`)",
+            flag.help.replace("%%", "%").replace("|", "\\|"));
+  }
+
+  private static String table(String heading, Stream<String> rows) {
+    return Stream.concat(Stream.of(heading, heading.replaceAll("\\w+", "---")), rows)
+        .collect(joining(" |\n| ", "\n| ", " |\n"));
+  }
+
+  private static void check(String name, String generated) throws IOException {
+    Path page = Sources.root().resolve("docs/reference").resolve(name);
+    String text = Files.readString(page);
+    assertThat(text).contains(MARKER);
+    String expected = text.substring(0, text.indexOf(MARKER)) + MARKER + generated;
+    if (Boolean.getBoolean("balsa.update")) {
+      Files.writeString(page, expected);
+    }
+    assertThat(Files.readString(page))
+        .as("%s; to regenerate it, run this test with -Dbalsa.update", page)
+        .isEqualTo(expected);
+  }
+}
