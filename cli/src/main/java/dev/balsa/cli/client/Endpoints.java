@@ -10,6 +10,7 @@ import dev.balsa.lab.mirror.FolderSettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("NullAway.Init")
 public final class Endpoints {
   private static final String VARIABLE = "BALSA_ENDPOINTS";
-  private static final InetSocketAddress DEFAULT_SERVER = new InetSocketAddress("127.0.0.1", 2379);
+  private static final InetSocketAddress DEFAULT_SERVER =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 2379);
   private static final Duration CONNECT_TIMEOUT = ClientSettings.DEFAULT.connectTimeout();
 
   static final String NO_RESPONSE =

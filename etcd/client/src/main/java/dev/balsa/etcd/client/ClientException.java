@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.util.Objects;
 
 /**
@@ -48,6 +49,9 @@ public abstract sealed class ClientException extends RuntimeException {
     Throwable cause = status.getCause();
     while (cause != null && cause.getCause() != null) {
       cause = cause.getCause();
+    }
+    if (cause instanceof UnknownHostException) {
+      return "unknown host";
     }
     if (cause instanceof ConnectException && cause.getMessage() != null) {
       // Netty's native transport prefixes the name of the system call.

@@ -53,11 +53,15 @@ final class UnaryCall<Q extends Message, R extends Message> {
   }
 
   CompletableFuture<R> start() {
+    startRound();
+    return result;
+  }
+
+  private void startRound() {
     round = client.endpoints.inOrder();
     failures.clear();
     retrySeconds = 0;
     send();
-    return result;
   }
 
   /** Starts the call and waits for it. An interrupt cancels it and stays set. */
@@ -211,7 +215,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
     if (retrySeconds > 0
         && client.settings.retryAfter()
         && (deadline == null || retrySeconds <= deadline.timeRemaining(TimeUnit.SECONDS))) {
-      client.delay.apply(Duration.ofSeconds(retrySeconds)).execute(this::start);
+      client.delay.apply(Duration.ofSeconds(retrySeconds)).execute(this::startRound);
       return;
     }
     ClientException last = failures.getLast();

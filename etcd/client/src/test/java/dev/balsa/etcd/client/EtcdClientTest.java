@@ -73,7 +73,8 @@ class EtcdClientTest {
     InetSocketAddress leaderless = server(NO_LEADER).address();
     assertThatExceptionOfType(NotDone.class)
         .isThrownBy(() -> client(closed, unknown, leaderless).call(Rpc.PUT, PUT))
-        .withMessageContaining(closed.getPort() + ": Connection refused; no-such-host.invalid:1: ")
+        .withMessageContaining(closed.getPort() + ": Connection refused; ")
+        .withMessageContaining("no-such-host.invalid:1: unknown host; ")
         .withMessageEndingWith(leaderless.getPort() + ": no leader")
         .matches(e -> e.responded() && e.isTransient() && e.reason().equals("no leader"));
   }
