@@ -99,7 +99,7 @@ public final class ServerCommand implements Callable<Integer> {
   private static OptionSpec option(Flag flag) {
     String numbered = FormDefault.NUMBERED_FLAGS.get(flag);
     String defaults =
-        (flag.defaultValue.isEmpty() ? "" : " FormDefault: " + flag.defaultValue)
+        (flag.defaultValue.isEmpty() ? "" : " Default: " + flag.defaultValue)
             + (numbered == null ? "" : " (" + numbered + " with --id)");
     OptionSpec.Builder option =
         OptionSpec.builder(flag.toString()).description(flag.help + defaults);
