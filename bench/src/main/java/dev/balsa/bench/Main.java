@@ -36,7 +36,7 @@ public final class Main {
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Show this help and exit.")
-  private boolean help;
+  boolean help;
 
   Main() {}
 

@@ -3,9 +3,9 @@ package dev.balsa.bench.etcd;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The results of both servers in all rounds. */
 final class Comparison {
@@ -16,7 +16,7 @@ final class Comparison {
 
   private record Results(Samples etcd, Samples balsa) {}
 
-  private final Map<Metric, Results> results = new EnumMap<>(Metric.class);
+  private final Map<Metric, Results> results = new TreeMap<>(Metric.ORDER);
 
   void add(Server server, int round, Metric metric, double value) {
     Results both = results.computeIfAbsent(metric, _ -> new Results(new Samples(), new Samples()));
@@ -31,17 +31,14 @@ final class Comparison {
       rows.add(
           new Row()
               .add("name", "", metric.name())
-              .add("title", "metric", metric.title)
+              .add("title", "metric", metric.title())
               .add("etcd", "etcd", both.etcd.median(), 0)
               .add("balsa", "Balsa", both.balsa.median(), 0)
               .add("ratio", "ratio", ratios.median(), 2)
               .add("min", "min", ratios.min(), 2)
               .add("max", "max", ratios.max(), 2)
-              .add("target", "target", metric.target, 2)
-              .add(
-                  "verdict",
-                  "verdict",
-                  metric.isReachedBy(ratios.median()) ? "reached" : "missed"));
+              .add("target", "target", metric.target(), 2)
+              .add("verdict", "verdict", metric.verdict(ratios.median())));
     });
     return rows;
   }

@@ -8,6 +8,7 @@ import dev.balsa.bench.framework.Samples;
 import dev.balsa.core.Check;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
+import dev.balsa.faults.run.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
           + " and 12 GB of memory. Nothing else should run on the machine."
     })
 public final class EtcdBench extends Benchmark {
+  private static final int MEMBERS = 3;
   private static final int FAILOVERS = 3;
   private static final List<String> FLAGS =
       List.of("--quota-backend-bytes=-1", "--log-level=error");
@@ -63,6 +64,15 @@ public final class EtcdBench extends Benchmark {
   private List<Part> parts = List.of();
 
   @Option(
+      names = "--faults",
+      paramLabel = "FAULTS",
+      description =
+          "Comma-separated faults that FAILOVER injects at the leader: "
+              + Fault.NAMES
+              + " (default: ${DEFAULT-VALUE}).")
+  private String faultNames = "kill-leader";
+
+  @Option(
       names = "--rounds",
       paramLabel = "N",
       description = "Repetitions (default: ${DEFAULT-VALUE}).")
@@ -87,6 +97,8 @@ public final class EtcdBench extends Benchmark {
       description = "Keys in the member that restarts (default: ${DEFAULT-VALUE}).")
   private int keys = 1_000_000;
 
+  private final Comparison comparison = new Comparison();
+
   /** Defaults to the working directory, because the temporary one may be in memory. */
   public EtcdBench() {
     super(Path.of("."));
@@ -100,22 +112,26 @@ public final class EtcdBench extends Benchmark {
     Check.range("--keys", keys, 1, 1_000_000);
     // The clients share the CPUs with the servers, and use the least CPU time on a single thread.
     System.setProperty("io.netty.eventLoopThreads", "1");
-    Comparison comparison = new Comparison();
+    List<Fault> faults = Fault.parse(faultNames, MEMBERS);
     List<Server> servers = List.of(Server.values());
+    Path data = directory.resolve("cluster");
     for (int round = 1; round <= rounds; round++) {
       for (Part part : parts) {
         for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
           progress("round %d of %d: %s of %s".formatted(round, rounds, part, server));
-          for (var result : measure(part, server, directory.resolve("cluster")).entrySet()) {
-            Metric metric = result.getKey();
-            if (Double.isNaN(result.getValue()) || result.getValue() == 0) {
-              throw new IOException(
-                  "no result for '" + metric.title + "'; increase --seconds, and run on Linux");
+          MemberCommand command = command(server, part);
+          switch (part) {
+            case CALLS -> addResults(server, round, calls(command, data));
+            case RESTART -> addResults(server, round, restart(command, data));
+            case FAILOVER -> {
+              for (Fault fault : faults) {
+                if (server == Server.BALSA || Failover.SUPPORTED_BY_ETCD.contains(fault)) {
+                  addResults(server, round, failover(command, data, fault));
+                } else {
+                  progress("  skipped " + fault + ", which works only with Balsa");
+                }
+              }
             }
-            comparison.add(server, round, metric, result.getValue());
-            progress(
-                String.format(
-                    Locale.ROOT, "  %-4s %,10.0f  %s", metric, result.getValue(), metric.title));
           }
         }
       }
@@ -124,29 +140,31 @@ public final class EtcdBench extends Benchmark {
     return true;
   }
 
-  private Map<Metric, Double> measure(Part part, Server server, Path data)
-      throws IOException, InterruptedException {
-    MemberCommand command =
-        MemberCommand.etcd(
-            server == Server.ETCD ? List.of(etcd) : List.of(balsa, "etcd"),
-            FLAGS,
-            (process, _) -> {
-              if (part == Part.RESTART) {
-                process
-                    .environment()
-                    .merge(
-                        "BALSA_JAVA_OPTS", FULL_MEMBER_HEAP, (given, heap) -> heap + " " + given);
-              }
-            });
-    try (LocalCluster cluster = LocalCluster.start(part == Part.RESTART ? 1 : 3, command, data)) {
-      return switch (part) {
-        case CALLS -> calls(cluster);
-        case FAILOVER -> failover(cluster);
-        case RESTART -> restart(cluster);
-      };
-    } finally {
-      delete(data);
+  private void addResults(Server server, int round, Map<Metric, Double> results)
+      throws IOException {
+    for (Metric metric : results.keySet().stream().sorted(Metric.ORDER).toList()) {
+      double value = results.getOrDefault(metric, Double.NaN);
+      if (Double.isNaN(value) || value == 0) {
+        throw new IOException(
+            "no result for '" + metric.title() + "'; increase --seconds, and run on Linux");
+      }
+      comparison.add(server, round, metric, value);
+      progress(
+          String.format(Locale.ROOT, "  %-4s %,10.0f  %s", metric.name(), value, metric.title()));
     }
+  }
+
+  private MemberCommand command(Server server, Part part) {
+    return MemberCommand.etcd(
+        server == Server.ETCD ? List.of(etcd) : List.of(balsa, "etcd"),
+        FLAGS,
+        (process, _) -> {
+          if (part == Part.RESTART) {
+            process
+                .environment()
+                .merge("BALSA_JAVA_OPTS", FULL_MEMBER_HEAP, (given, heap) -> heap + " " + given);
+          }
+        });
   }
 
   private void warmUp(LocalCluster cluster) throws IOException, InterruptedException {
@@ -160,57 +178,77 @@ public final class EtcdBench extends Benchmark {
     }
   }
 
-  private Map<Metric, Double> calls(LocalCluster cluster) throws IOException, InterruptedException {
-    warmUp(cluster);
-    Duration duration = Duration.ofSeconds(seconds);
-    KvLoad.Request put = KvLoad.put(KvLoad.VALUE);
-    Map<Metric, Double> results = new LinkedHashMap<>();
-    results.put(Metric.S8, KvLoad.measure(cluster, 64, KvLoad.get(true), duration).perSecond());
-    Measurement reads = KvLoad.measure(cluster, 64, KvLoad.get(false), duration);
-    results.put(Metric.S7, reads.perSecond());
-    results.put(Metric.S10, reads.cpuMicros());
-    results.put(Metric.S9, KvLoad.measure(cluster, 64, KvLoad.mixed(95), duration).perSecond());
-    results.put(Metric.S4, KvLoad.measure(cluster, 1, put, duration).micros(50));
-    Measurement puts = KvLoad.measure(cluster, 64, put, duration);
-    results.put(Metric.S1, puts.perSecond());
-    results.put(Metric.S5, puts.micros(99));
-    results.put(Metric.S6, puts.cpuMicros());
-    results.put(Metric.S2, KvLoad.measure(cluster, 256, put, duration).perSecond());
-    results.put(Metric.S14, WatchLoad.measure(cluster, 16, duration).perSecond());
-    results.put(Metric.S15, WatchLoad.measure(cluster, 1, duration).micros(99));
-    KvLoad.Request largePut = KvLoad.put(KvRequests.value(1024));
-    results.put(Metric.S3, KvLoad.measure(cluster, 64, largePut, duration).perSecond());
-    return results;
-  }
-
-  private static Map<Metric, Double> failover(LocalCluster cluster)
+  private Map<Metric, Double> calls(MemberCommand command, Path data)
       throws IOException, InterruptedException {
-    Samples first = new Samples();
-    Samples all = new Samples();
-    for (int i = 0; i < FAILOVERS; i++) {
-      Failover.Result result = Failover.measure(cluster);
-      first.add(i, result.firstMillis());
-      all.add(i, result.allMillis());
+    try (LocalCluster cluster = LocalCluster.start(MEMBERS, command, data)) {
+      warmUp(cluster);
+      Duration duration = Duration.ofSeconds(seconds);
+      KvLoad.Request put = KvLoad.put(KvLoad.VALUE);
+      Map<Metric, Double> results = new LinkedHashMap<>();
+      results.put(Metric.S8, KvLoad.measure(cluster, 64, KvLoad.get(true), duration).perSecond());
+      Measurement reads = KvLoad.measure(cluster, 64, KvLoad.get(false), duration);
+      results.put(Metric.S7, reads.perSecond());
+      results.put(Metric.S10, reads.cpuMicros());
+      results.put(Metric.S9, KvLoad.measure(cluster, 64, KvLoad.mixed(95), duration).perSecond());
+      results.put(Metric.S4, KvLoad.measure(cluster, 1, put, duration).micros(50));
+      Measurement puts = KvLoad.measure(cluster, 64, put, duration);
+      results.put(Metric.S1, puts.perSecond());
+      results.put(Metric.S5, puts.micros(99));
+      results.put(Metric.S6, puts.cpuMicros());
+      results.put(Metric.S2, KvLoad.measure(cluster, 256, put, duration).perSecond());
+      results.put(Metric.S14, WatchLoad.measure(cluster, 16, duration).perSecond());
+      results.put(Metric.S15, WatchLoad.measure(cluster, 1, duration).micros(99));
+      KvLoad.Request largePut = KvLoad.put(KvRequests.value(1024));
+      results.put(Metric.S3, KvLoad.measure(cluster, 64, largePut, duration).perSecond());
+      return results;
+    } finally {
+      delete(data);
     }
-    return new TreeMap<>(Map.of(Metric.S11, first.median(), Metric.S11B, all.median()));
   }
 
-  private Map<Metric, Double> restart(LocalCluster cluster)
+  private static Map<Metric, Double> failover(MemberCommand command, Path data, Fault fault)
       throws IOException, InterruptedException {
-    KvLoad.fill(cluster, keys);
-    double peak = ProcessUsage.peakMebibytes(cluster.process(1).process().toHandle());
-    cluster.kill(1);
-    long start = System.nanoTime();
-    cluster.start(1);
-    cluster.awaitLeader();
-    double millis = (System.nanoTime() - start) / 1e6;
-    try (Connections connections = new Connections(cluster)) {
+    try (LocalCluster cluster =
+        Failover.REQUIRE_PROXIES.contains(fault)
+            ? LocalCluster.createWithProxies(MEMBERS, command, data)
+            : LocalCluster.create(MEMBERS, command, data)) {
+      cluster.startAll();
+      Samples clusterMillis = new Samples();
+      Samples clientMillis = new Samples();
+      for (int i = 0; i < FAILOVERS; i++) {
+        Stalls stalls = Failover.measure(cluster, fault);
+        clusterMillis.add(i, stalls.clusterMillis());
+        clientMillis.add(i, stalls.clientMillis());
+      }
+      return Map.of(
+          Metric.clusterStall(fault),
+          clusterMillis.median(),
+          Metric.clientStall(fault),
+          clientMillis.median());
+    } finally {
+      delete(data);
+    }
+  }
+
+  private Map<Metric, Double> restart(MemberCommand command, Path data)
+      throws IOException, InterruptedException {
+    try (LocalCluster cluster = LocalCluster.start(1, command, data);
+        Connections connections = new Connections(cluster)) {
+      KvLoad.fill(cluster, keys);
+      double peak = ProcessUsage.peakMebibytes(cluster.process(1).process().toHandle());
+      cluster.kill(1);
+      long start = System.nanoTime();
+      cluster.start(1);
+      cluster.awaitLeader();
+      double millis = (System.nanoTime() - start) / 1e6;
       long found = KvRequests.count(connections.open(1), "1");
       if (found != keys) {
         throw new IOException(
             "the member has " + found + " of " + keys + " keys after its restart");
       }
+      return Map.of(Metric.S12, millis, Metric.S13, peak);
+    } finally {
+      delete(data);
     }
-    return new TreeMap<>(Map.of(Metric.S12, millis, Metric.S13, peak));
   }
 }

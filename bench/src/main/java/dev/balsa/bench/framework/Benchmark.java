@@ -43,7 +43,7 @@ public abstract class Benchmark implements Callable<Integer> {
       order = 103,
       usageHelp = true,
       description = "Show this help and exit.")
-  private boolean help;
+  boolean help;
 
   /** Creates a benchmark whose {@code --dir} defaults to the system's temporary directory. */
   protected Benchmark() {

@@ -2,6 +2,7 @@ package dev.balsa.bench.framework;
 
 import dev.balsa.faults.PortBlock;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,9 +42,10 @@ public final class InProcessCluster<M extends AutoCloseable> implements AutoClos
       int size, Path directory, Starter<M> starter) throws Exception {
     InProcessCluster<M> cluster = new InProcessCluster<>();
     try {
+      InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
       List<InetSocketAddress> addresses = new ArrayList<>();
       for (int i = 0; i < size; i++) {
-        addresses.add(new InetSocketAddress("127.0.0.1", cluster.ports.next()));
+        addresses.add(new InetSocketAddress(loopback, cluster.ports.next()));
       }
       for (long id = 1; id <= size; id++) {
         cluster.configs.add(new MemberConfig(id, addresses, directory.resolve("m" + id)));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Sends requests in the background until it is closed, and records their latencies. Thread-safe.
  */
 public final class LoadGenerator implements AutoCloseable {
-  private static final int OPEN_LOOP_MAX_OUTSTANDING = 1024;
+  private static final int OPEN_LOOP_MAX_OUTSTANDING = 4096;
   private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(2);
 
   /** Keeps a client from spinning while its requests fail immediately. */

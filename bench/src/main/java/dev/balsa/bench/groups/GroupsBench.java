@@ -83,18 +83,14 @@ public final class GroupsBench extends Benchmark {
     long start = System.nanoTime();
     try (var cluster =
         InProcessCluster.start(
-            MEMBERS,
-            data,
-            config ->
-                GroupsMember.start(
-                    config.directory(), config.id(), config.addressesById(), count, logThreads))) {
+            MEMBERS, data, config -> GroupsMember.start(config, count, logThreads))) {
       List<GroupsMember> members = cluster.members();
       for (int group = 0; group < count; group++) {
         for (GroupsMember member : members) {
           member.addGroup();
         }
       }
-      cluster.await("every group has a leader", members.getFirst()::isLed);
+      cluster.await("every group has a leader", members.getFirst()::hasLeaders);
       long startupNanos = System.nanoTime() - start;
       Thread.sleep(Duration.ofSeconds(settleSeconds));
       Row row = row(count, startupNanos, Idle.measure(seconds, members));

@@ -3,6 +3,7 @@ package dev.balsa.bench.groups;
 import dev.balsa.bench.framework.MemberConfig;
 import dev.balsa.faults.MemberCommand;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,23 +43,18 @@ public final class GroupsMemberProcess {
   /** Runs the member with the arguments of {@link #command}. */
   public static void main(String[] args) throws IOException, InterruptedException {
     int groups = Integer.parseInt(args[1]);
+    InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
     List<InetSocketAddress> addresses =
         Arrays.stream(args)
             .skip(4)
-            .map(port -> new InetSocketAddress("127.0.0.1", Integer.parseInt(port)))
+            .map(port -> new InetSocketAddress(loopback, Integer.parseInt(port)))
             .toList();
     MemberConfig config = new MemberConfig(Long.parseLong(args[0]), addresses, Path.of(args[3]));
-    try (GroupsMember member =
-        GroupsMember.start(
-            config.directory(),
-            config.id(),
-            config.addressesById(),
-            groups,
-            Integer.parseInt(args[2]))) {
+    try (GroupsMember member = GroupsMember.start(config, groups, Integer.parseInt(args[2]))) {
       for (int group = 0; group < groups; group++) {
         member.addGroup();
       }
-      while (!member.isLed()) {
+      while (!member.hasLeaders()) {
         Thread.sleep(20);
       }
       IO.println("ready");

@@ -53,6 +53,13 @@ public final class FaultRun {
     void recovered(Recovery recovery) throws IOException, InterruptedException;
   }
 
+  /** Runs while a fault is in effect. */
+  @FunctionalInterface
+  public interface FaultAction {
+    /** Called on the thread of the run. The fault lasts at least until this method returns. */
+    void run() throws IOException, InterruptedException;
+  }
+
   private final LocalCluster cluster;
   private final SplittableRandom random;
   private final History history = new History();
@@ -62,7 +69,9 @@ public final class FaultRun {
   private Duration maxInterval = Duration.ZERO;
   private Duration maxLength = Duration.ZERO;
   private Consumer<String> onFault = _ -> {};
+  private FaultAction beforeHealing = () -> {};
   private RecoveryListener onRecovery = _ -> {};
+  private boolean alwaysLeader;
 
   /**
    * Prepares a run. Members that are not running are started by it.
@@ -103,6 +112,18 @@ public final class FaultRun {
   /** Sets a listener that receives a description of each fault before it is injected. */
   public FaultRun onFault(Consumer<String> listener) {
     this.onFault = listener;
+    return this;
+  }
+
+  /** Makes the leader the target of every fault, instead of about two in three. */
+  public FaultRun targetLeader() {
+    this.alwaysLeader = true;
+    return this;
+  }
+
+  /** Sets an action that runs after each fault is injected, before the cluster is healed. */
+  public FaultRun beforeHealing(FaultAction action) {
+    this.beforeHealing = action;
     return this;
   }
 
@@ -158,6 +179,7 @@ public final class FaultRun {
         sleep(maxInterval);
         Recovery recovery = inject(count + 1, order.get(count % order.size()));
         sleep(maxLength);
+        beforeHealing.run();
         heal();
         onRecovery.recovered(recovery);
       }
@@ -174,8 +196,9 @@ public final class FaultRun {
 
   private Recovery inject(int number, Fault fault) throws IOException, InterruptedException {
     long any = random.nextLong(cluster.size()) + 1;
-    boolean targetsLeader = random.nextInt(3) > 0 || fault == Fault.KILL_LEADER;
-    long leader = fault == Fault.KILL_LEADER ? cluster.awaitLeader() : cluster.leader().orElse(0);
+    boolean needsLeader = alwaysLeader || fault == Fault.KILL_LEADER;
+    boolean targetsLeader = random.nextInt(3) > 0 || needsLeader;
+    long leader = needsLeader ? cluster.awaitLeader() : cluster.leader().orElse(0);
     long member = targetsLeader && leader != 0 ? leader : any;
     long other = member % cluster.size() + 1;
     onFault.accept(describe(fault, "member " + member + (member == leader ? " (leader)" : "")));
