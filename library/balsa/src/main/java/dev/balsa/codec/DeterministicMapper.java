@@ -108,7 +108,7 @@ final class DeterministicMapper {
     /** Requires every constructor parameter that is not an {@link Optional}. */
     @Override
     public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
-      return member instanceof AnnotatedParameter && member.getRawType() != Optional.class
+      return (member instanceof AnnotatedParameter && member.getRawType() != Optional.class)
           ? Boolean.TRUE
           : super.hasRequiredMarker(config, member);
     }

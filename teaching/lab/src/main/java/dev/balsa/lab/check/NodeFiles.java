@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -119,9 +119,9 @@ public record NodeFiles(long node, String log, String storage, String state, Str
   }
 
   private static Map<String, @Nullable Object> toMap(JsonNode json) {
-    return json.isObject()
-        ? JsonMapper.shared()
-            .convertValue(json, new TypeReference<Map<String, @Nullable Object>>() {})
-        : Map.of();
+    Map<String, @Nullable Object> map = new LinkedHashMap<>();
+    json.forEachEntry(
+        (name, value) -> map.put(name, JsonMapper.shared().treeToValue(value, Object.class)));
+    return map;
   }
 }
