@@ -19,6 +19,7 @@ import dev.balsa.server.ServerConfig.Serves;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ class NumberedFlagsTest {
         .containsExactly(
             new Listener(
                 Serves.EVERYTHING,
-                new InetSocketAddress("127.0.0.1", 2),
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 2),
                 new Security.LoopbackOnly()));
     assertThat(config.advertisement()).isNull();
     assertThat(FlagSettings.member(Flags.ofLab(List.of()))).isEqualTo(MemberSettings.STANDARD);
