@@ -30,8 +30,8 @@ final class LayersTest {
   }
 
   /**
-   * The library is exempt in two places (decision 0060): its top package, which holds both the entry
-   * point and the shared API types, and the recipes' internal subpackage.
+   * The library is exempt in two places (decision 0060): its top package, which holds both the
+   * entry point and the shared API types, and the recipes' internal subpackage.
    */
   @Test
   void packagesHaveNoCycles() {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class KeyValue {
   /**
    * The memory of a pair beside its key and value, in bytes; counted so that the quota bounds the
-   * heap and not only the payload. {@code bin/bench store} measures less; the rest is for the
-   * nodes that older views keep.
+   * heap and not only the payload. {@code bin/bench store} measures less; the rest is for the nodes
+   * that older views keep.
    */
   public static final int OVERHEAD_BYTES = 144;
 
