@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs in a network namespace, because it needs the default ports. */
 @SystemTest
-class DefaultServerTest {
+class NoFlagsTest {
   @Test
   void clientCommandsFindADefaultServerWithoutItsGateway(@TempDir Path directory) throws Exception {
     Process probe = new ProcessBuilder(isolated(List.of("true"))).start();
