@@ -1,7 +1,7 @@
 import dev.balsa.Balsa;
 import java.nio.file.Path;
 
-/** Three members of a cluster, each with its own port and disk; usually each is a process of its own. */
+/** Starts three members in one JVM. In production, each member runs in a separate process. */
 class HelloWorld {
   public static void main(String[] args) {
     var cluster = Balsa.cluster("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
@@ -11,7 +11,7 @@ class HelloWorld {
         var three = cluster.directory(Path.of("data/3")).start(3)) {
 
       one.map("greetings", String.class).put("hello", "world");
-      two.close(); // two of three are a majority and go on
+      two.close(); // the other two are still a majority
       System.out.println(three.map("greetings", String.class).get("hello"));
     }
   }
