@@ -11,7 +11,7 @@
 
   <artifactId>balsa-node</artifactId>
   <name>Balsa node</name>
-  <description>A running Raft node: duty cycles, proposals, sessions and the state machine seam.</description>
+  <description>The Raft node: the driver, client requests, sessions and the state machine interface.</description>
 
   <dependencies>
     <dependency>

@@ -1,4 +1,4 @@
-/** A running Raft node for programs with their own state machine. */
+/** A Raft node for applications that supply their own state machine. */
 module dev.balsa.node {
   requires static org.jspecify;
   requires transitive dev.balsa.log;

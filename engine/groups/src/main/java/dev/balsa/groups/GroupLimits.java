@@ -3,22 +3,22 @@ package dev.balsa.groups;
 import dev.balsa.core.Check;
 
 /**
- * Every bound of a {@link SharedTransport} beside those of its connections, checked once.
+ * The per-group limits of a {@link SharedTransport}.
  *
- * @param groupsMax the most groups served at once; 1 to 100,000
- * @param sharePercent the share of one group in the queue for one member, {@link
- *     dev.balsa.net.NetLimits.Sizes#bulkBytesMax} and {@link
- *     dev.balsa.net.NetLimits.Sizes#urgentBytesMax} each, so that the flood of one leaves room for
- *     the others; one message always may wait; 1 to 100
+ * @param groupsMax the maximum number of groups; 1 to 100,000
+ * @param sharePercent the percentage of a peer's send queue ({@link
+ * dev.balsa.net.NetLimits.Sizes#bulkBytesMax} and {@link
+ * dev.balsa.net.NetLimits.Sizes#urgentBytesMax} each) that one group may use, so that a busy group
+ * cannot starve the others; a group can always queue one message; 1 to 100
  */
 public record GroupLimits(int groupsMax, int sharePercent) {
-  /** Fit for most programs. */
+  /** The default limits. */
   public static final GroupLimits STANDARD = new GroupLimits(10_000, 25);
 
   /**
-   * Checks every bound.
+   * Validates the limits.
    *
-   * @throws IllegalArgumentException naming the limit, its value and its range
+   * @throws IllegalArgumentException if a limit is out of range
    */
   public GroupLimits {
     Check.range("groupsMax", groupsMax, 1, 100_000);

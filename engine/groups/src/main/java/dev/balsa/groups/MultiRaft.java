@@ -135,12 +135,12 @@ public final class MultiRaft implements AutoCloseable {
     return node;
   }
 
-  /** Returns the host that runs the groups, which counts the running and the sleeping ones. */
+  /** Returns the host that runs the groups. */
   public RaftHost host() {
     return host;
   }
 
-  /** Returns the connections, which report their status and accept new peer addresses. */
+  /** Returns the transport that the groups share. */
   public SharedTransport transport() {
     return transport;
   }
@@ -176,7 +176,7 @@ public final class MultiRaft implements AutoCloseable {
   private void shutDown(@Nullable FencedException cause) {
     try {
       if (cause != null) {
-        LOG.log(Level.ERROR, "member " + name + " stops all groups: " + cause.getMessage());
+        LOG.log(Level.ERROR, "member " + name + " is stopping all groups: " + cause.getMessage());
         // A fenced member must not vote or acknowledge entries while it shuts down.
         transport.close();
       }

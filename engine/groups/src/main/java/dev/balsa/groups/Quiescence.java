@@ -22,30 +22,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stops the clock of an idle core on all members of its group, so that the group sends no
- * heartbeats and needs no turns. A {@link RaftHost} wraps each core in it; other {@linkplain
- * dev.balsa.node.turns.Scheduler schedulers} may, too. For the consensus thread.
+ * heartbeats and uses no CPU. A {@link RaftHost} wraps each core in this class; other {@linkplain
+ * dev.balsa.node.turns.Scheduler schedulers} may do the same. Confined to the consensus thread.
  */
 public final class Quiescence implements ConsensusCore, IdlePolicy {
   /*
-   * The core itself is unchanged; only its time stands still while the group sleeps. Raft is safe
-   * with any clocks, and for the core a sleep is a moment without a turn. Only leases rely on
-   * clocks (dissertation §6.4.1), so a group with leases never sleeps.
+   * The core is unchanged; only its clock stops while the group is quiesced. Raft's safety does not
+   * depend on clocks, except for leases (dissertation §6.4.1), so a group that uses leases never
+   * quiesces.
    *
-   * A leader puts its group to sleep when, for quietMillis, it sent only heartbeats for the same
-   * last entry, that entry is committed, and every connected member has acknowledged it; a
-   * majority must be connected. It tells the others after the last answer has come, so no message
-   * is on its way. A follower sleeps only if that heartbeat of that leader was the last message
-   * that it saw. Any other follower stays awake, misses the leader, and starts an election, which
-   * wakes the leader.
+   * A leader quiesces its group when it has sent only heartbeats for the same last entry for
+   * quietMillis, that entry is committed, every connected member has acknowledged it, and a
+   * majority is connected. It notifies the followers after the last response arrives, so no message
+   * is in flight. A follower quiesces only if that heartbeat was the last message it received.
+   * Otherwise it times out and starts an election, which wakes the leader.
    *
-   * Any of these wakes a member: a message, a client's request, a completion, the loss of a
-   * connection to any member, and the news that a member no longer serves the group. When the
-   * leader's process is lost, a follower begins to wait for the election timeout at that moment. A
-   * member that was away is awake when it comes back, and its election wakes the leader. As a
-   * precaution against an unforeseen case, a leader wakes by itself at intervals for one round of
-   * heartbeats, and a follower a little later.
+   * A member wakes on a message, a client request, a completion, a lost connection to any member,
+   * or a notice that a member no longer serves the group. If the leader's process dies, the
+   * followers' election timeouts resume at that point. A member that rejoins is awake, and its
+   * election wakes the leader. As a safeguard, the leader also wakes periodically for one round of
+   * heartbeats, and followers wake somewhat later.
    */
-  /** A sleeping follower waits this many times longer than its leader before it wakes by itself. */
+  /** The ratio of a quiesced follower's wake-up interval to its leader's. */
   private static final long FOLLOWER_FACTOR = 2;
 
   /** The content of a heartbeat; the group is idle while this stays the same. */
@@ -71,9 +69,9 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
   /**
    * Wraps a core.
    *
-   * @param configuration the present configuration
-   * @param spread from 0 to 1, so that groups that went to sleep together wake at different times
-   * @param connected whether there is a connection to a member
+   * @param configuration the current configuration
+   * @param spread jitter from 0 to 1, so that groups that quiesce together wake at different times
+   * @param connected tests whether a member is connected
    */
   public Quiescence(
       ConsensusCore core,
@@ -91,9 +89,9 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
   }
 
   /**
-   * Wraps the core of a node in a host.
+   * Wraps the core of a hosted node.
    *
-   * @return null if the group never sleeps, because it uses leases or {@code quietMillis} is 0
+   * @return null if the group never quiesces, because it uses leases or {@code quietMillis} is 0
    */
   static @Nullable Quiescence of(
       Raft raft, NodeSettings settings, HostLimits limits, Transport transport) {
@@ -117,7 +115,7 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
       }
       boolean alone = events.isEmpty();
       wake(nowNanos);
-      // It woke only because of the time, so it may sleep again after one quiet round.
+      // After a timer wake-up, the group may quiesce again after one idle round.
       calmSinceNanos = alone ? nowNanos - quietNanos() : nowNanos;
     }
     turnedNanos = nowNanos;
@@ -153,14 +151,12 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
     answered.clear();
   }
 
-  /** Whether the clock of the core stands still. For any thread. */
+  /** Returns whether the group is quiesced. May be called from any thread. */
   public boolean isAsleep() {
     return asleep;
   }
 
-  /**
-   * Wakes the group for a reason that is no event of the core: a client's request. A turn follows.
-   */
+  /** Wakes the group for a client request, which is not a core event. A turn follows. */
   @Override
   public void requested(long nowNanos) {
     if (asleep) {
@@ -169,17 +165,15 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
     disturbed(nowNanos);
   }
 
-  /**
-   * The leader says that the group goes to sleep; {@link #turned} decides whether this member does.
-   */
+  /** Records the leader's request to quiesce; {@link #turned} decides whether to comply. */
   @Override
   public void received(long from, PeerMessage.Quiesce message) {
     invitation = new Calm(from, message.term(), message.index());
   }
 
   /**
-   * Called after a turn whose messages were sent. Goes to sleep if it is time, and tells the other
-   * members.
+   * Called after a turn's messages are sent. Quiesces the group if it is idle, and notifies the
+   * followers.
    */
   @Override
   public void turned(Transport transport) {
@@ -268,7 +262,7 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
       return seen != null && isWell(answer) && answer.matchIndex() == seen.index();
     }
     if (!connected.test(sent.to())) {
-      // A leader keeps asking an unreachable member for the end of its log.
+      // A leader keeps probing an unreachable member for the end of its log.
       return true;
     }
     if (!(sent instanceof AppendEntries heartbeat) || !heard(nowNanos, heartbeat)) {

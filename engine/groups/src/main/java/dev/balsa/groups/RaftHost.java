@@ -25,19 +25,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the nodes of many Raft groups on a few threads of one process: one thread for consensus and
- * one for snapshots; {@link HostLimits} has the number of threads for logs and state machines.
+ * Runs the nodes of many Raft groups on a few shared threads: one for consensus, one for snapshots,
+ * and as many for logs and state machines as {@link HostLimits} specifies.
  *
- * <p>An idle group goes to sleep on all its members: it sends no heartbeats until a request comes
- * or a member is lost ({@link HostLimits#quietMillis}). Meanwhile {@link
- * dev.balsa.node.NodeStatus#lastContactMillis} grows.
+ * <p>An idle group quiesces on all its members: it sends no heartbeats until a request arrives or a
+ * member disconnects (see {@link HostLimits#quietMillis}). {@link
+ * dev.balsa.node.NodeStatus#lastContactMillis} keeps growing during that time.
  *
- * <p>Each node has a log, a transport and a state machine of its own, and its failure does not
- * affect the others. Only time is shared: a state machine that does not return blocks the others on
- * its thread.
+ * <p>Each node has its own log, transport and state machine, and its failure does not affect the
+ * others. However, a state machine that blocks also blocks the others on its thread.
  *
- * <p>The threads are daemons named {@code balsa-<name>-consensus} and so on. Safe for use by many
- * threads.
+ * <p>The threads are daemon threads named {@code balsa-<name>-consensus} and so on. Thread-safe.
  */
 public final class RaftHost implements AutoCloseable {
   private static final int ALONE = 1;
@@ -74,9 +72,9 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Starts the threads.
+   * Creates a host and starts its threads.
    *
-   * @param name part of the threads' names; usually the member's number
+   * @param name included in thread names; usually the member ID
    */
   public static RaftHost start(HostLimits limits, String name) {
     RaftHost host = new RaftHost(limits, name);
@@ -85,12 +83,11 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Starts the node of one more group, as {@link RaftNode#start} does. Closing the host closes the
-   * node.
+   * Starts the node of a group, like {@link RaftNode#start}. Closing the host closes the node.
    *
-   * @throws IllegalStateException if {@link HostLimits#groupsMax} nodes run, or the host is closed;
-   *     the caller then still owns the log and the transport
-   * @throws java.io.UncheckedIOException as {@link RaftNode#start}
+   * @throws IllegalStateException if {@link HostLimits#groupsMax} nodes are running or the host is
+   * closed; the caller then still owns the log and the transport
+   * @throws java.io.UncheckedIOException see {@link RaftNode#start}
    */
   public RaftNode start(
       NodeSettings settings,
@@ -116,7 +113,7 @@ public final class RaftHost implements AutoCloseable {
       int running = nodes.size() + starting;
       if (running >= limits.groupsMax()) {
         throw new IllegalStateException(
-            "the host %s runs %s groups, and groupsMax is %s; close some, or raise it"
+            "host %s already runs %s groups (groupsMax is %s); close a group or raise the limit"
                 .formatted(name, running, limits.groupsMax()));
       }
       starting++;
@@ -140,7 +137,7 @@ public final class RaftHost implements AutoCloseable {
   private void checkOpen() {
     synchronized (nodes) {
       if (closed) {
-        throw new IllegalStateException("the host " + name + " is closed");
+        throw new IllegalStateException("host " + name + " is closed");
       }
     }
   }
@@ -191,7 +188,7 @@ public final class RaftHost implements AutoCloseable {
     return threads.values().stream().flatMap(List::stream).anyMatch(SharedThread::isCurrent);
   }
 
-  /** The number of nodes that run. */
+  /** Returns the number of running nodes. */
   public int groups() {
     synchronized (nodes) {
       nodes.keySet().removeIf(RaftNode::isTerminated);
@@ -199,7 +196,7 @@ public final class RaftHost implements AutoCloseable {
     }
   }
 
-  /** The number of nodes whose groups sleep. */
+  /** Returns the number of nodes whose groups are quiesced. */
   public int asleep() {
     synchronized (nodes) {
       return (int) nodes.values().stream().filter(SharedThreads::isAsleep).count();

@@ -13,26 +13,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A thread that turns the agents of many nodes. It turns an agent only when mail wakes it or its
- * deadline comes, so idle agents cost nothing.
+ * A thread that runs the agents of many nodes. An agent runs only when it is woken or its deadline
+ * expires, so idle agents use no CPU.
  */
 final class SharedThread {
   /*
-   * There are two ways to a turn. An agent that is woken enters the queue, once, however often it
-   * is woken. And each agent has one alarm in a heap. Each heartbeat moves a follower's deadline
-   * later, but its alarm stays; when the alarm goes off, the deadline is checked again. So the
-   * heap changes about once in an election timeout and not with each heartbeat. Only an earlier
-   * deadline needs a new alarm; the old one is recognised by its time and ignored.
+   * An agent runs for one of two reasons. A woken agent is queued once, no matter how often it is
+   * woken. Each agent also has one timer in a heap. A heartbeat postpones a follower's deadline but
+   * leaves its timer in place; the deadline is rechecked when the timer fires. The heap therefore
+   * changes about once per election timeout rather than on every heartbeat. Only an earlier
+   * deadline needs a new timer; the old one is identified by its time and ignored.
    *
-   * Deadlines are rounded up to a grid: the alarms of many agents go off together, their messages
-   * leave in one write, and the number of wake-ups does not grow with the number of agents.
+   * Deadlines are rounded up to a fixed granularity, so that timers fire together, messages are
+   * sent in one write, and the number of wake-ups is independent of the number of agents.
    *
-   * An agent that did some work is turned again after all others in the queue, so none delays the
-   * rest for longer than one turn. An exception of an agent ends only its own node.
+   * An agent that did work is requeued behind all others, so it cannot delay them for more than one
+   * turn. An exception from an agent fails only that agent's node.
    */
   private static final System.Logger LOGGER = AsyncLogger.of(SharedThread.class);
 
-  /** Turns between two checks of the alarms. */
+  /** The maximum number of turns between two timer checks. */
   private static final int TURNS_MAX = 256;
 
   private final Thread thread;
@@ -63,13 +63,13 @@ final class SharedThread {
     thread.start();
   }
 
-  /** Ends the thread after its last agent has ended. Returns at once. */
+  /** Stops the thread once its last agent has closed. Does not block. */
   void close() {
     closing = true;
     parker.wake();
   }
 
-  /** Waits until the thread has ended, at most for the given time. Returns whether it has. */
+  /** Waits up to the given time for the thread to exit, and returns whether it did. */
   boolean join(long nanos) {
     boolean interrupted = false;
     long startNanos = System.nanoTime();
@@ -93,17 +93,14 @@ final class SharedThread {
     }
   }
 
-  /** Whether the caller is this thread. */
   boolean isCurrent() {
     return Thread.currentThread().equals(thread);
   }
 
-  /** The number of its agents. */
   int agents() {
     return agents.get();
   }
 
-  /** Adds an agent. */
   Runner runner(Agent agent, Lifecycle lifecycle) {
     agents.incrementAndGet();
     return new Runner(agent, lifecycle);
@@ -156,14 +153,14 @@ final class SharedThread {
     return turned;
   }
 
-  /** Turns one agent on this thread. */
+  /** Runs one agent on this thread. */
   final class Runner implements AgentRunner {
     private final Agent agent;
     private final Lifecycle lifecycle;
     private final AtomicBoolean queued = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** The time of the valid alarm. */
+    /** The expiry time of the current timer. */
     private long alarmNanos = Long.MAX_VALUE;
 
     private Runner(Agent agent, Lifecycle lifecycle) {
@@ -191,7 +188,7 @@ final class SharedThread {
       return AgentRunner.whereabouts(thread);
     }
 
-    /** An idle agent may have no alarm, so it checks its deadline in a turn. */
+    /** An idle agent may have no timer, so wake it to recheck its deadline. */
     @Override
     public void deadlineChanged() {
       wake();
@@ -219,14 +216,14 @@ final class SharedThread {
     }
 
     private void turn() {
-      // Mail from now on may be too late for this turn, and needs another one.
+      // Clear the flag first: events that arrive from now on may need another turn.
       queued.set(false);
       if (closed) {
         return;
       }
-      // Functions that clients chain to a future may interrupt this thread; see OwnThread.
+      // Callbacks that clients attach to a future may interrupt this thread; see OwnThread.
       if (Thread.interrupted()) {
-        LOGGER.log(System.Logger.Level.DEBUG, "an interrupt of {0} was ignored", thread.getName());
+        LOGGER.log(System.Logger.Level.DEBUG, "ignored an interrupt of {0}", thread.getName());
       }
       try {
         if (!lifecycle.isRunning()) {
@@ -259,7 +256,7 @@ final class SharedThread {
       try {
         agent.close();
       } catch (Throwable thrown) {
-        LOGGER.log(System.Logger.Level.ERROR, "closing an agent on " + thread.getName(), thrown);
+        LOGGER.log(System.Logger.Level.ERROR, "failed to close an agent on " + thread.getName(), thrown);
       } finally {
         agents.decrementAndGet();
       }

@@ -16,14 +16,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * The connections of one process for many Raft groups: for each pair of members one in each
- * direction, for any number of groups. Groups come and go while it runs. Safe for use by many
- * threads.
+ * Multiplexes many Raft groups over one connection in each direction per pair of members. Groups
+ * can be added and removed at any time. Thread-safe.
  *
- * <p>A member has the same id in all its groups. Messages of each group keep their order, and may
- * be lost, as with a {@link TcpTransport}. A message for a group that a member does not serve is
- * dropped there, and the sender's group is told as if the connection to that member had been lost;
- * the connection itself stays.
+ * <p>A member has the same ID in all its groups. As with a {@link TcpTransport}, the messages of a
+ * group are delivered in order but may be lost. A member drops messages for a group that it does
+ * not serve, and the sending group is notified as if the connection had been lost; the connection
+ * itself stays open.
  */
 public final class SharedTransport implements AutoCloseable {
   private final NetSettings settings;
@@ -37,10 +36,11 @@ public final class SharedTransport implements AutoCloseable {
   }
 
   /**
-   * Listens and begins to dial the other members; serves no group yet.
+   * Starts listening and connecting to the other members, without serving any group.
    *
-   * @param settings their {@code groupId} must be the same on all members, and none of the groups
-   * @throws UncheckedIOException as {@link TcpTransport#start}
+   * @param settings the network settings; {@code groupId} must be the same on all members and must
+   * not be the ID of a group
+   * @throws UncheckedIOException see {@link TcpTransport#start}
    */
   public static SharedTransport start(
       NetSettings settings, GroupLimits limits, NetListener listener) {
@@ -48,51 +48,50 @@ public final class SharedTransport implements AutoCloseable {
   }
 
   /**
-   * The transport of one group. It is served from its {@link Transport#start} to its {@link
-   * Transport#close}; the connections stay when it ends.
+   * Returns the transport of one group. The group is served from {@link Transport#start} until
+   * {@link Transport#close}, which leaves the connections open.
    *
-   * @param id the same on all members, 0 or more
-   * @throws IllegalArgumentException if it is negative
+   * @param id the group ID, which must be the same on all members
+   * @throws IllegalArgumentException if the ID is negative
    */
   public Transport group(long id) {
     if (id < 0) {
-      throw new IllegalArgumentException("group " + id + "; the ids of groups are not negative");
+      throw new IllegalArgumentException("invalid group ID " + id + ": must not be negative");
     }
     return new Group(id);
   }
 
-  /** The number of served groups. */
+  /** Returns the number of groups being served. */
   public int groups() {
     return connections.groups();
   }
 
-  /** Where this member listens, with the port the system chose. */
+  /** Returns the listen address, including the port that the system assigned. */
   public InetSocketAddress boundAddress() {
     return connections.boundAddress();
   }
 
-  /** As {@link TcpTransport#status}. */
+  /** Returns the status of each peer connection; see {@link TcpTransport#status}. */
   public Map<Long, PeerConnectionStatus> status() {
     return connections.status();
   }
 
-  /** As {@link TcpTransport#peers}. */
+  /** Updates the peer addresses; see {@link TcpTransport#peers}. */
   public void peers(Map<Long, InetSocketAddress> members) {
     connections.peers(members);
   }
 
-  /** As {@link TcpTransport#cutOff}. */
+  /** Isolates this member from the given members; see {@link TcpTransport#cutOff}. */
   public void cutOff(Set<Long> members) {
     connections.cutOff(members);
   }
 
-  /** Ends all connections. Idempotent, and otherwise as {@link TcpTransport#close}. */
+  /** Closes all connections; see {@link TcpTransport#close}. Idempotent. */
   @Override
   public void close() {
     connections.close();
   }
 
-  /** One group. */
   private final class Group implements Transport {
     private final long id;
     private final ConcurrentMap<Long, GroupSendQuota> shares = new ConcurrentHashMap<>();
@@ -104,7 +103,8 @@ public final class SharedTransport implements AutoCloseable {
     /**
      * {@inheritDoc}
      *
-     * @throws IllegalStateException if the group is served already, or too many are
+     * @throws IllegalStateException if the group is already being served, or the group limit is
+     * reached
      */
     @Override
     public void start(Receiver receiver) {
@@ -125,8 +125,8 @@ public final class SharedTransport implements AutoCloseable {
     }
 
     /**
-     * {@inheritDoc} The addresses from all groups are merged; if they contradict each other, the
-     * newest one counts.
+     * {@inheritDoc} The addresses of all groups are merged; on a conflict, the most recent address
+     * wins.
      */
     @Override
     public void members(Configuration configuration) {

@@ -2,51 +2,51 @@ package dev.balsa.node;
 
 import dev.balsa.core.Check;
 
-/** How fresh the answer of a read must be. */
+/** The consistency level of a read. */
 public sealed interface Consistency {
   /**
-   * The answer reflects every write that was answered before the read began. A majority confirms
-   * that (dissertation §6.4, "ReadIndex"). The standard.
+   * The result reflects every write that completed before the read began, as confirmed by a
+   * majority (dissertation §6.4, "ReadIndex"). This is the default.
    */
   Consistency LINEARIZABLE = new Linearizable();
 
   /**
-   * As {@link #LINEARIZABLE}, but without asking a majority while the leader holds a lease
-   * (dissertation §6.4.1). It relies on the clocks of all members running as evenly as {@link
-   * dev.balsa.core.Settings#leaseDriftPermille()} says; if that is 0, the standard, the read is
-   * refused.
+   * Like {@link #LINEARIZABLE}, but skips the majority round while the leader holds a lease
+   * (dissertation §6.4.1). Relies on clock drift staying within {@link
+   * dev.balsa.core.Settings#leaseDriftPermille()}. If that setting is 0 (the default), the read is
+   * rejected.
    */
   Consistency LEASE = new Lease();
 
   /**
-   * The answer reflects what this member has applied: some committed past state. No other member is
-   * asked.
+   * The result reflects the state that this member has applied, which is committed but may be
+   * stale. No other member is contacted.
    */
   Consistency LOCAL = new Local();
 
   /**
-   * The answer reflects every write that was answered up to {@code maxStalenessMillis} before it is
-   * given. This member answers alone if it has learned the commit index recently enough. Otherwise
-   * the read is {@link #LINEARIZABLE}, and fails if no leader can be reached; {@link #LOCAL} then
-   * gives an older answer.
+   * Returns a level at which the result reflects every write that completed at least {@code
+   * maxStalenessMillis} before the result is returned. The member serves the read locally if its
+   * commit index is recent enough. Otherwise the read is {@link #LINEARIZABLE} and fails if no
+   * leader is reachable; use {@link #LOCAL} to accept a staler result.
    *
    * @param maxStalenessMillis 1 to 3,600,000
-   * @throws IllegalArgumentException if it is not in this range
+   * @throws IllegalArgumentException if the staleness is out of range
    */
   static Consistency bounded(long maxStalenessMillis) {
     return new Bounded(maxStalenessMillis);
   }
 
-  /** {@link #LINEARIZABLE}. */
+  /** The type of {@link #LINEARIZABLE}. */
   record Linearizable() implements Consistency {}
 
-  /** {@link #LEASE}. */
+  /** The type of {@link #LEASE}. */
   record Lease() implements Consistency {}
 
-  /** {@link #LOCAL}. */
+  /** The type of {@link #LOCAL}. */
   record Local() implements Consistency {}
 
-  /** {@link #bounded}. */
+  /** The type returned by {@link #bounded}. */
   record Bounded(long maxStalenessMillis) implements Consistency {
     private static final long MAX_STALENESS_MILLIS_MAX = 3_600_000;
 

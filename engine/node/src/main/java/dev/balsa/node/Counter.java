@@ -1,16 +1,16 @@
 package dev.balsa.node;
 
-/** The counts that a node keeps from its start on. */
+/** The counters that a node maintains from startup. */
 public enum Counter {
   /** Elections that this member started. */
   ELECTIONS,
-  /** Changes of the leader that this member knows, also to "none". */
+  /** Leader changes that this member observed, including the loss of a leader. */
   LEADER_CHANGES,
-  /** Of these, the times that there was a leader. */
+  /** Leader changes that resulted in a new leader. */
   LEADERS_SEEN,
   /** Commands that this member appended as a leader. */
   PROPOSALS,
-  /** Proposals, reads and membership changes that the core refused. */
+  /** Proposals, reads and membership changes that the core rejected. */
   REFUSALS,
   /** Linearizable reads that were confirmed on this member. */
   READS,
@@ -26,34 +26,31 @@ public enum Counter {
   SNAPSHOTS_TAKEN,
   /** Snapshots that replaced the state of this member. */
   SNAPSHOTS_RESTORED,
-  /** Bytes of snapshots that other members sent. */
+  /** Snapshot bytes received from other members. */
   SNAPSHOT_BYTES_RECEIVED,
-  /**
-   * Bytes of received snapshots that came from this member's own older snapshot instead of the
-   * network.
-   */
+  /** Bytes of incoming snapshots that were copied from a local snapshot instead of transferred. */
   SNAPSHOT_BYTES_REUSED,
   /** Times the disk became full. */
   DISK_FULL;
 
-  /** One sentence for the help text of the metric. */
+  /** Returns the help text of the metric. */
   public String description() {
     return switch (this) {
-      case ELECTIONS -> "Times this member became a candidate.";
-      case LEADER_CHANGES -> "Times it learned of another leader, or of none.";
-      case LEADERS_SEEN -> "Times it learned of a new leader.";
-      case PROPOSALS -> "Commands it appended as a leader.";
-      case REFUSALS -> "Proposals, reads and changes its core refused.";
-      case READS -> "Linearizable reads that were confirmed here.";
-      case LOG_WRITES -> "Writes that were synced to its log.";
-      case LOG_ENTRIES -> "Entries that were synced to its log.";
-      case LOG_BYTES -> "Bytes of commands that were synced to its log.";
-      case APPLIED -> "Entries its state machine applied.";
-      case SNAPSHOTS_TAKEN -> "Snapshots it took of its state.";
-      case SNAPSHOTS_RESTORED -> "Snapshots that took the place of its state.";
-      case SNAPSHOT_BYTES_RECEIVED -> "Bytes of snapshots that others sent it.";
-      case SNAPSHOT_BYTES_REUSED -> "Bytes of them that its own snapshot had already.";
-      case DISK_FULL -> "Times its disk became full.";
+      case ELECTIONS -> "Number of elections started by this member.";
+      case LEADER_CHANGES -> "Number of leader changes seen, including the loss of a leader.";
+      case LEADERS_SEEN -> "Number of new leaders seen.";
+      case PROPOSALS -> "Number of commands appended as leader.";
+      case REFUSALS -> "Number of proposals, reads and membership changes rejected.";
+      case READS -> "Number of linearizable reads confirmed on this member.";
+      case LOG_WRITES -> "Number of synced log writes.";
+      case LOG_ENTRIES -> "Number of entries synced to the log.";
+      case LOG_BYTES -> "Payload bytes synced to the log.";
+      case APPLIED -> "Number of entries applied to the state machine.";
+      case SNAPSHOTS_TAKEN -> "Number of snapshots taken.";
+      case SNAPSHOTS_RESTORED -> "Number of snapshots restored.";
+      case SNAPSHOT_BYTES_RECEIVED -> "Snapshot bytes received from other members.";
+      case SNAPSHOT_BYTES_REUSED -> "Bytes of incoming snapshots reused from a local snapshot.";
+      case DISK_FULL -> "Number of times the disk became full.";
     };
   }
 }

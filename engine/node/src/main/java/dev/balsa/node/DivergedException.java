@@ -3,29 +3,29 @@ package dev.balsa.node;
 import dev.balsa.log.directory.MemberId;
 
 /**
- * The state of this member differs from that of a majority. The member stops, because its answers
- * may be wrong.
+ * Signals that the state of this member differs from that of a majority. The member stops, because
+ * it may return incorrect results.
  */
 public final class DivergedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient Divergence divergence;
 
-  /** Reports that the state of a member differs. */
+  /** Creates an exception for the member that diverged. */
   public DivergedException(long member, Divergence divergence) {
     super(
         "member "
             + MemberId.text(member)
-            + " has another state than a majority: "
+            + " has diverged from the majority: "
             + divergence.where()
-            + ". Its state machine did something else there, or its memory failed. Keep a copy of"
-            + " its data directory to find the cause later, and start the member again, so that it"
-            + " applies its log anew; if it stops again, its snapshot is wrong as well: set the"
-            + " directory aside and add the member as a new one");
+            + ". Its state machine is not deterministic, or its memory is faulty. Copy "
+                + "its data directory for diagnosis, then restart the member to replay its "
+                + "log. If it stops again, its snapshot is also corrupt: move the directory "
+                + "aside and add the member as a new member");
     this.divergence = divergence;
   }
 
-  /** Where the states differ. */
+  /** Returns the details of the divergence. */
   public Divergence divergence() {
     return divergence;
   }

@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members have different states although they applied the same entries. The first entry that they
- * applied differently is after {@code equalIndex} and at most at {@code index}.
+ * Describes members that have different states after applying the same entries. The first entry
+ * that they applied differently is after {@code equalIndex} and at or before {@code index}.
  *
- * @param equalIndex the last index before {@code index} at which the states are known to be equal;
- *     0 if none is known
+ * @param equalIndex the last index before {@code index} at which the states are known to be equal,
+ * or 0 if there is none
  * @param index the first index at which the states are known to differ
- * @param hashes the state hash at {@code index}, by member, as far as it is known
- * @param agreed the state hash of a majority of the voters; null if there is none
+ * @param hashes the known state hashes at {@code index}, by member
+ * @param agreed the state hash of a majority of the voters, or null if there is no majority
  */
 public record Divergence(
     long equalIndex, long index, SortedMap<Long, Long> hashes, @Nullable Long agreed) {
@@ -28,12 +28,15 @@ public record Divergence(
   public Divergence {
     if (equalIndex < 0 || index <= equalIndex || hashes.isEmpty()) {
       throw new IllegalArgumentException(
-          "states cannot differ behind " + equalIndex + " up to " + index + " among " + hashes);
+          "invalid divergence: equalIndex " + equalIndex + ", index " + index + ", hashes " + hashes);
     }
     hashes = Collections.unmodifiableSortedMap(new TreeMap<>(hashes));
   }
 
-  /** The members whose state differs from that of a majority; empty if no majority agrees. */
+  /**
+   * Returns the members whose state differs from that of a majority, or an empty list if no
+   * majority agrees.
+   */
   public List<Long> oddOnes() {
     return oddOnes(hashes, agreed);
   }
@@ -50,14 +53,14 @@ public record Divergence(
     return odd;
   }
 
-  /** Names the entries and the hash of each member, for people. */
+  /** Returns a human-readable description of the entry range and each member's hash. */
   public String where() {
     List<String> each = new ArrayList<>();
     for (Map.Entry<Long, Long> one : hashes.entrySet()) {
       each.add(String.format("%016x on member %d", one.getValue(), one.getKey()));
     }
     return String.format(
-        "the first difference lies in entries %d to %d (state hash after entry %d: %s)",
+        "the first difference is in entries %d to %d (state hash after entry %d: %s)",
         equalIndex + 1, index, index, String.join(", ", each));
   }
 }

@@ -3,9 +3,10 @@ package dev.balsa.node;
 import dev.balsa.log.directory.MemberId;
 
 /**
- * The log of this member lacks entries that the member had acknowledged as durable: the disk lost
- * them, or an old copy of the data directory was put back. The member stops and must never run on
- * this data directory again: its vote could help to elect a leader without committed entries.
+ * Signals that this member's log lacks entries that it had acknowledged as durable, because the
+ * disk lost them or the data directory was restored from an old copy. The member stops and must
+ * never run on this data directory again, because its vote could help elect a leader that lacks
+ * committed entries.
  */
 public final class EntriesLostException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -14,11 +15,11 @@ public final class EntriesLostException extends RuntimeException {
   private final long leader;
 
   /**
-   * Reports the loss.
+   * Creates an exception.
    *
    * @param member the member that lost entries
-   * @param matchIndex the last entry that it had acknowledged
-   * @param leader the leader that has the acknowledgement
+   * @param matchIndex the index of the last entry that it had acknowledged
+   * @param leader the leader that received the acknowledgment
    */
   public EntriesLostException(long member, long matchIndex, long leader) {
     super(
@@ -28,8 +29,9 @@ public final class EntriesLostException extends RuntimeException {
             + MemberId.text(leader)
             + ", up to entry "
             + matchIndex
-            + ": its disk lost them, or an old copy of its data directory was put back. Never start"
-            + " a member on these data again; set them aside, and add the member as a new one",
+            + ": the disk lost them, or the data directory was restored from an old "
+                + "copy. Do not restart a member on this directory; move it aside and add "
+                + "the member as a new member",
         null,
         false,
         false);
@@ -37,12 +39,12 @@ public final class EntriesLostException extends RuntimeException {
     this.leader = leader;
   }
 
-  /** The last entry that the member had acknowledged. */
+  /** Returns the index of the last entry that the member had acknowledged. */
   public long matchIndex() {
     return matchIndex;
   }
 
-  /** The leader that has the acknowledgement. */
+  /** Returns the leader that received the acknowledgment. */
   public long leader() {
     return leader;
   }

@@ -4,16 +4,16 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.CoreStatus;
 
 /**
- * The members of a cluster, as one of them knows them.
+ * One member's view of the cluster membership.
  *
- * @param configuration the configuration in force; until it is committed, another leader may undo
- *     it (§6)
- * @param index index of the configuration's entry, or of the snapshot that holds it; 0 if the
- *     cluster began with it
- * @param isCommitted whether it is known to be committed
+ * @param configuration the current configuration; another leader may roll it back until it is
+ * committed (§6)
+ * @param index the index of the entry or snapshot that contains the configuration, or 0 for the
+ * initial configuration
+ * @param isCommitted whether the configuration is known to be committed
  */
 public record MembershipView(Configuration configuration, long index, boolean isCommitted) {
-  /** The members that a core knows. */
+  /** Returns the view of the given core. */
   public static MembershipView of(CoreStatus core) {
     return new MembershipView(
         core.configuration().configuration(),
@@ -21,7 +21,7 @@ public record MembershipView(Configuration configuration, long index, boolean is
         core.configurationIsCommitted());
   }
 
-  /** Whether a membership change is going on. */
+  /** Returns whether a membership change is in progress. */
   public boolean isChanging() {
     return !isCommitted || !configuration.isStable();
   }

@@ -1,14 +1,12 @@
 package dev.balsa.node;
 
-/**
- * The only source of time in a node. A simulator provides its own. Safe for use by many threads.
- */
+/** The only source of time in a node. A simulator supplies its own implementation. Thread-safe. */
 @FunctionalInterface
 public interface NanoClock {
-  /** Nanoseconds since a fixed moment in the past; never decreases. */
+  /** Returns the nanoseconds elapsed since a fixed origin. The value never decreases. */
   long nanos();
 
-  /** The monotonic clock of this machine, counted from now, so that it never overflows. */
+  /** Returns the system's monotonic clock, starting at zero to avoid overflow. */
   static NanoClock system() {
     long origin = System.nanoTime();
     return () -> System.nanoTime() - origin;

@@ -14,13 +14,13 @@ import java.util.List;
 /** An event that a {@link NodeObserver} receives. */
 public sealed interface NodeEvent {
   /**
-   * The core was created. A second core with the same arguments and the same events does exactly
-   * the same. This event comes first, from the thread that starts the node.
+   * The core was created. Another core given the same arguments and events behaves identically.
+   * This is the first event, and is delivered on the thread that starts the node.
    *
-   * @param configuration the members with which the cluster began
-   * @param seed the source of all random numbers of the core
-   * @param recovered the state that the disk held
-   * @param nowNanos time, by the node's clock
+   * @param configuration the initial configuration
+   * @param seed the seed of the core's random numbers
+   * @param recovered the state recovered from disk
+   * @param nowNanos the time on the node's clock
    */
   record Started(
       long member,
@@ -32,61 +32,61 @@ public sealed interface NodeEvent {
       implements NodeEvent {}
 
   /**
-   * One turn of the core ended. From the thread that turns the core, after it handed on the
-   * effects.
+   * The core completed a turn. Delivered on the thread that runs the core, after the effects are
+   * dispatched.
    *
-   * @param nowNanos time of the turn, by the node's clock
+   * @param nowNanos the time of the turn on the node's clock
    * @param state the state of the member after the turn
    */
   record TurnEnded(long nowNanos, MemberState state, List<Event> events, List<Effect> effects)
       implements NodeEvent {}
 
   /**
-   * A write is durable. From the log writer's thread, in order, before the messages that wait for
-   * the write are sent.
+   * A write became durable. Delivered in order on the log writer's thread, before the messages that
+   * depend on the write are sent.
    */
   record Persisted(Effect.Persist write) implements NodeEvent {}
 
   /**
-   * An entry of any kind was applied. From the applier's thread, in order, before the client is
-   * answered.
+   * An entry of any kind was applied. Delivered in order on the applier's thread, before the
+   * client's request completes.
    */
   record Applied(Entry entry, Bytes result) implements NodeEvent {}
 
   /**
-   * A snapshot replaced the state; the entries up to the snapshot's are not applied any more. From
-   * the applier's thread, in order.
+   * The state was restored from a snapshot; the entries that it covers are not applied. Delivered
+   * in order on the applier's thread.
    */
   record Restored(SnapshotMeta meta) implements NodeEvent {}
 
   /**
-   * A snapshot from another member is complete on the disk, and was checked (§7). From the thread
-   * that sends and receives snapshots.
+   * A snapshot from another member was fully received and checked (§7). Delivered on the thread
+   * that transfers snapshots.
    *
-   * @param sentBytes bytes that came over the network
-   * @param reusedBytes bytes that came from this member's older snapshot
-   * @param whole whether the checksum is right; if not, the snapshot was deleted and is sent again
+   * @param sentBytes the number of bytes received over the network
+   * @param reusedBytes the number of bytes copied from this member's older snapshot
+   * @param whole whether the checksum matched; if not, the snapshot was deleted and will be resent
    */
   record SnapshotArrived(SnapshotMeta meta, long sentBytes, long reusedBytes, boolean whole)
       implements NodeEvent {}
 
   /**
-   * The disk has become full, or has room again. With a full disk a leader refuses writes and a
-   * follower accepts no entries; reads go on. The member continues by itself when there is room.
-   * From the log writer's thread, at each change.
+   * The disk became full, or has free space again. While the disk is full, a leader rejects writes
+   * and a follower accepts no entries, but reads continue. The member resumes automatically when
+   * space is available. Delivered on the log writer's thread on each change.
    */
   record DiskFull(boolean full) implements NodeEvent {}
 
   /**
-   * Members have different states: a state machine is not deterministic, or memory failed. If a
-   * majority agrees, the other members stop. From the consensus thread of each member that learns
-   * of it, once for each pair of members and each leader.
+   * Members have different states, because a state machine is not deterministic or memory is
+   * faulty. If a majority agrees, the other members stop. Delivered on the consensus thread of each
+   * member that detects the divergence, once per pair of members and leader.
    */
   record Diverged(Divergence divergence) implements NodeEvent {}
 
   /**
-   * The node has stopped because of an error, or with a {@link RemovedException} because the
-   * cluster has removed it. Comes once, from any thread.
+   * The node stopped because of an error, or with a {@link RemovedException} because it was removed
+   * from the cluster. Delivered once, on any thread.
    */
   record Failed(Throwable cause) implements NodeEvent {}
 }

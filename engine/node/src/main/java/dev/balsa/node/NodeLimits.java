@@ -3,49 +3,49 @@ package dev.balsa.node;
 import dev.balsa.core.Check;
 
 /**
- * The limits and times of a node. Those of the core are in {@link dev.balsa.core.Settings}. Each
- * group checks its own ranges, and throws an {@link IllegalArgumentException} that names the limit,
- * its value and its range.
+ * The limits and timeouts of a node. For those of the core, see {@link dev.balsa.core.Settings}.
+ * The constructors throw {@link IllegalArgumentException} if a value is out of range.
  *
- * @param queues how many requests and messages may wait
- * @param applyBytesMax bytes of entries that the applier reads from the log and applies in one
- *     turn; 1 KiB to 1 GiB, standard 1 MiB
- * @param timeouts how long the node waits for what
+ * @param queues the limits on pending requests and messages
+ * @param applyBytesMax the maximum number of entry bytes that the applier reads and applies in one
+ * turn; 1 KiB to 1 GiB; the default is 1 MiB
+ * @param timeouts the timeouts
  */
 public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
-  /** The bytes that each command counts toward {@code proposalBytesMax} beyond its length. */
+  /** The per-command overhead, in bytes, that counts toward {@code proposalBytesMax}. */
   public static final long PROPOSAL_OVERHEAD_BYTES = 128;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
 
-  /** Good values for most programs. */
+  /** The default limits. */
   public static final NodeLimits STANDARD =
       new NodeLimits(
           new Queues(64 * MIB, 100_000, 16_384, 64 * MIB),
           MIB,
           new Timeouts(5_000, 60_000, 50, 5_000, 2_000));
 
-  /** Checks the range outside the groups. */
+  /** Validates {@code applyBytesMax}. */
   public NodeLimits {
     Check.range("applyBytesMax", applyBytesMax, KIB, GIB);
   }
 
   /**
-   * How many requests and messages may wait.
+   * The limits on pending requests and messages.
    *
-   * @param proposalBytesMax bytes of the commands that wait for an answer, with 128 bytes added for
-   *     each; further commands are refused as overloaded; 64 KiB to 16 GiB, standard 64 MiB
-   * @param readsMax reads that wait for an answer; further reads are refused as overloaded; 1 to
-   *     10,000,000, standard 100,000
-   * @param peerMessagesMax messages from other members that wait for the consensus loop; further
-   *     messages are dropped and counted; 16 to 1,000,000, standard 16,384
-   * @param peerBytesMax the same in bytes; 1 MiB to 16 GiB, standard 64 MiB
+   * @param proposalBytesMax the maximum total size of pending commands, plus 128 bytes each.
+   * Further commands are rejected as overloaded; 64 KiB to 16 GiB; the default is 64 MiB
+   * @param readsMax the maximum number of pending reads. Further reads are rejected as overloaded;
+   * 1 to 10,000,000; the default is 100,000
+   * @param peerMessagesMax the maximum number of peer messages queued for the consensus loop.
+   * Further messages are dropped and counted; 16 to 1,000,000; the default is 16,384
+   * @param peerBytesMax the maximum total size of those messages; 1 MiB to 16 GiB; the default is
+   * 64 MiB
    */
   public record Queues(
       long proposalBytesMax, int readsMax, int peerMessagesMax, long peerBytesMax) {
-    /** Checks all ranges. */
+    /** Validates the limits. */
     public Queues {
       Check.range("proposalBytesMax", proposalBytesMax, 64 * KIB, 16 * GIB);
       Check.range("readsMax", readsMax, 1, 10_000_000);
@@ -55,18 +55,18 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
   }
 
   /**
-   * How long the node waits for what.
+   * The timeouts of a node.
    *
-   * @param requestTimeoutMillis time after which a request ends, with or without success; 10 to
-   *     3,600,000, standard 5,000
-   * @param changeTimeoutMillis time after which the client of a membership change gets an answer,
-   *     while the change may go on; 10 to 86,400,000, standard 60,000
-   * @param retryMillis pause before a request is sent again to a leader that refused it; 1 to
-   *     10,000, standard 50
-   * @param closeTimeoutMillis time that closing waits for the threads to end; 10 to 600,000,
-   *     standard 5,000
-   * @param handOverTimeoutMillis time that closing a leader first waits for another member to take
-   *     over; 0 not to hand over, to 60,000, standard 2,000
+   * @param requestTimeoutMillis the time after which a request times out; 10 to 3,600,000; the
+   * default is 5,000
+   * @param changeTimeoutMillis the time after which a membership change request times out, although
+   * the change itself may continue; 10 to 86,400,000; the default is 60,000
+   * @param retryMillis the delay before retrying a request that the leader rejected; 1 to 10,000;
+   * the default is 50
+   * @param closeTimeoutMillis how long closing waits for the threads to exit; 10 to 600,000; the
+   * default is 5,000
+   * @param handOverTimeoutMillis how long a closing leader waits for leadership transfer; 0 (no
+   * transfer) to 60,000; the default is 2,000
    */
   public record Timeouts(
       int requestTimeoutMillis,
@@ -74,7 +74,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
       int retryMillis,
       int closeTimeoutMillis,
       int handOverTimeoutMillis) {
-    /** Checks all ranges. */
+    /** Validates the timeouts. */
     public Timeouts {
       Check.range("requestTimeoutMillis", requestTimeoutMillis, 10, 3_600_000);
       Check.range("changeTimeoutMillis", changeTimeoutMillis, 10, 86_400_000);
@@ -84,7 +84,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
     }
   }
 
-  /** The same limits with another time for handing over, in milliseconds. */
+  /** Returns a copy with the given leadership transfer timeout, in milliseconds. */
   public NodeLimits withHandOver(int newHandOverTimeoutMillis) {
     Timeouts changed =
         new Timeouts(
@@ -96,7 +96,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
     return new NodeLimits(queues, applyBytesMax, changed);
   }
 
-  /** The same limits with other times for requests and closing, in milliseconds. */
+  /** Returns a copy with the given request and close timeouts, in milliseconds. */
   public NodeLimits withTimeouts(int newRequestTimeoutMillis, int newCloseTimeoutMillis) {
     Timeouts changed =
         new Timeouts(

@@ -6,17 +6,17 @@ import dev.balsa.core.Settings;
 /**
  * The settings of a node.
  *
- * @param member its id, one of the configuration's
- * @param configuration the members with which the cluster begins
- * @param consensus times and bounds of the core
- * @param limits times and bounds of the node
- * @param snapshots when snapshots are taken, and how they are sent
- * @param seed the source of all random numbers: election timeouts, and the ids that tell the
- *     requests of one incarnation from those of another. It must differ between members and between
- *     starts; a simulator repeats a run with the same seed
- * @param entriesBetweenHashes members compare their states at multiples of this index; 1 to
- *     1,048,576, and the same on all members
- * @param scrub how fast durable data is read again
+ * @param member the member ID, which must be in the configuration
+ * @param configuration the initial configuration of the cluster
+ * @param consensus the timeouts and limits of the core
+ * @param limits the timeouts and limits of the node
+ * @param snapshots the settings for taking and sending snapshots
+ * @param seed the seed for election timeouts and for the IDs that distinguish the requests of
+ * different incarnations. It must differ between members and between restarts; a simulator reuses
+ * it to reproduce a run
+ * @param entriesBetweenHashes the interval, in entries, at which members compare their states; 1 to
+ * 1,048,576, and the same on all members
+ * @param scrub the rate at which durable data is reread to detect corruption
  */
 public record NodeSettings(
     long member,
@@ -27,15 +27,15 @@ public record NodeSettings(
     long seed,
     int entriesBetweenHashes,
     ScrubLimits scrub) {
-  /** The standard of {@code entriesBetweenHashes}. */
+  /** The default value of {@code entriesBetweenHashes}. */
   public static final int ENTRIES_BETWEEN_HASHES_STANDARD = 1024;
 
   /**
-   * Checks that the settings fit together.
+   * Validates the settings.
    *
-   * @throws IllegalArgumentException if the configuration has voters and this member is none of
-   *     them, if the largest command does not fit into {@link
-   *     NodeLimits.Queues#proposalBytesMax()}, or if {@code entriesBetweenHashes} is out of range
+   * @throws IllegalArgumentException if the configuration has voters and this member is not one of
+   * them, if the largest command does not fit in {@link NodeLimits.Queues#proposalBytesMax()}, or
+   * if {@code entriesBetweenHashes} is out of range
    */
   public NodeSettings {
     if (entriesBetweenHashes < 1 || entriesBetweenHashes > 1 << 20) {
@@ -59,7 +59,7 @@ public record NodeSettings(
     }
   }
 
-  /** Settings with the standard {@code entriesBetweenHashes} and {@code scrub}. */
+  /** Creates settings with the default {@code entriesBetweenHashes} and {@code scrub}. */
   public NodeSettings(
       long member,
       Configuration configuration,
@@ -78,36 +78,36 @@ public record NodeSettings(
         ScrubLimits.STANDARD);
   }
 
-  /** Settings with the standard limits for snapshots. */
+  /** Creates settings with the default snapshot limits. */
   public NodeSettings(
       long member, Configuration configuration, Settings consensus, NodeLimits limits, long seed) {
     this(member, configuration, consensus, limits, SnapshotLimits.STANDARD, seed);
   }
 
-  /** Settings with standard times and bounds. */
+  /** Returns settings with the default timeouts and limits. */
   public static NodeSettings of(long member, Configuration configuration, long seed) {
     return new NodeSettings(member, configuration, Settings.STANDARD, NodeLimits.STANDARD, seed);
   }
 
-  /** The same settings with other times and bounds of the core. */
+  /** Returns a copy with the given core settings. */
   public NodeSettings withConsensus(Settings newConsensus) {
     return new NodeSettings(
         member, configuration, newConsensus, limits, snapshots, seed, entriesBetweenHashes, scrub);
   }
 
-  /** The same settings with other times and bounds of the node. */
+  /** Returns a copy with the given node limits. */
   public NodeSettings withLimits(NodeLimits newLimits) {
     return new NodeSettings(
         member, configuration, consensus, newLimits, snapshots, seed, entriesBetweenHashes, scrub);
   }
 
-  /** The same settings with other limits for snapshots. */
+  /** Returns a copy with the given snapshot limits. */
   public NodeSettings withSnapshots(SnapshotLimits newSnapshots) {
     return new NodeSettings(
         member, configuration, consensus, limits, newSnapshots, seed, entriesBetweenHashes, scrub);
   }
 
-  /** The same settings with another rate for reading durable data again. */
+  /** Returns a copy with the given scrub limits. */
   public NodeSettings withScrub(ScrubLimits newScrub) {
     return new NodeSettings(
         member, configuration, consensus, limits, snapshots, seed, entriesBetweenHashes, newScrub);

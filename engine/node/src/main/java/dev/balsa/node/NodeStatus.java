@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The state of a node at one moment.
+ * A point-in-time view of a node's state.
  *
- * @param member this member's id
- * @param phase whether it runs
- * @param core the state of its core
- * @param appliedIndex index of the last applied entry; never above the commit index
- * @param lastContactMillis milliseconds since the last message from the leader; 0 on the leader, -1
- *     if there was none
- * @param followersMillis on the leader, by follower, milliseconds since its last answer in this
- *     term; else empty
- * @param pendingVotesMillis without a leader, by voter, milliseconds for which this member has been
- *     waiting for a response to its vote requests; else empty
- * @param messagesDropped messages from other members that were dropped because too many were
- *     waiting
- * @param witness whether it is a {@link Witness}, which keeps no state and answers no clients
+ * @param member this member's ID
+ * @param phase the lifecycle phase
+ * @param core the state of the core
+ * @param appliedIndex the index of the last applied entry; never greater than the commit index
+ * @param lastContactMillis the time since the last message from the leader; 0 on the leader, or -1
+ * if none was received
+ * @param followersMillis on the leader, the time since each follower's last response in this term;
+ * otherwise empty
+ * @param pendingVotesMillis while there is no leader, how long this member has been waiting for
+ * each voter to respond to its vote requests; otherwise empty
+ * @param messagesDropped the number of peer messages dropped because the queue was full
+ * @param witness whether this member is a {@link Witness}, which keeps no state and serves no
+ * clients
  */
 public record NodeStatus(
     long member,
@@ -40,9 +40,9 @@ public record NodeStatus(
     pendingVotesMillis = Map.copyOf(pendingVotesMillis);
   }
 
-  /** Whether a node runs. */
+  /** The lifecycle phase of a node. */
   public enum Phase {
-    /** The node runs. */
+    /** The node is running. */
     RUNNING,
     /** {@link dev.balsa.node.driver.RaftNode#close} stopped the node. */
     STOPPED,
@@ -51,62 +51,66 @@ public record NodeStatus(
      * dev.balsa.node.driver.RaftNode#terminated} have the cause.
      */
     FAILED,
-    /** The node stopped because the cluster has removed it. */
+    /** The node stopped because it was removed from the cluster. */
     REMOVED
   }
 
-  /** The role of this member. */
+  /** Returns the role of this member. */
   public RoleName role() {
     return core.role();
   }
 
-  /** The currentTerm of this member (Figure 2). */
+  /** Returns this member's currentTerm (Figure 2). */
   public long term() {
     return core.term();
   }
 
-  /** The leader that this member knows, or {@link dev.balsa.core.HardState#NONE}. */
+  /** Returns the known leader, or {@link dev.balsa.core.HardState#NONE}. */
   public long leader() {
     return core.leader();
   }
 
-  /** Index of the last entry of the log. */
+  /** Returns the index of the last log entry. */
   public long lastIndex() {
     return core.lastIndex();
   }
 
-  /** Index of the last durable entry of this member's log. */
+  /** Returns the index of the last durable log entry. */
   public long durableIndex() {
     return core.durableIndex();
   }
 
-  /** Index of the last entry that is known to be committed and is durable here. */
+  /**
+   * Returns the index of the last entry that is known to be committed and is durable on this
+   * member.
+   */
   public long commitIndex() {
     return core.commitIndex();
   }
 
-  /** Index of the last entry that the newest snapshot replaces; 0 if there is none. */
+  /** Returns the index of the last entry covered by the latest snapshot, or 0 if there is none. */
   public long snapshotIndex() {
     return core.snapshotIndex();
   }
 
-  /** The members that this member knows. */
+  /** Returns this member's view of the membership. */
   public MembershipView members() {
     return MembershipView.of(core);
   }
 
-  /** Whether the disk has no room for more entries. */
+  /** Returns whether the disk is too full to accept more entries. */
   public boolean diskFull() {
     return core.diskFull();
   }
 
-  /** On the leader its view of each follower; else empty. */
+  /** Returns the status of each follower, or an empty list if this member is not the leader. */
   public List<FollowerStatus> followers() {
     return core.followers();
   }
 
   /**
-   * On the leader milliseconds since a follower's last answer in this term; -1 if there was none.
+   * Returns the milliseconds since the follower last responded to this leader in this term, or -1
+   * if it has not.
    */
   public long heardMillis(long follower) {
     return followersMillis.getOrDefault(follower, -1L);

@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages between nodes: those of Raft, client requests that are passed on to the leader, and
- * chunks of snapshots (InstallSnapshot, §7).
+ * A message between nodes: a Raft message, a client request forwarded to the leader, or a snapshot
+ * chunk (InstallSnapshot, §7).
  */
 public sealed interface PeerMessage {
-  /** Bytes in memory that each message counts, besides its content. */
+  /** The memory overhead of each message, in bytes. */
   int OVERHEAD_BYTES = 128;
 
-  /** The size with which the message counts in a mailbox, in bytes. */
+  /** Returns the number of bytes that this message counts toward a mailbox's limit. */
   default long memoryBytes() {
     return OVERHEAD_BYTES
         + switch (this) {
@@ -41,7 +41,7 @@ public sealed interface PeerMessage {
         };
   }
 
-  /** Whether it may overtake messages with clients' payloads. */
+  /** Returns whether this message may be sent ahead of messages that carry client payloads. */
   default boolean isUrgent() {
     return switch (this) {
       case Consensus consensus -> consensus.message().isUrgent();
@@ -62,10 +62,10 @@ public sealed interface PeerMessage {
   record Consensus(Message message) implements PeerMessage {}
 
   /**
-   * Asks the leader to append commands for a client of the sender.
+   * Requests that the leader append commands on behalf of the sender's clients.
    *
-   * @param id chosen by the sender; the answer repeats it. It is unique over restarts with high
-   *     probability
+   * @param id the request ID, which the response echoes; unique across restarts with high
+   * probability
    */
   record ForwardedProposal(long id, List<Bytes> commands) implements PeerMessage {
     public ForwardedProposal {
@@ -74,56 +74,57 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * The answer to {@link ForwardedProposal}.
+   * The response to a {@link ForwardedProposal}.
    *
-   * @param refusal why no command was appended; null if all were
-   * @param firstIndex index of the first command; 0 if refused
-   * @param term term of the entries; 0 if refused
-   * @param leader if refused, the leader to ask instead, or {@link dev.balsa.core.HardState#NONE}
+   * @param refusal the reason that no command was appended, or null if all were appended
+   * @param firstIndex the index of the first command, or 0 if rejected
+   * @param term the term of the entries, or 0 if rejected
+   * @param leader if rejected, the leader to contact instead, or {@link
+   * dev.balsa.core.HardState#NONE}
    */
   record ForwardedProposalResponse(
       long id, @Nullable Refusal refusal, long firstIndex, long term, long leader)
       implements PeerMessage {}
 
   /**
-   * Asks the leader for a read index: the sender must have applied up to it before it answers a
-   * linearizable read (dissertation §6.4).
+   * Requests a read index from the leader. The sender must apply entries up to that index before it
+   * serves a linearizable read (dissertation §6.4).
    *
-   * @param byLease as in {@link dev.balsa.core.Event.Read}
+   * @param byLease see {@link dev.balsa.core.Event.Read}
    */
   record ForwardedRead(long id, boolean byLease) implements PeerMessage {
-    /** Asks for a read index that a majority confirms. */
+    /** Creates a request for a read index that a majority confirms. */
     public ForwardedRead(long id) {
       this(id, false);
     }
   }
 
   /**
-   * The answer to {@link ForwardedRead}.
+   * The response to a {@link ForwardedRead}.
    *
-   * @param refusal why there is no read index, or null
-   * @param readIndex the index; 0 if refused
-   * @param leader as in {@link ForwardedProposalResponse}
+   * @param refusal the reason for the rejection, or null
+   * @param readIndex the read index, or 0 if rejected
+   * @param leader see {@link ForwardedProposalResponse}
    */
   record ForwardedReadResponse(long id, @Nullable Refusal refusal, long readIndex, long leader)
       implements PeerMessage {}
 
   /**
-   * A chunk of a snapshot, for a follower that needs entries which the sender's log no longer holds
-   * (§7). Chunks may be lost and duplicated. The first chunks list the parts of the snapshot; then
-   * the sender sends the parts that the follower lacks.
+   * A chunk of a snapshot, sent to a follower that needs entries that the sender has compacted
+   * (§7). Chunks may be lost or duplicated. The first chunks list the parts of the snapshot; the
+   * remaining chunks carry the parts that the follower lacks.
    *
    * @param term the sender's durable term, in or before which the snapshot's entries were committed
-   * @param sizeBytes length of the snapshot
-   * @param position offset of this chunk in the snapshot, in the order in which it is sent
-   * @param bytes at least one
+   * @param sizeBytes the size of the snapshot
+   * @param position the offset of this chunk in the snapshot, in transfer order
+   * @param bytes the data; never empty
    */
   record SnapshotChunk(long term, SnapshotMeta meta, long sizeBytes, long position, Bytes bytes)
       implements PeerMessage {
     /**
-     * Checks that the chunk lies in the snapshot.
+     * Validates the chunk.
      *
-     * @throws IllegalArgumentException if it does not, or is empty
+     * @throws IllegalArgumentException if the chunk is empty or extends outside the snapshot
      */
     public SnapshotChunk {
       if (bytes.length() < 1 || position < 0 || position > sizeBytes - bytes.length()) {
@@ -131,7 +132,7 @@ public sealed interface PeerMessage {
             bytes.length()
                 + " bytes at "
                 + position
-                + " are no piece of a snapshot of "
+                + " are not a valid chunk of a snapshot of "
                 + sizeBytes
                 + " bytes");
       }
@@ -139,63 +140,64 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * A {@link Witness} asks any member for its newest snapshot. There is no answer if the receiver
-   * has no newer one.
+   * A request from a {@link Witness} for the receiver's latest snapshot. The receiver does not
+   * respond unless it has a newer one.
    *
-   * @param afterIndex last entry of the sender's own snapshot; 0 if it has none
+   * @param afterIndex the last index of the sender's snapshot, or 0 if it has none
    */
   record SnapshotWanted(long afterIndex) implements PeerMessage {}
 
-  /** State hashes of the sender, by ascending index. The leader compares them. */
+  /** The sender's state hashes in ascending index order, for the leader to compare. */
   record StateHashes(List<StateHash> hashes) implements PeerMessage {
     public StateHashes {
       hashes = List.copyOf(hashes);
     }
   }
 
-  /** The leader tells the compared members that their states differ. */
+  /** The leader's notification to the compared members that their states differ. */
   record StateDiffers(Divergence divergence) implements PeerMessage {}
 
   /**
-   * The leader of an idle group stops its heartbeats until something happens.
+   * Announces that the leader of an idle group is suspending its heartbeats.
    *
-   * @param term of the leader
-   * @param index of the leader's last entry, which is committed
+   * @param term the leader's term
+   * @param index the index of the leader's last entry, which is committed
    */
   record Quiesce(long term, long index) implements PeerMessage {}
 
   /**
-   * The answer to {@link SnapshotChunk}.
+   * The response to a {@link SnapshotChunk}.
    *
-   * @param index lastIncludedIndex of the snapshot
-   * @param chunkEnd the offset after the chunk that this responds to, or 0 if it responds to none
-   * @param presentBytes bytes of the snapshot that the receiver has, sent or taken from an older
-   *     snapshot
-   * @param wanted the ranges to send next, in order, at most {@value #WANTED_MAX}; empty while the
-   *     receiver searches its older snapshot
-   * @param durable whether the whole snapshot, or a newer one, is durable
+   * @param index the lastIncludedIndex of the snapshot
+   * @param chunkEnd the end offset of the acknowledged chunk, or 0 if no chunk is acknowledged
+   * @param presentBytes the number of bytes that the receiver has, whether received or reused from
+   * an older snapshot
+   * @param wanted the ranges to send next, in order; at most {@value #WANTED_MAX}, and empty while
+   * the receiver scans its older snapshot
+   * @param durable whether the entire snapshot, or a newer one, is durable
    */
   record SnapshotChunkResponse(
       long index, long chunkEnd, long presentBytes, List<ByteRange> wanted, boolean durable)
       implements PeerMessage {
-    /** Ranges in one answer; the next answer names further ones. */
+    /** The maximum number of ranges per response. Later responses list the rest. */
     public static final int WANTED_MAX = 64;
 
     /**
-     * Checks the order of the ranges.
+     * Validates the ranges.
      *
-     * @throws IllegalArgumentException if they overlap, are not ascending or are too many
+     * @throws IllegalArgumentException if the ranges overlap or are out of order, or if there are
+     * too many
      */
     public SnapshotChunkResponse {
       wanted = List.copyOf(wanted);
       if (wanted.size() > WANTED_MAX) {
         throw new IllegalArgumentException(
-            wanted.size() + " ranges are wanted; the most is " + WANTED_MAX);
+            wanted.size() + " ranges requested; the maximum is " + WANTED_MAX);
       }
       for (int i = 1; i < wanted.size(); i++) {
         if (wanted.get(i).from() < wanted.get(i - 1).to()) {
           throw new IllegalArgumentException(
-              wanted.get(i) + " is wanted after " + wanted.get(i - 1));
+              wanted.get(i) + " must not be requested after " + wanted.get(i - 1));
         }
       }
     }

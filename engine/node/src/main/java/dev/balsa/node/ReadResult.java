@@ -3,14 +3,13 @@ package dev.balsa.node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of a read, and how stale it may be.
+ * The result of a read, together with its staleness.
  *
  * @param value the result of the query
- * @param staleMillis the value reflects every write that was answered until this long before the
- *     read, by this member's clock; 0 if the read was linearizable, {@link #UNKNOWN} if this member
- *     does not know
+ * @param staleMillis the maximum staleness by this member's clock: the value reflects every write
+ * that completed at least this long before the read; 0 for a linearizable read, or {@link #UNKNOWN}
  */
 public record ReadResult<T extends @Nullable Object>(T value, long staleMillis) {
-  /** This member has not confirmed since its start how fresh its state is. */
+  /** The staleness reported when this member has not confirmed a read since it started. */
   public static final long UNKNOWN = -1;
 }

@@ -2,17 +2,17 @@ package dev.balsa.node;
 
 import dev.balsa.log.directory.MemberId;
 
-/** The member stopped because the cluster has removed it. */
+/** Signals that the member stopped because it was removed from the cluster. */
 public final class RemovedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final long index;
 
   /**
-   * Reports the removal.
+   * Creates an exception.
    *
    * @param member the removed member
-   * @param index index of the committed configuration without it
+   * @param index the index of the committed configuration that excludes the member
    */
   public RemovedException(long member, long index) {
     super(
@@ -20,14 +20,15 @@ public final class RemovedException extends RuntimeException {
             + MemberId.text(member)
             + " was removed from the cluster by entry "
             + index
-            + "; its data directory may be deleted, and its number can return with a new one",
+            + "; its data directory can be deleted, and its ID can be reused with a new "
+                + "directory",
         null,
         false,
         false);
     this.index = index;
   }
 
-  /** Index of the committed configuration without the member. */
+  /** Returns the index of the committed configuration that excludes the member. */
   public long index() {
     return index;
   }

@@ -18,50 +18,51 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the place of a member that lost its data directory to its replacement: the old member is
- * removed, and the replacement catches up and votes, by joint consensus (dissertation §4.3). Works
- * on the leader. For one thread. See docs/server/repair.md.
+ * Replaces a member that lost its data directory. The old member is removed, and the replacement
+ * catches up and becomes a voter, through joint consensus (dissertation §4.3). Acts only on the
+ * leader. Not thread-safe. See docs/server/repair.md.
  */
 public final class ReplicaReplacement {
   /*
-   * Implementation notes. A join request may be a mistake: a second machine started with the
-   * number of a member that runs. So the replaced member must have been silent for a while. A
-   * leader that has never heard from it waits for that time itself, from when it first saw it
-   * among the members. Otherwise, of two replacements with one number, the second could remove the
-   * first before that one had sent a message.
+   * A join request may be a mistake, such as a second machine started with the ID of a running
+   * member. The replaced member must therefore have been unresponsive for a while. A leader that
+   * has never heard from it counts that time from when it first saw it in the configuration.
+   * Otherwise, a second replacement with the same ID could remove the first before the first had
+   * sent a message.
    *
-   * A change whose new voters still catch up can be replaced by another one that includes it. So
-   * join requests that come meanwhile are combined with it, and a member that is lost once more
-   * does not block the others until the change times out. A later phase of a change completes by
-   * itself. Join requests are repeated, so none has to be remembered.
+   * A change whose new voters are still catching up can be superseded by one that includes it. Join
+   * requests that arrive in that phase are merged into the change, so a member that fails again
+   * does not block the others until the change times out. Later phases complete automatically. Join
+   * requests are repeated, so they need not be stored.
    */
 
-  /** Election timeouts without a message after which a member counts as gone. */
+  /** The number of election timeouts without a message after which a member is considered dead. */
   public static final int SILENT_TIMEOUTS = 10;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /**
-   * Receives the progress of join requests. Called on the thread that brings the join request, if
-   * not said otherwise.
+   * Receives the progress of join requests. Unless stated otherwise, methods are called on the
+   * thread that delivers the join request.
    */
   public interface Listener {
     /**
-     * The replaced member was heard from too recently, or this leader has not waited long enough.
+     * Called when the replaced member responded too recently, or this leader has not waited long
+     * enough.
      */
     default void tooEarly(long former) {}
 
-    /** The replaced member counts as gone. */
+    /** Called when the replaced member is considered dead. */
     default void gone(long former) {}
 
-    /** The node is asked for the membership change. */
+    /** Called when the membership change is requested. */
     default void begins(long former, long successor) {}
 
     /**
-     * The membership change ended, or its outcome is not known. Called where the node completes its
-     * requests.
+     * Called when the membership change completes, fails or has an unknown outcome, on the thread
+     * that completes the node's requests.
      *
-     * @param failure why the replacement is not a member yet; null if it is
+     * @param failure the reason that the replacement is not yet a member, or null on success
      */
     default void ended(long former, long successor, @Nullable Throwable failure) {}
   }
@@ -74,9 +75,9 @@ public final class ReplicaReplacement {
   private long waitingTerm = -1;
 
   /**
-   * For one node.
+   * Creates an instance for one node.
    *
-   * @param consensus the core's settings of that node
+   * @param consensus the core settings of that node
    */
   public ReplicaReplacement(Settings consensus, NanoClock clock, Listener listener) {
     this.silentMillis = (long) SILENT_TIMEOUTS * consensus.electionTimeoutMillis();
@@ -87,10 +88,10 @@ public final class ReplicaReplacement {
   /**
    * Handles a join request.
    *
-   * @param status the present state of the node
-   * @param successor the replacement that asks
-   * @param changeMembers asks the node for a change, as {@link
-   *     dev.balsa.node.driver.RaftNode#changeMembers}
+   * @param status the current status of the node
+   * @param successor the replacement that sent the request
+   * @param changeMembers requests a change, like {@link
+   * dev.balsa.node.driver.RaftNode#changeMembers}
    */
   public void joinRequested(
       NodeStatus status,
@@ -102,7 +103,7 @@ public final class ReplicaReplacement {
     }
   }
 
-  /** The member whose place a replacement may take now; empty if there is none, or not yet. */
+  /** Returns the member that the given replacement may replace now, if any. */
   public OptionalLong leaves(NodeStatus status, long successor) {
     Configuration now = status.members().configuration();
     OptionalLong former = former(now, successor);
@@ -119,8 +120,8 @@ public final class ReplicaReplacement {
   }
 
   /**
-   * The member with the replacement's number once the present change is complete. This may be
-   * another replacement, lost while it caught up.
+   * Returns the member that will have the replacement's number when the current change completes.
+   * It may be an earlier replacement that failed while catching up.
    */
   static OptionalLong former(Configuration now, long successor) {
     return targets(now)
@@ -150,7 +151,7 @@ public final class ReplicaReplacement {
     return (heardMillis < 0 ? waitedNanos / NANOS_PER_MILLI : heardMillis) >= silentMillis;
   }
 
-  /** The core refuses a change until the last one is committed. */
+  /** The core rejects a change until the previous one is committed. */
   private static boolean mayBegin(MembershipView members) {
     return !members.configuration().isJoint();
   }

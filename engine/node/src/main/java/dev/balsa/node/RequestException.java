@@ -3,8 +3,8 @@ package dev.balsa.node;
 import dev.balsa.node.sessions.ClientSession;
 
 /**
- * The failure of a proposal or a read. The subtype says whether the operation certainly did not
- * happen or may have happened.
+ * Signals that a proposal or read failed. The subtype indicates whether the operation definitely
+ * did not take effect or may have taken effect.
  */
 public abstract sealed class RequestException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -13,53 +13,59 @@ public abstract sealed class RequestException extends RuntimeException {
     super(message, null, false, false);
   }
 
-  /** The operation did not happen and never will; it is safe to try again. */
+  /** The operation did not take effect and never will, so it is safe to retry. */
   public static final class NotDone extends RequestException {
     private static final long serialVersionUID = 1;
 
     /** The reasons a request is not done. */
     public enum Reason {
-      /** There is no leader, or the leader lost its office before it appended the command. */
+      /** There is no leader, or the leader stepped down before it appended the command. */
       NO_LEADER,
       /** Another leader's entry replaced it in the log. */
       LOST,
-      /** Too many requests are waiting already. */
+      /** Too many requests are pending. */
       OVERLOADED,
-      /** The disks of too many members are full. Writes succeed again when there is room. */
+      /** The disks of too many members are full. Writes succeed again once space is freed. */
       NO_SPACE,
       /** The command is larger than the limit. */
       TOO_LARGE,
-      /** The client session had expired; see {@link ClientSession}. */
+      /** The client session has expired; see {@link ClientSession}. */
       SESSION_EXPIRED,
-      /** Only the leader does this, and this member does not lead; the message names the leader. */
+      /**
+       * The operation requires the leader, and this member is not the leader. The message
+       * identifies the leader.
+       */
       NOT_LEADER,
-      /** The leader refuses this at present; the message has the reason. */
+      /** The leader rejected the operation for now. The message gives the reason. */
       REFUSED,
-      /** The program of another member does not know the command yet; the message names it. */
+      /**
+       * Another member runs an older version that does not support the command. The message
+       * identifies the member.
+       */
       OLDER_MEMBER,
-      /** The node stopped before it passed the request on. */
+      /** The node stopped before it forwarded the request. */
       STOPPED
     }
 
     private final Reason reason;
 
-    /** Creates one. */
+    /** Creates an exception with the given reason and message. */
     public NotDone(Reason reason, String message) {
       super(message);
       this.reason = reason;
     }
 
-    /** The reason. */
+    /** Returns the reason that the request was not done. */
     public Reason reason() {
       return reason;
     }
   }
 
-  /** The operation may or may not have happened; only reading the state can tell. */
+  /** The operation may or may not have taken effect. Read the state to find out. */
   public static final class Unknown extends RequestException {
     private static final long serialVersionUID = 1;
 
-    /** Creates one. */
+    /** Creates an exception with the given message. */
     public Unknown(String message) {
       super(message);
     }

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a request of a client has come, and so what the port that took it may still do and say.
- * For ports of any protocol.
+ * Tracks the progress of a client request, which determines what the server may still do and report.
+ * Independent of the protocol.
  *
  * <pre>
  *   WAITING ──propose()──► PROPOSED ──applied()──► APPLIED
@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
  *      └──────────────────────┴───────────────────────┴──answer(), fail(), giveUp()──► ANSWERED
  * </pre>
  *
- * <p>Two rules follow. Once a command may have been proposed, the port cannot say that it was not
- * done; only the node can, with {@link RequestException.NotDone}, or the state machine, with its
- * answer. And once the client was answered, no part of its request begins.
+ * <p>This enforces two rules. Once a command may have been proposed, only the node (with {@link
+ * RequestException.NotDone}) or the state machine (with its result) can report that it was not
+ * done. Once the client has received a response, no part of its request starts.
  *
- * <p>Safe for use by many threads. Every method is one atomic step and returns at once.
+ * <p>Thread-safe. All methods are atomic and nonblocking.
  */
 public final class RequestLifecycle {
-  /** What a client may conclude when its request ends. */
+  /** The outcome of a request, as reported to the client. */
   public enum Outcome {
-    /** The request changed nothing and never will; it is safe to send it again. */
+    /** The request had no effect and never will, so it is safe to retry. */
     NOT_DONE,
-    /** The request may have changed something, or still may; only reading the state can tell. */
+    /** The request may have taken effect, or still may. Read the state to find out. */
     UNKNOWN,
-    /** The request was applied, although its result could not be given. */
+    /** The request was applied, but its result could not be returned. */
     DONE
   }
 
@@ -40,45 +40,44 @@ public final class RequestLifecycle {
 
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
 
-  /** A request that has arrived. */
+  /** Creates the lifecycle of a newly received request. */
   public RequestLifecycle() {}
 
-  /** Whether the client still waits. If not, further work for the request is useless. */
+  /** Returns whether the client is still waiting for a response. */
   public boolean isOpen() {
     return stage.get() != Stage.ANSWERED;
   }
 
   /**
-   * Must be called once before any step that may change something, such as a proposal.
+   * Marks the request as proposed. Must be called once before any step that may change state.
    *
-   * @return whether to continue; if not, the client was told that nothing happened
+   * @return whether to continue; false if the client has already received a response
    */
   public boolean propose() {
     return stage.compareAndSet(Stage.WAITING, Stage.PROPOSED);
   }
 
   /**
-   * The node has applied the command, and the state machine accepted it. Later errors concern only
-   * the answer.
+   * Records that the state machine accepted the command. Later errors affect only the response.
    */
   public void applied() {
     stage.compareAndSet(Stage.PROPOSED, Stage.APPLIED);
   }
 
   /**
-   * Ends the request with the result of the node or the state machine.
+   * Completes the request with the result of the node or the state machine.
    *
-   * @return whether to send the result; if not, the client already has another answer
+   * @return whether to send the result; false if the client has already received a response
    */
   public boolean answer() {
     return stage.getAndSet(Stage.ANSWERED) != Stage.ANSWERED;
   }
 
   /**
-   * Ends the request because the node failed.
+   * Completes the request with a failure from the node.
    *
-   * @param failure the exception of its future
-   * @return what to tell the client; null if it already has an answer
+   * @param failure the exception with which the node's future completed
+   * @return the outcome to report, or null if the client has already received a response
    */
   public @Nullable Outcome fail(Throwable failure) {
     Throwable cause = failure;
@@ -92,9 +91,9 @@ public final class RequestLifecycle {
   }
 
   /**
-   * Ends the request because the port refuses it, its time is over, or the client is gone.
+   * Aborts the request because the server rejected it, it timed out, or the client disconnected.
    *
-   * @return what to tell the client; null if it already has an answer
+   * @return the outcome to report, or null if the client has already received a response
    */
   public @Nullable Outcome giveUp() {
     return switch (stage.getAndSet(Stage.ANSWERED)) {

@@ -3,26 +3,27 @@ package dev.balsa.node;
 import dev.balsa.core.Check;
 
 /**
- * How a member reads its durable data again, to find rot before the data is needed.
+ * The limits for scrubbing, which rereads durable data to detect corruption before the data is
+ * needed.
  *
- * @param bytesPerSecond the highest rate; 4 KiB to 1 TiB, or 0 for never; standard 1 MiB
- * @param roundMillis shortest time from the start of one round through all data to the start of the
- *     next, and from the start of the member, which reads everything, to the first round; 100 to
- *     2,000,000,000, standard an hour
+ * @param bytesPerSecond the maximum read rate; 4 KiB to 1 TiB, or 0 to disable scrubbing; the
+ * default is 1 MiB
+ * @param roundMillis the minimum interval between the starts of two passes. Startup reads all data
+ * and counts as the first pass; 100 to 2,000,000,000; the default is one hour
  */
 public record ScrubLimits(long bytesPerSecond, int roundMillis) {
   private static final int KIB = 1 << 10;
 
-  /** Good values for most programs. */
+  /** The default limits. */
   public static final ScrubLimits STANDARD = new ScrubLimits(KIB * KIB, 3_600_000);
 
-  /** Durable data is never read again. */
+  /** Limits that disable scrubbing. */
   public static final ScrubLimits NEVER = new ScrubLimits(0, 3_600_000);
 
   /**
-   * Checks all ranges.
+   * Validates the limits.
    *
-   * @throws IllegalArgumentException naming the limit, its value and its range
+   * @throws IllegalArgumentException if a limit is out of range
    */
   public ScrubLimits {
     if (bytesPerSecond != 0) {

@@ -3,19 +3,18 @@ package dev.balsa.node;
 import dev.balsa.core.Check;
 
 /**
- * When snapshots are taken, and how they are written and sent (§7). Each group checks its own
- * ranges, and throws an {@link IllegalArgumentException} that names the limit, its value and its
- * range.
+ * The settings for taking, writing and sending snapshots (§7). The constructors throw {@link
+ * IllegalArgumentException} if a value is out of range.
  *
- * @param everyBytes bytes of applied entries after which the next snapshot is taken; 1 KiB to 1
- *     TiB, standard 64 MiB. More for a large state, see {@link #everyBytesAfter}
- * @param keptBytes bytes of the log that stay when a snapshot is taken, so that followers slightly
- *     behind need no snapshot; 0 to 1 TiB, standard 16 MiB
- * @param writeBytesPerSecond highest rate at which this member writes a snapshot of its own state,
- *     so that it does not slow down writes and reads. The log grows meanwhile; 64 KiB to 1 TiB,
- *     standard 32 MiB. More for a large state, see {@link #writeBytesPerSecondAfter}
- * @param space what changes while space is scarce
- * @param sending how snapshots are sent to other members
+ * @param everyBytes the number of applied entry bytes that triggers a snapshot; 1 KiB to 1 TiB; the
+ * default is 64 MiB. Scaled up for a large state; see {@link #everyBytesAfter}
+ * @param keptBytes the number of log bytes retained after a snapshot, so that slightly lagging
+ * followers do not need a snapshot; 0 to 1 TiB; the default is 16 MiB
+ * @param writeBytesPerSecond the maximum rate at which this member writes its own snapshots, which
+ * limits their impact on requests. The log keeps growing during the write; 64 KiB to 1 TiB; the
+ * default is 32 MiB. Scaled up for a large state; see {@link #writeBytesPerSecondAfter}
+ * @param space the settings that apply when disk space is low
+ * @param sending the settings for sending snapshots to other members
  */
 public record SnapshotLimits(
     long everyBytes, long keptBytes, long writeBytesPerSecond, Space space, Sending sending) {
@@ -23,15 +22,15 @@ public record SnapshotLimits(
   private static final int MIB = 1 << 20;
   private static final long TIB = 1L << 40;
 
-  /** Chunks that the slowest allowed rate sends before a transfer counts as stalled. */
+  /** The number of chunks that the lowest allowed rate must send within the stall timeout. */
   private static final int CHUNKS_PER_STALL = 8;
 
-  /** From this size of a snapshot on, the limits grow with it. */
+  /** The snapshot size above which the limits scale with the size. */
   private static final long LARGE_BYTES = 256L * MIB;
 
   private static final int WRITE_SECONDS_MAX = 120;
 
-  /** Good values for most programs. */
+  /** The default limits. */
   public static final SnapshotLimits STANDARD =
       new SnapshotLimits(
           64 * MIB,
@@ -40,7 +39,7 @@ public record SnapshotLimits(
           new Space(512 * MIB, MIB, 1_000),
           new Sending(256 * KIB, 4, 500, 5_000, 64 * MIB));
 
-  /** Checks the ranges outside the groups. */
+  /** Validates the top-level limits. */
   public SnapshotLimits {
     Check.range("everyBytes", everyBytes, KIB, TIB);
     Check.range("keptBytes", keptBytes, 0, TIB);
@@ -48,17 +47,18 @@ public record SnapshotLimits(
   }
 
   /**
-   * What changes while space on the log's volume is scarce.
+   * The settings that apply when the log's volume is low on space.
    *
-   * @param freeBytesMin with less free space than this, space is scarce: the log that a snapshot
-   *     replaces is deleted completely, and {@code scarceBytes} applies instead of {@code
-   *     everyBytes}; 0 for never, to 1 PiB, standard 512 MiB
-   * @param scarceBytes replaces a larger {@code everyBytes} while space is scarce; 1 KiB to 1 TiB,
-   *     standard 1 MiB
-   * @param freeCheckMillis time between two checks of the free space; 1 to 600,000, standard 1,000
+   * @param freeBytesMin the free space below which space is considered low. The log that a snapshot
+   * covers is then deleted entirely, and {@code scarceBytes} replaces {@code everyBytes}; 0
+   * (disabled) to 1 PiB; the default is 512 MiB
+   * @param scarceBytes the upper limit on {@code everyBytes} while space is low; 1 KiB to 1 TiB;
+   * the default is 1 MiB
+   * @param freeCheckMillis the interval between free space checks; 1 to 600,000; the default is
+   * 1,000
    */
   public record Space(long freeBytesMin, long scarceBytes, int freeCheckMillis) {
-    /** Checks all ranges. */
+    /** Validates the limits. */
     public Space {
       Check.range("freeBytesMin", freeBytesMin, 0, KIB * TIB);
       Check.range("scarceBytes", scarceBytes, KIB, TIB);
@@ -67,17 +67,17 @@ public record SnapshotLimits(
   }
 
   /**
-   * How snapshots are sent to other members.
+   * The settings for sending snapshots to other members.
    *
-   * @param chunkBytes largest chunk of a snapshot in one message; 1 KiB to 16 MiB, standard 256 KiB
-   * @param chunksInFlight full chunks, or as many bytes in shorter ones, that are sent to one
-   *     follower and not yet acknowledged; 1 to 64, standard 4
-   * @param resendMillis time after which an unacknowledged chunk is sent again; 1 to 60,000,
-   *     standard 500
-   * @param stallMillis time without progress after which a transfer is given up, to begin again
-   *     when the follower answers; {@code resendMillis} to 600,000, standard 5,000
-   * @param sendBytesPerSecond highest rate at which this member sends snapshots, to all followers
-   *     together; at least eight chunks in {@code stallMillis}, to 1 TiB, standard 64 MiB
+   * @param chunkBytes the maximum chunk size; 1 KiB to 16 MiB; the default is 256 KiB
+   * @param chunksInFlight the maximum amount of unacknowledged data per follower, in full chunks; 1
+   * to 64; the default is 4
+   * @param resendMillis the time after which an unacknowledged chunk is resent; 1 to 60,000; the
+   * default is 500
+   * @param stallMillis the time without progress after which a transfer is aborted. It restarts
+   * when the follower responds; {@code resendMillis} to 600,000; the default is 5,000
+   * @param sendBytesPerSecond the maximum total send rate across all followers; eight chunks per
+   * {@code stallMillis} to 1 TiB; the default is 64 MiB
    */
   public record Sending(
       int chunkBytes,
@@ -85,7 +85,7 @@ public record SnapshotLimits(
       int resendMillis,
       int stallMillis,
       long sendBytesPerSecond) {
-    /** Checks all ranges. */
+    /** Validates the limits. */
     public Sending {
       Check.range("chunkBytes", chunkBytes, KIB, 16 * MIB);
       Check.range("chunksInFlight", chunksInFlight, 1, 64);
@@ -97,16 +97,17 @@ public record SnapshotLimits(
   }
 
   /**
-   * The distance to the next snapshot: after one of 256 MiB or more, at least a quarter of its
-   * size. So snapshots write at most about four times as much as the log.
+   * Returns the number of log bytes until the next snapshot. After a snapshot of 256 MiB or more,
+   * this is at least a quarter of its size, so snapshots write at most about four times as much as
+   * the log.
    */
   public long everyBytesAfter(long snapshotBytes) {
     return snapshotBytes < LARGE_BYTES ? everyBytes : Math.max(everyBytes, snapshotBytes / 4);
   }
 
   /**
-   * The rate for the next snapshot: after one of 256 MiB or more, high enough to write as much in
-   * two minutes.
+   * Returns the write rate for the next snapshot. After a snapshot of 256 MiB or more, the rate is
+   * high enough to write the same amount in two minutes.
    */
   public long writeBytesPerSecondAfter(long snapshotBytes) {
     return snapshotBytes < LARGE_BYTES
@@ -114,7 +115,7 @@ public record SnapshotLimits(
         : Math.max(writeBytesPerSecond, snapshotBytes / WRITE_SECONDS_MAX);
   }
 
-  /** Limits without a check of the free space and without limited rates. */
+  /** Creates limits with no free space check and no rate limits. */
   public SnapshotLimits(
       long everyBytes,
       long keptBytes,
@@ -130,21 +131,19 @@ public record SnapshotLimits(
         new Sending(chunkBytes, chunksInFlight, resendMillis, stallMillis, TIB));
   }
 
-  /**
-   * The same limits with another distance between snapshots and another part of the log to keep.
-   */
+  /** Returns a copy with the given snapshot interval and log retention. */
   public SnapshotLimits withLog(long newEveryBytes, long newKeptBytes) {
     return new SnapshotLimits(newEveryBytes, newKeptBytes, writeBytesPerSecond, space, sending);
   }
 
-  /** The same limits with other rules for scarce space. */
+  /** Returns a copy with the given low-space settings. */
   public SnapshotLimits withFree(
       long newFreeBytesMin, long newScarceBytes, int newFreeCheckMillis) {
     Space newSpace = new Space(newFreeBytesMin, newScarceBytes, newFreeCheckMillis);
     return new SnapshotLimits(everyBytes, keptBytes, writeBytesPerSecond, newSpace, sending);
   }
 
-  /** The same limits with another rate for sending. */
+  /** Returns a copy with the given send rate. */
   public SnapshotLimits withSendBytesPerSecond(long newSendBytesPerSecond) {
     return new SnapshotLimits(
         everyBytes,
@@ -159,7 +158,7 @@ public record SnapshotLimits(
             newSendBytesPerSecond));
   }
 
-  /** The same limits with another rate for writing. */
+  /** Returns a copy with the given write rate. */
   public SnapshotLimits withWriteBytesPerSecond(long newWriteBytesPerSecond) {
     return new SnapshotLimits(everyBytes, keptBytes, newWriteBytesPerSecond, space, sending);
   }

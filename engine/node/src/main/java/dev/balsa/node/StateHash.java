@@ -3,15 +3,15 @@ package dev.balsa.node;
 import java.util.List;
 
 /**
- * A hash over all commands up to an index and the answers of the state machine.
+ * A hash of all commands up to an index and of their results.
  *
- * @param index a multiple of a number that is the same on all members
- * @param hash equal on all members with the same state
+ * @param index a multiple of an interval that is the same on all members
+ * @param hash the hash, which is equal on all members with the same state
  */
 public record StateHash(long index, long hash) {
   /**
-   * Whether two lists, both by ascending index, have the same hash at every index that both
-   * contain.
+   * Returns whether two lists, each in ascending index order, have equal hashes at every index that
+   * they share.
    */
   public static boolean agree(List<StateHash> one, List<StateHash> other) {
     int i = 0;

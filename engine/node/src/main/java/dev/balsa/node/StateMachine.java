@@ -7,67 +7,68 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state machine of a program: every member applies the same commands in the same
+ * An application's replicated state machine. Every member applies the same commands in the same
  * order.
  *
- * <p>One thread, the applier's, calls every method unless said otherwise. A result may depend only
- * on the commands applied so far, never on a clock, a random number or the settings of this
- * machine. Otherwise the states of the members differ.
+ * <p>Unless stated otherwise, all methods are called on the applier's thread. Results must depend
+ * only on the commands applied so far, never on clocks, random numbers or local settings. Otherwise
+ * the members' states diverge.
  */
 public interface StateMachine {
   /**
-   * Applies one committed command. Called once for each index while the process runs, in order.
-   * After a restart, the calls begin with an empty state machine at the first index, or after the
-   * snapshot that was {@linkplain #restore restored}.
+   * Applies a committed command. Called in log order, once per index during the life of the
+   * process. After a restart, calls resume on an empty state machine from the first index, or after
+   * the {@linkplain #restore restored} snapshot.
    *
    * @param entry a committed entry of kind {@code COMMAND}
-   * @return the answer for the client that proposed it; it must be deterministic. Null is treated
-   *     as {@link Bytes#EMPTY}
+   * @return the result for the proposing client, which must be deterministic; null is treated as
+   * {@link Bytes#EMPTY}
    * @throws RuntimeException if the command cannot be applied. The node then stops without
-   *     acknowledging the command, because a member that skipped it would differ from the others.
-   *     So answer bad input of a client; do not throw an exception for it
+   * acknowledging the command, because skipping it would make the member diverge. For invalid
+   * client input, return an error result instead of throwing
    */
   Bytes apply(Entry entry);
 
   /**
-   * Why {@link #apply} cannot read a command, or null if it can. Called before a command is
-   * appended to the log, so that an unreadable command stops no member: during an upgrade members
-   * of two versions run, and programs may propose any bytes. Must be quick and without side
-   * effects; called by any thread.
+   * Returns the reason that {@link #apply} cannot decode a command, or null if it can. Called
+   * before a command is appended to the log, so that an invalid command cannot stop a member:
+   * versions differ during an upgrade, and applications can propose arbitrary bytes. Must be fast,
+   * thread-safe and free of side effects.
    */
   default @Nullable String refusal(Bytes command) {
     return null;
   }
 
   /**
-   * The present state, for a snapshot (§7). No command is applied until this returns, so it should
-   * take constant time: return an immutable view, not a copy.
+   * Captures the current state for a snapshot (§7). No command is applied until this method
+   * returns, so it should run in constant time: return an immutable view rather than a copy.
    *
-   * @return null if this machine takes no snapshots; its log is then kept completely
+   * @return null if this state machine does not support snapshots, in which case the entire log is
+   * retained
    */
   default @Nullable FrozenState freeze() {
     return null;
   }
 
   /**
-   * Replaces the whole state with one that {@link FrozenState#writeTo} wrote, here or on another
-   * member. Called before the first command is applied, or later, when this member is so far behind
-   * that the leader sends a snapshot. A machine that takes snapshots must implement it.
+   * Replaces the entire state with one that {@link FrozenState#writeTo} wrote on any member. Called
+   * before the first command is applied, or when this member lags so far that the leader sends a
+   * snapshot. State machines that support snapshots must override this method.
    *
-   * @param snapshot exactly the bytes that were written, up to the end of the stream; not to be
-   *     closed or kept
-   * @throws IOException if the stream cannot be read or holds no state of this version. The state
-   *     must then be unchanged
-   * @throws UnsupportedOperationException if this machine takes no snapshots
+   * @param snapshot a stream of exactly the bytes that were written; must not be closed or retained
+   * @throws IOException if the stream cannot be read or its format is not supported, in which case
+   * the state must be unchanged
+   * @throws UnsupportedOperationException if this state machine does not support snapshots
    */
   default void restore(InputStream snapshot) throws IOException {
     throw new UnsupportedOperationException(
-        getClass().getName() + " takes no snapshots, so it cannot be restored from one");
+        getClass().getName() + " does not support snapshots");
   }
 
   /**
-   * Called for the empty entry with which a leader starts its term, in log order with {@link
-   * #apply} and on the same thread. It must be deterministic, too. The default does nothing.
+   * Called for the empty entry that a leader appends at the start of its term, in log order and on
+   * the same thread as {@link #apply}. Must be deterministic. The default implementation does
+   * nothing.
    */
   default void termStarted(Entry entry) {}
 }

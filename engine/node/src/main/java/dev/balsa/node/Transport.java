@@ -3,10 +3,9 @@ package dev.balsa.node;
 import dev.balsa.core.Configuration;
 
 /**
- * Sends messages between nodes. Messages may be lost and reordered; the node does not rely on the
- * order of a connection. Messages of the consensus cores may also be duplicated, but a forwarded
- * request arrives at most once: a transport that does not know whether it was delivered drops it.
- * Safe for use by many threads.
+ * Sends messages between nodes. Messages may be lost or reordered. Consensus messages may also be
+ * duplicated, but a forwarded request must be delivered at most once: if delivery is uncertain, the
+ * transport drops it. Thread-safe.
  */
 public interface Transport extends AutoCloseable {
   /**
@@ -18,35 +17,38 @@ public interface Transport extends AutoCloseable {
   void start(Receiver receiver);
 
   /**
-   * Sends a message without blocking. Drops it if the member cannot be reached or too many messages
-   * wait for it.
+   * Sends a message without blocking. Drops the message if the member is unreachable or its send
+   * queue is full.
    */
   void send(long to, PeerMessage message);
 
   /**
-   * Whether there is a connection to a member now. Without one, requests wait instead of being sent
-   * and lost, so that their clients do not get "unknown" as an answer.
+   * Returns whether the member is currently connected. While it is not, requests are held rather
+   * than sent and lost, which avoids "unknown" outcomes.
    */
   default boolean isConnected(long member) {
     return true;
   }
 
   /**
-   * Sets the members, with their addresses as far as the log has them. A transport with fixed
-   * addresses may ignore this. Called by the consensus thread; must not block.
+   * Updates the members and any addresses recorded in the log. A transport with fixed addresses may
+   * ignore this call. Called on the consensus thread; must not block.
    */
   default void members(Configuration configuration) {}
 
-  /** Stops receiving and sending and frees the address. Idempotent. */
+  /** Stops receiving and sending, and releases the address. Idempotent. */
   @Override
   void close();
 
   /** Receives the messages of other members. */
   interface Receiver {
-    /** A message arrived from an authenticated member. */
+    /** Called when a message arrives from an authenticated member. */
     void received(long from, PeerMessage message);
 
-    /** The connection to a member was lost; answers to earlier messages may never come. */
+    /**
+     * Called when the connection to a member is lost. Responses to earlier messages may never
+     * arrive.
+     */
     default void disconnected(long member) {}
   }
 }

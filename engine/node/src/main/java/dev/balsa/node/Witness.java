@@ -6,23 +6,23 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a witness: a voter that keeps the log and no state (dissertation §11.7.2).
- * It holds snapshots that other members took, so an entry is as safe with it as with any other
- * voter, but it needs little memory and answers no clients. Two members with state and a witness
- * survive the loss of any one.
+ * The state machine of a witness, a voter that keeps the log but no state (dissertation §11.7.2). A
+ * witness stores snapshots taken by other members, so it contributes to durability like any other
+ * voter, but it needs little memory and serves no clients. Two full members and a witness tolerate
+ * the loss of any one of them.
  *
- * <p>A witness has priority 0, so that it leads only while no other voter can: when the lost leader
- * and the witness alone had the committed entries. A member may run as a witness at one time and
- * with a state at another, on the same data directory.
+ * <p>A witness has priority 0, so it leads only while no other voter can, that is, when only the
+ * failed leader and the witness have the committed entries. A member can switch between witness and
+ * full member on the same data directory.
  */
 public final class Witness implements StateMachine {
   /** Creates a witness. */
   public Witness() {}
 
   /**
-   * Checks the settings of a member.
+   * Validates the settings of a member.
    *
-   * @throws IllegalArgumentException if it is a witness with a priority above 0
+   * @throws IllegalArgumentException if the member is a witness with a nonzero priority
    */
   public static void check(NodeSettings settings, StateMachine machine) {
     int priority = settings.consensus().priority();

@@ -15,18 +15,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Syncs the segment files whose writes are in the journal, some with each commit, and then deletes
- * these writes from the journal. The steps are for the thread that commits; the other methods are
- * safe for use by many threads.
+ * Syncs the segment files that have writes in the journal, a few per commit, and then removes those
+ * writes from the journal. {@link #step} is confined to the committing thread; the other methods
+ * are thread-safe.
  */
 final class Checkpoint {
-  /** Segments of the journal after which a checkpoint begins. */
+  /** The number of journal segments that triggers a checkpoint. */
   static final int SEGMENTS = 4;
 
-  /** A checkpoint ends after this part of the time until the next one begins. */
+  /** A checkpoint is paced to finish within 1/PACE of the interval between checkpoints. */
   private static final int PACE = 2;
 
-  /** A snapshot needs a configuration; this one is never read. */
+  /** A placeholder that snapshots require. It is never read. */
   private static final Configuration NONE = new Configuration(List.of(1L));
 
   private final SegmentedLog log;
@@ -48,14 +48,14 @@ final class Checkpoint {
     this.bytes = bytes;
   }
 
-  /** The journal contains writes to a file. */
+  /** Records that the journal contains writes to the file. */
   void wrote(JournaledFile file) {
     synchronized (unsynced) {
       unsynced.add(file);
     }
   }
 
-  /** Whether the owner may close a file now; if not, the checkpoint closes it later. */
+  /** Returns whether the owner may close the file now. If not, the checkpoint closes it later. */
   boolean mayClose(JournaledFile file) {
     synchronized (unsynced) {
       if (unsynced.contains(file) || syncing == file) {
@@ -66,7 +66,7 @@ final class Checkpoint {
     }
   }
 
-  /** A segment was deleted, so its writes need no sync. */
+  /** Stops tracking a deleted segment, which no longer needs a sync. */
   void forget(int group, long segmentId) throws IOException {
     JournaledFile found = null;
     synchronized (unsynced) {
@@ -87,9 +87,9 @@ final class Checkpoint {
   }
 
   /**
-   * The journal has grown.
+   * Advances the checkpoint after the journal has grown.
    *
-   * @param moreBytes number of new bytes
+   * @param moreBytes the number of bytes appended
    */
   void step(long moreBytes) throws IOException {
     bytes += moreBytes;
@@ -145,12 +145,11 @@ final class Checkpoint {
       log.append(null, start, List.of());
       log.sync();
     } catch (DiskFullException full) {
-      // The next checkpoint tries again. Meanwhile the journal only accepts writes for which it has
-      // room.
+      // The next checkpoint retries. Until then, the journal accepts only writes that fit.
     }
   }
 
-  /** Closes the files that their owners have already left. */
+  /** Closes the files that their owners have already released. */
   void close() throws IOException {
     Set<JournaledFile> all;
     synchronized (unsynced) {

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets many threads share commits: a thread that comes during a commit waits, and then one of the
- * waiting threads commits for all of them. Safe for use by many threads.
+ * Batches the commits of many threads. Threads that arrive during a commit wait, and one of them
+ * then commits for all. Thread-safe.
  */
 final class GroupCommit {
   /** The request of one thread. */
@@ -21,7 +21,7 @@ final class GroupCommit {
     /**
      * Creates a request.
      *
-     * @param records the journal must contain all of them or none
+     * @param records the records to write atomically
      */
     Ticket(JournaledFile file, List<byte[]> records) {
       this.file = file;
@@ -37,10 +37,10 @@ final class GroupCommit {
     }
   }
 
-  /** Commits several requests at once; called by one thread at a time. */
+  /** Commits a batch of requests. Called by one thread at a time. */
   @FunctionalInterface
   interface Work {
-    /** Makes all of them durable. */
+    /** Makes all the requests durable. */
     void commit(List<Ticket> tickets) throws IOException;
   }
 
@@ -60,9 +60,9 @@ final class GroupCommit {
   }
 
   /**
-   * Returns when the request is durable.
+   * Blocks until the request is durable.
    *
-   * @throws IOException if its commit failed
+   * @throws IOException if the commit fails
    */
   void commit(Ticket ticket) throws IOException {
     List<Ticket> all;
@@ -79,7 +79,7 @@ final class GroupCommit {
       all = waiting;
       waiting = new ArrayList<>();
     }
-    IOException failure = new IOException("the commit of the journal broke off");
+    IOException failure = new IOException("journal commit was aborted");
     boolean done = false;
     try {
       work.commit(all);
@@ -92,7 +92,7 @@ final class GroupCommit {
     }
   }
 
-  /** Runs some work while there is no commit. */
+  /** Runs a task while no commit is in progress. */
   void alone(Alone something) throws IOException {
     synchronized (lock) {
       while (busy) {
@@ -118,7 +118,7 @@ final class GroupCommit {
     }
   }
 
-  /** An interrupted thread must not use files, so the interrupt is delayed. */
+  /** Defers interrupts, because an interrupted thread must not use files. */
   private void await() {
     boolean interrupted = false;
     while (true) {

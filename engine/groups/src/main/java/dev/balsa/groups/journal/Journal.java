@@ -18,36 +18,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A common journal for the logs of many groups: one sync makes the writes of all groups durable
- * that arrived during the last one. Safe for use by many threads.
+ * A journal shared by the logs of many groups. One sync makes durable all writes that arrived
+ * during the previous sync. Thread-safe.
  *
- * <p>Each log keeps its own files, which are written at once and synced later. After a crash the
- * journal repeats the writes that these files may have lost.
+ * <p>Each log keeps its own files, which are written immediately and synced later. After a crash,
+ * the journal replays the writes that those files may have lost.
  */
 public final class Journal implements AutoCloseable {
   /*
-   * This is a redo log, as in file systems and databases. It is a SegmentedLog itself: its entries
-   * are parts of the groups' segments, so that torn ends, rot, a full disk and old segments need
-   * no other code. Its snapshots are empty, because the files themselves contain the older writes.
+   * This is a redo log, as in file systems and databases. It is itself a SegmentedLog whose entries
+   * are parts of the groups' segments, so torn writes, corruption, a full disk and obsolete
+   * segments need no extra code. Its snapshots are empty, because the segment files contain the
+   * older writes.
    *
-   * Why writes may be repeated: a synced sector of a segment is never written again (BatchFrame),
-   * segment numbers are never reused, and the valid part of a segment stays at a start. So the
-   * journal's content for a sector is right as long as the segment exists, in any order and any
-   * number of times, provided that the writes of one sync are repeated together or not at all.
-   * Segments are deleted lowest first, and the log itself knows whether it needs a missing one. If
-   * any other segment is missing, or belongs to another directory, its group is refused for good,
-   * because the segment might come back later without the repeated writes.
+   * Replay is safe because a synced sector of a segment is never rewritten (see BatchFrame),
+   * segment IDs are never reused, and recovery preserves the valid part of a segment. The journal's
+   * content for a sector is therefore correct as long as the segment exists, and can be replayed in
+   * any order and any number of times, provided that the writes of one sync are replayed
+   * atomically.
    *
-   * The files are synced one after the other, some with each commit, so that no commit waits for
-   * all of them. After that the journal deletes their writes.
+   * Segments are deleted in ascending order, and the log itself detects whether it needs a deleted
+   * one. If any other segment is missing or belongs to another directory, its group is rejected
+   * permanently, because the segment might reappear without the replayed writes.
+   *
+   * The segment files are synced a few per commit, so that no commit waits for all of them. The
+   * journal then discards their writes.
    */
-  /** The group number in the headers of the journal's files; no group has it. */
+  /** The reserved group ID in the headers of the journal's files. */
   static final int GROUP = Integer.MAX_VALUE;
 
-  /** Length of the largest entry in bytes, or less if the segments are short. */
+  /** The maximum entry size in bytes. Small segments lower the limit. */
   static final int RECORD_BYTES_MAX = 256 << 10;
 
-  /** Commits between two checks whether a full disk has room again. */
+  /** The number of commits between checks for free space while the disk is full. */
   private static final int FULL_COMMITS = 64;
 
   /** The term of all entries. */
@@ -56,18 +59,18 @@ public final class Journal implements AutoCloseable {
   /** Finds the files of the groups. */
   public interface Disks {
     /**
-     * The files of a group.
+     * Returns the files of a group.
      *
-     * @return null if there are none
-     * @throws IOException if that is not known
+     * @return null if the group has no files
+     * @throws IOException if the files cannot be accessed
      */
     @Nullable Disk of(int group) throws IOException;
 
     /**
-     * The log of a group lacks writes that the journal no longer has. So it must not be opened, now
-     * or later; this must be durable when the method returns.
+     * Called when the log of a group lacks writes that the journal no longer has. The log must
+     * never be opened again, and this method must record that durably before it returns.
      *
-     * @throws IOException if it may not be durable
+     * @throws IOException if the record may not be durable
      */
     void refuses(int group, DamagedLogException why) throws IOException;
   }
@@ -98,13 +101,13 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * Opens the journal on a disk of its own, or creates an empty one, and repeats its writes to the
-   * files of all groups.
+   * Opens or creates the journal in a dedicated directory, and replays its writes to the files of
+   * all groups.
    *
    * @param settings the settings of the logs
    * @param disks the files of the groups, whose logs must not be open yet
-   * @throws DamagedLogException if the journal is damaged; no write is repeated then
-   * @throws DiskFullException as {@link SegmentedLog#open}
+   * @throws DamagedLogException if the journal is corrupt, in which case nothing is replayed
+   * @throws DiskFullException see {@link SegmentedLog#open}
    * @throws IOException if the disk fails
    */
   public static Journal open(Disk disk, LogSettings settings, Disks disks) throws IOException {
@@ -124,11 +127,11 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * Opens the log of a group. From then on its syncs use this journal.
+   * Opens the log of a group and routes its syncs through this journal.
    *
    * @param group 0 to 2,147,483,646
-   * @throws DamagedLogException as {@link SegmentedLog#open}
-   * @throws IOException as {@link SegmentedLog#open}
+   * @throws DamagedLogException see {@link SegmentedLog#open}
+   * @throws IOException see {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(int group, Disk disk, LogSettings settings) throws IOException {
     JournaledDisk journaled = new JournaledDisk(disk, this, group);
@@ -137,12 +140,12 @@ public final class Journal implements AutoCloseable {
     return opened;
   }
 
-  /** Writes that were repeated when the journal was opened. */
+  /** Returns the number of writes that were replayed when the journal was opened. */
   public int redone() {
     return redone;
   }
 
-  /** Length of the largest write in one entry, in bytes. */
+  /** Returns the maximum size of the write in one entry, in bytes. */
   int recordBytesMax() {
     return recordBytesMax;
   }
@@ -150,20 +153,20 @@ public final class Journal implements AutoCloseable {
   /**
    * Makes writes to a segment durable.
    *
-   * @throws DiskFullException if the journal has no room; the caller can sync the segment's file
-   *     instead
-   * @throws IOException if the disk fails, now or before
+   * @throws DiskFullException if the journal is out of space; the caller can sync the segment file
+   * instead
+   * @throws IOException if the disk fails or has failed earlier
    */
   void write(JournaledFile file, List<byte[]> records) throws IOException {
     groupCommit.commit(new GroupCommit.Ticket(file, records));
   }
 
-  /** A segment was deleted. */
+  /** Called when a segment is deleted. */
   void forget(int group, long segmentId) throws IOException {
     checkpoint.forget(group, segmentId);
   }
 
-  /** Whether a file can be closed at once; if not, it is released later. */
+  /** Returns whether the file can be closed now. If not, it is released later. */
   boolean mayClose(JournaledFile file) {
     return checkpoint.mayClose(file);
   }
@@ -183,7 +186,7 @@ public final class Journal implements AutoCloseable {
         long index = log.lastIndex() + 1 + entries.size();
         entries.add(new Entry(index, TERM, EntryKind.COMMAND, payload));
         bytes += LogRecord.HEAD_BYTES + payload.length();
-        // In the worst case each record has a batch of its own.
+        // In the worst case, each record is written in a separate batch.
         worst += BatchFrame.spaceBytes(LogRecord.HEAD_BYTES + payload.length());
       }
     }
@@ -210,7 +213,7 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * A commit that needs more room than there is does not begin, because it would have to wait in
+   * Rejects a commit that does not fit before it starts, because it would otherwise stay pending in
    * the journal.
    */
   private void makeRoom(long bytes) throws IOException {
@@ -224,7 +227,7 @@ public final class Journal implements AutoCloseable {
       }
     }
     if (stuck || (log.isFull() && bytes > log.roomBytes())) {
-      throw new DiskFullException("No room for the journal of the groups; free some space");
+      throw new DiskFullException("no space left for the group journal; free disk space");
     }
   }
 
@@ -235,7 +238,7 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * Closes the journal's files, and those that the logs have left to it. Close the logs first.
+   * Closes the journal and any segment files that it still holds open. Close the logs first.
    *
    * @throws IOException if the operating system reports an error
    */

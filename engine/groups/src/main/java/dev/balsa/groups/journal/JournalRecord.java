@@ -4,14 +4,14 @@ import dev.balsa.core.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * One entry of the {@link Journal}: a write to the segment of a group.
+ * An entry of the {@link Journal}, which describes one write to a group's segment.
  *
- * @param group the group
- * @param segmentId number of the segment
- * @param position position in the file, in bytes
- * @param part number of this write among those of one sync, from 0
- * @param parts number of writes of that sync
- * @param bytes the written bytes
+ * @param group the group ID
+ * @param segmentId the segment ID
+ * @param position the file offset, in bytes
+ * @param part the zero-based index of this write within its sync
+ * @param parts the number of writes in that sync
+ * @param bytes the data written
  */
 record JournalRecord(int group, long segmentId, int position, int part, int parts, Bytes bytes) {
   /*
@@ -45,7 +45,6 @@ record JournalRecord(int group, long segmentId, int position, int part, int part
         payload.slice(HEAD_BYTES, payload.length()));
   }
 
-  /** The written bytes. */
   ByteBuffer buffer() {
     return buffer(bytes);
   }

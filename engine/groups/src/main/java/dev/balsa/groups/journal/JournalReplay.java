@@ -15,16 +15,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the journal's writes to the segments of the groups, and syncs these. A group with a
- * missing segment is not changed, and refused. For one thread.
+ * Replays the journal's writes to the groups' segments and syncs them. A group with a missing
+ * segment is left unchanged and rejected. Not thread-safe.
  */
 final class JournalReplay {
   private static final int READ_BYTES = 1 << 20;
 
-  /** A segment of a group. */
   private record Place(int group, long segmentId) {}
 
-  /** A step for each record. */
   private interface Step {
     void take(JournalRecord record) throws IOException;
   }
@@ -45,7 +43,6 @@ final class JournalReplay {
     this.disks = disks;
   }
 
-  /** Repeats all writes. */
   void run() throws IOException {
     try {
       each(this::find);
@@ -63,17 +60,17 @@ final class JournalReplay {
     }
   }
 
-  /** The number of repeated writes. */
+  /** Returns the number of replayed writes. */
   int pieces() {
     return pieces;
   }
 
-  /** The size of all writes in the journal, in bytes. */
+  /** Returns the total size of the writes in the journal, in bytes. */
   long bytes() {
     return bytes;
   }
 
-  /** Passes only complete sets of writes on: after a crash the last set may be incomplete. */
+  /** Visits only complete sets of writes; the last set may be incomplete after a crash. */
   private void each(Step step) throws IOException {
     List<JournalRecord> parts = new ArrayList<>();
     long next = log.start().index() + 1;
@@ -149,9 +146,9 @@ final class JournalReplay {
             name,
             record.position(),
             1,
-            "the journal of the groups holds a part of this segment of group "
+            "the group journal contains writes to this segment of group "
                 + record.group()
-                + ", and "
+                + ", but "
                 + why));
   }
 }

@@ -27,12 +27,14 @@ final class JournaledDisk implements Disk {
     this.group = group;
   }
 
-  /** The log is open. Before that, its writes become durable in its own files. */
+  /**
+   * Starts journaling once the log is open. Earlier writes are synced directly to the log's files.
+   */
   void begin() {
     begun = true;
   }
 
-  /** Whether writes to segments become durable in the journal. */
+  /** Returns whether segment writes go through the journal. */
   boolean journals() {
     return begun;
   }
@@ -61,7 +63,7 @@ final class JournaledDisk implements Disk {
     return wrapped(name, disk.openForWriting(name));
   }
 
-  /** After the start only new segments are written; see {@link NewSegment}. */
+  /** Only new segments are written after startup; see {@link NewSegment}. */
   private Disk.File wrapped(String name, Disk.File file) {
     if (!SegmentHeader.isNew(name)) {
       return file;
@@ -88,7 +90,7 @@ final class JournaledDisk implements Disk {
     forget(name);
   }
 
-  /** For the journal, a renamed segment is a deleted one. */
+  /** The journal treats a renamed segment as deleted. */
   private void forget(String name) throws IOException {
     if (SegmentHeader.idOf(name) > 0) {
       journal.forget(group, SegmentHeader.idOf(name));

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A segment file whose writes become durable in the {@link Journal} once it has its final name;
- * before that, in the file itself. For one writing thread.
+ * A segment file whose writes become durable through the {@link Journal} once it has its final
+ * name. Until then, the file is synced directly. Supports a single writer thread.
  */
 final class JournaledFile implements Disk.File {
   private final Disk.File file;
@@ -30,7 +30,7 @@ final class JournaledFile implements Disk.File {
     return disk.group();
   }
 
-  /** The file has its final name. */
+  /** Called when the file receives its final name. */
   void named() {
     counts = true;
   }
@@ -74,17 +74,17 @@ final class JournaledFile implements Disk.File {
     try {
       journal.write(this, records);
     } catch (DiskFullException full) {
-      // The file has its blocks, so it can be synced without more room.
+      // The file is preallocated, so syncing it needs no additional space.
       file.sync();
     }
   }
 
-  /** Syncs the file itself. For any thread. */
+  /** Syncs the underlying file. May be called from any thread. */
   void settle() throws IOException {
     file.sync();
   }
 
-  /** Closes the file, now or when the journal does not need it any more. */
+  /** Closes the file, either now or when the journal no longer needs it. */
   @Override
   public void close() throws IOException {
     if (journal.mayClose(this)) {
@@ -92,7 +92,7 @@ final class JournaledFile implements Disk.File {
     }
   }
 
-  /** Closes the file, which the journal does not need any more. */
+  /** Closes the file once the journal no longer needs it. */
   void release() throws IOException {
     file.close();
   }

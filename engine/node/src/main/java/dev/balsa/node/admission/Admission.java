@@ -24,12 +24,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which peers may connect to a member, and at which addresses they are. It uses no socket,
- * clock, file or thread: the same calls give the same verdicts. Both sides of a connection use one.
- * Not safe for use by many threads.
+ * Decides which peers may connect to a member, and tracks their addresses. Deterministic: it uses
+ * no sockets, clocks, files or threads. Each side of a connection has its own instance. Not
+ * thread-safe.
  */
 public final class Admission {
-  /** Provisional peers with new numbers at a time; further ones are refused. */
+  /**
+   * The maximum number of provisional peers with new member numbers. Further peers are rejected.
+   */
   public static final int PROVISIONAL_MAX = 32;
 
   private final Identity own;
@@ -42,13 +44,13 @@ public final class Admission {
   private Map<Long, InetSocketAddress> told = Map.of();
 
   /**
-   * Begins with the knowledge of a process at its start.
+   * Creates an instance with the state available at startup.
    *
    * @param own the identity of this member
-   * @param groupId the Raft group; it must be the same on all members
+   * @param groupId the Raft group, which must be the same on all members
    * @param members the addresses of the other members
-   * @param known the peers that the data directory remembers
-   * @param places number of known peers that the data directory can keep
+   * @param known the peers recorded in the data directory
+   * @param places the maximum number of peers that the data directory can record
    */
   public Admission(
       Identity own,
@@ -65,7 +67,7 @@ public final class Admission {
     this.formation = new Formation(own, this.members.size() + 1, this.known);
   }
 
-  /** The first message of this member on a connection to a peer. */
+  /** Returns the first message to send on a connection to the given peer. */
   public Hello hello(long member) {
     return new Hello(
         own.in(bootstrapId()),
@@ -78,10 +80,10 @@ public final class Admission {
   }
 
   /**
-   * Decides whether a peer that dialled this member may connect. A peer that may is remembered.
+   * Decides whether to accept an inbound connection, and records the peer if so.
    *
-   * @param certified checks its certificate
-   * @param former the existing connection of the same member
+   * @param certified checks the peer's certificate
+   * @param former the existing connection from the same member
    */
   public Verdict judge(Hello theirs, Certified certified, Former former, long nowNanos) {
     Identity other = theirs.identity();
@@ -99,7 +101,8 @@ public final class Admission {
     if (objection != null) {
       return objection;
     }
-    // A changed data directory is checked first: an emptied one may have a newer list of members.
+    // Check for a changed data directory first, because an emptied one may have a newer member
+    // list.
     refuse = formation.check(theirs, nowNanos);
     if (refuse != null) {
       return refuse;
@@ -113,7 +116,7 @@ public final class Admission {
     return new Admit(restarted, asksToJoin);
   }
 
-  /** As {@link #judge}, for a peer that this member dialled. */
+  /** Like {@link #judge}, but for an outbound connection. */
   public Verdict judgeAnswer(
       long dialled, Hello theirs, Certified certified, Former former, long nowNanos) {
     long answers = theirs.identity().memberId();
@@ -149,7 +152,7 @@ public final class Admission {
     }
     if (theirs.groupId() != groupId) {
       return Refuse.of(
-          WRONG_GROUP, "group id", groupId, theirs.groupId(), "give all members the same group");
+          WRONG_GROUP, "group id", groupId, theirs.groupId(), "configure the same group on all members");
     }
     return null;
   }
@@ -164,9 +167,10 @@ public final class Admission {
           UNKNOWN_MEMBER,
           "expected member "
               + MemberId.number(other)
-              + " with the data directory it had, got "
+              + " with its previous data directory, got "
               + MemberId.text(other)
-              + "; the leader lets its new directory in once the former one is known to be gone",
+              + "; the leader admits the new directory once the previous member is "
+                  + "considered dead",
           true);
     }
     boolean isPeer = isProvisional || members.containsKey(other) || provisional.contains(other);
@@ -191,8 +195,8 @@ public final class Admission {
   }
 
   /**
-   * A member that lost its data directory twice uses its plain number again, since it does not know
-   * of the directory between.
+   * A member that has lost its data directory twice reverts to its plain number, because it has no
+   * record of the intermediate directory.
    */
   private @Nullable Refuse checkPlace(long other) {
     if (MemberId.isSuccessor(other)) {
@@ -203,10 +207,10 @@ public final class Admission {
         return Refuse.of(
             PLACE_TAKEN,
             "member",
-            MemberId.text(peer) + ", a later data directory that has the place of this number",
+            MemberId.text(peer) + ", which has replaced the original data directory",
             MemberId.text(other),
-            "start it with --rejoin (in a program: rejoining()) and an empty directory, or add it"
-                + " as a new member");
+            "start it with --rejoin (rejoining() in the library) and an empty "
+                + "directory, or add it as a new member");
       }
     }
     return null;
@@ -222,11 +226,11 @@ public final class Admission {
         dialled,
         self,
         MemberId.isSameNumber(theirs.peerId(), own.memberId())
-            ? other + " does not know of this data directory yet, and will once a leader lets it in"
+            ? other + " has no record of this data directory until a leader admits it"
             : other
-                + " has the address of member "
+                + " uses the address of member "
                 + self
-                + " for that of member "
+                + " for member "
                 + dialled
                 + "; correct its peer addresses");
   }
@@ -237,30 +241,27 @@ public final class Admission {
           ITSELF,
           "member "
               + MemberId.text(own.memberId())
-              + " reached itself; one of its peer addresses is its own");
+              + " connected to itself; one of its peer addresses is its own address");
     }
     return new Refuse(
         SAME_MEMBER,
-        "two processes call themselves member "
+        "two processes are running as member "
             + MemberId.text(own.memberId())
-            + ": data directory id expected "
+            + ": expected data directory id "
             + hex(own.directoryId())
             + ", got "
             + hex(other.directoryId())
             + "; stop one of them");
   }
 
-  /**
-   * Sets the newest configuration of a group. Its addresses take precedence over those of the
-   * settings.
-   */
+  /** Sets the latest configuration of a group. Its addresses override those in the settings. */
   public void configured(long group, Configuration newest) {
     configured.configured(group, newest);
     known.configured(group, newest);
     members(MemberAddresses.merged(members, newest));
   }
 
-  /** Ends the service of a group. */
+  /** Stops serving a group. */
   public void left(long group) {
     configured.configured(group, Configuration.NONE);
     known.configured(group, Configuration.NONE);
@@ -279,12 +280,12 @@ public final class Admission {
     provisional.settle(members);
   }
 
-  /** The last connection to a member was closed. */
+  /** Called when the last connection to a member closes. */
   public void disconnected(long member) {
     provisional.disconnected(member);
   }
 
-  /** The addresses of all members that may connect. */
+  /** Returns the addresses of all members that may connect. */
   public Map<Long, InetSocketAddress> peers() {
     Map<Long, InetSocketAddress> all = new TreeMap<>(members);
     provisional.addTo(all);
@@ -292,11 +293,11 @@ public final class Admission {
   }
 
   /**
-   * A second address of a peer: the one from the settings, if the configuration names another. A
-   * stopped cluster may be started at new addresses, and cannot write them into its log before its
-   * members have found each other.
+   * Returns a peer's address from the settings, if it differs from the one in the configuration. A
+   * stopped cluster may be restarted at new addresses, which it cannot write to its log until its
+   * members have connected.
    *
-   * @return null if there is no second address
+   * @return null if there is no alternate address
    */
   public @Nullable InetSocketAddress otherAddress(long member) {
     InetSocketAddress given = told.get(MemberId.number(member));
@@ -304,44 +305,45 @@ public final class Admission {
   }
 
   /**
-   * Whether a peer is provisional: it may stay only while it is connected, until a configuration
-   * names it.
+   * Returns whether a peer is provisional, that is, admitted only while it is connected until a
+   * configuration includes it.
    */
   public boolean isProvisional(long member) {
     return provisional.contains(member);
   }
 
   /**
-   * The provisional replacements whose last join request is at least {@code againNanos} old. Each
-   * of them makes a new join request now.
+   * Returns the provisional replacements whose last join request is at least {@code againNanos}
+   * old, and records a new join request for each.
    */
   public List<Identity> joinRequests(long nowNanos, long againNanos) {
     return provisional.joinRequests(nowNanos, againNanos);
   }
 
   /**
-   * The known peers that the data directory must keep, the earliest met first. It always includes
-   * the voters of the newest configurations, and of those before them.
+   * Returns the known peers that the data directory must persist, oldest first. The list always
+   * includes the voters of each group's latest and previous configurations.
    */
   public List<KnownPeer> known() {
     return known.kept();
   }
 
   /**
-   * The bootstrap id of this member's cluster; 0 while the member waits to join one. It comes from
-   * the first peer whose configuration names both. Negative until a restored cluster has formed. A
-   * new value must be durable before the caller accepts a connection.
+   * Returns the bootstrap ID of this member's cluster. It is 0 while the member waits to join, and
+   * is then adopted from the first peer whose configuration includes both members. It is negative
+   * until a restored cluster has formed. The caller must persist a new value before accepting a
+   * connection.
    */
   public long bootstrapId() {
     return formation.bootstrapId();
   }
 
   /**
-   * Whether the refusal of a peer means that this data directory must never be used again.
+   * Decides whether a peer's rejection fences this data directory.
    *
-   * @param directoryId the data directory of the peer. Only a peer that was known when this process
-   *     started counts; a stranger can refuse a connection and no more
-   * @return why the directory is fenced, or null if the member may go on
+   * @param directoryId the peer's data directory. Only a peer that was known at startup can fence
+   * the directory; any other peer can only reject the connection
+   * @return the reason that the directory is fenced, or null if the member may continue
    */
   public @Nullable FencedDirectory refused(RefusalReason reason, long directoryId) {
     FencedDirectory.Cause cause = reason.retires();

@@ -2,18 +2,16 @@ package dev.balsa.node.admission;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks the certificate of the other side. The transport defines how certificates name members.
- */
+/** Checks a peer's certificate. The transport defines how certificates identify members. */
 @FunctionalInterface
 public interface Certified {
-  /** There are no certificates, so every number is accepted. */
+  /** Accepts every member, for connections without certificates. */
   Certified NOT_ASKED = number -> null;
 
   /**
-   * Compares the certificate with a member's number.
+   * Checks that the certificate belongs to the given member number.
    *
-   * @return the error, for people; null if the certificate belongs to the member
+   * @return an error message, or null if the certificate matches
    */
   @Nullable String objection(long number);
 }

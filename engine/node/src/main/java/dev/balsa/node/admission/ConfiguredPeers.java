@@ -6,14 +6,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The peers that the newest configuration of each group names beside this member. A configuration
- * without this member is ignored.
+ * The peers in the latest configuration of each group. Configurations that exclude this member are
+ * ignored.
  */
 final class ConfiguredPeers {
   /**
-   * The content of a configuration that names this member.
+   * A configuration that includes this member.
    *
-   * @param address the address of this member; empty if there is none
+   * @param address the address of this member, or empty if there is none
    */
   private record Named(Set<Long> members, String address) {}
 
@@ -24,7 +24,7 @@ final class ConfiguredPeers {
     this.self = self;
   }
 
-  /** Sets the newest configuration of a group. */
+  /** Sets the latest configuration of a group. */
   void configured(long group, Configuration newest) {
     if (newest.isMember(self)) {
       groups.put(group, new Named(new TreeSet<>(newest.members()), newest.address(self)));
@@ -33,13 +33,14 @@ final class ConfiguredPeers {
     }
   }
 
-  /** Whether a configuration names both this member and a peer. */
+  /** Returns whether a configuration includes both this member and the peer. */
   boolean include(long member) {
     return groups.values().stream().anyMatch(named -> named.members().contains(member));
   }
 
   /**
-   * The address of this member in a configuration that names it and a peer; empty if there is none.
+   * Returns this member's address in a configuration that also includes the peer, or an empty
+   * string.
    */
   String address(long member) {
     return groups.values().stream()

@@ -11,16 +11,16 @@ import dev.balsa.node.admission.Verdict.Refuse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bootstrap id of a member, and the rules by which a restored member obtains one. Not
+ * The bootstrap ID of a member, and the rules by which a restored member obtains one. Not
  * thread-safe.
  */
 final class Formation {
   /*
-   * Decision 0045. A restored member either draws the id with the votes of a majority, or adopts it
-   * from a peer. A member with the id also remembers the data directories of that majority. A member
-   * does not adopt an id from a peer that remembers another directory under its number. Any two
-   * majorities share a number, so the members of a second restore cannot form a majority under the
-   * id of the first.
+   * Decision 0045. A restored member either generates the ID with the votes of a majority, or
+   * adopts it from a peer. A member that has the ID also records the data directories of that
+   * majority. A member does not adopt an ID from a peer that has recorded a different directory for
+   * its number. Any two majorities overlap, so the members of a second restore cannot form a
+   * majority under the ID of the first.
    */
   private final Identity own;
   private final KnownPeers known;
@@ -43,7 +43,9 @@ final class Formation {
     return Bootstrap.isUnformed(bootstrapId) ? election.vote() : 0;
   }
 
-  /** Takes the id of an admitted peer if this member waits to join and the peer has added it. */
+  /**
+   * Adopts the ID of an admitted peer if this member is waiting to join and the peer has added it.
+   */
   void admitted(Hello theirs) {
     if (bootstrapId == 0 && theirs.named()) {
       bootstrapId = theirs.identity().bootstrapId();
@@ -51,10 +53,10 @@ final class Formation {
   }
 
   /**
-   * Processes a handshake, which may give this member its id. Two clusters may have the same name
-   * and members with the same numbers; each would delete the other's entries as conflicts.
+   * Processes a handshake, which may give this member its ID. Two clusters may have the same name
+   * and member numbers; if they connected, each would delete the other's entries as conflicts.
    *
-   * @return why the peer must not connect, or null if it may
+   * @return the rejection, or null if the peer may connect
    */
   @Nullable Refuse check(Hello theirs, long nowNanos) {
     long there = theirs.identity().bootstrapId();
@@ -83,9 +85,9 @@ final class Formation {
           && peer.directoryId() != own.directoryId()) {
         return new Refuse(
             OTHER_BEGINNING,
-            ("member %s belongs to another restore of the same data, in which member %s has"
-                    + " another data directory; stop the members of the restore that you have"
-                    + " given up, and restore them again")
+            ("member %s belongs to another restore of the same data, in which member %s "
+                + "has a different data directory; stop the members of the abandoned "
+                + "restore, and restore them again")
                 .formatted(MemberId.text(theirs.identity().memberId()), own.memberId()));
       }
     }
@@ -96,17 +98,17 @@ final class Formation {
 
   private static Refuse notFormed() {
     return new Refuse(
-        NOT_FORMED, "the restored cluster is still forming, which takes a majority of its members");
+        NOT_FORMED, "the restored cluster is still forming, which requires a majority of its members");
   }
 
   private Refuse otherCluster(long there) {
     return Refuse.of(
         OTHER_BEGINNING,
-        "a member of the cluster that began as",
+        "a member of the cluster with bootstrap id",
         Admission.hex(bootstrapId),
         Admission.hex(there),
-        "their first starts named other members, or one was restored or recovered. Decide which"
-            + " cluster stays; empty the data directories of the other one, and add its members"
-            + " with 'balsa member add'");
+        "they were bootstrapped with different members, or one was restored or "
+            + "recovered. Choose the cluster to keep, empty the data directories of the "
+            + "other, and add its members with 'balsa member add'");
   }
 }

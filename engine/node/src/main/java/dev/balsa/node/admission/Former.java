@@ -1,19 +1,19 @@
 package dev.balsa.node.admission;
 
 /**
- * The existing connection of a member that connects again.
+ * The existing connection of a member that reconnects.
  *
- * @param bootCounter the incarnation at the other end; 0 if there is no connection
- * @param sign whether that incarnation has shown that it runs
+ * @param bootCounter the incarnation at the other end, or 0 if there is no connection
+ * @param sign the result of the liveness probe of that incarnation
  */
 public record Former(long bootCounter, Sign sign) {
-  /** The answer of the earlier incarnation to a sign-of-life request. */
+  /** The result of a liveness probe of the earlier incarnation. */
   public enum Sign {
-    /** It has not been asked, or still has time to answer. */
+    /** The probe has not been sent or has not yet timed out. */
     AWAITED,
-    /** It answered, so it runs. */
+    /** The incarnation responded and is still running. */
     GIVEN,
-    /** It did not answer in time. */
+    /** The probe timed out. */
     MISSING
   }
 

@@ -7,20 +7,20 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Chooses the member of a restored cluster that draws its id. The votes travel in handshakes, which
- * the members repeat until the cluster has formed. Not thread-safe.
+ * Elects the member of a restored cluster that generates its ID. Votes are carried in handshakes,
+ * which the members repeat until the cluster has formed. Not thread-safe.
  */
 final class FounderElection {
   /*
    * A member is a candidate until it hears from a member with a lower number, and then votes for
-   * that one. It changes its vote only to follow a candidate that has withdrawn, or when its
-   * candidate falls silent. So at most one candidate collects a majority.
+   * that member. It changes its vote only to follow a candidate that has withdrawn, or when its
+   * candidate times out. At most one candidate therefore collects a majority.
    *
-   * Safety does not depend on this. If a restart or a timeout lets two candidates win, their ids
-   * differ, each member stores only one id, and only a majority with the same id can commit.
+   * Safety does not depend on this. If a restart or a timeout lets two candidates win, their IDs
+   * differ, each member stores only one ID, and only a majority with the same ID can commit.
    */
 
-  /** How long a vote outlives its candidate's last handshake; several rounds of retries. */
+  /** How long a vote stays valid after its candidate's last handshake. Covers several retries. */
   static final long VOTE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final long self;

@@ -5,16 +5,16 @@ import dev.balsa.log.directory.KnownPeer;
 import java.util.List;
 
 /**
- * The first message on a connection: the identity of the sender, and the member that it expects at
- * the other end.
+ * The first message on a connection, which identifies the sender and the expected receiver.
  *
- * @param groupId the Raft group of the sender
- * @param peerId the member that the sender expects
- * @param named whether the sender's newest configuration names both members
- * @param address the sender's address in that configuration, as host:port; empty if there is none
- * @param founder the member that the sender wants to draw the id of their restored cluster; 0 once
- *     the cluster has formed
- * @param known the peers that the sender remembers, at most {@link KnownPeer#MAX}
+ * @param groupId the sender's Raft group
+ * @param peerId the member that the sender expects to reach
+ * @param named whether the sender's latest configuration includes both members
+ * @param address the sender's address in that configuration, as host:port, or empty if there is
+ * none
+ * @param founder the sender's vote for the member that generates the ID of their restored cluster;
+ * 0 once the cluster has formed
+ * @param known the peers that the sender has recorded; at most {@link KnownPeer#MAX}
  */
 public record Hello(
     Identity identity,
@@ -29,7 +29,7 @@ public record Hello(
     known = List.copyOf(known);
   }
 
-  /** Creates the message of a member that remembers no peer and has not been restored. */
+  /** Creates the message of a member that has no known peers and was not restored. */
   public Hello(Identity identity, long groupId, long peerId, boolean named, String address) {
     this(identity, groupId, peerId, named, address, 0, List.of());
   }

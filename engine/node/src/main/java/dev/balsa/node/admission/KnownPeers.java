@@ -17,23 +17,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directories of the known peers, and the rules that recognise a changed, old or copied
- * one.
+ * Records the data directories of known peers, and detects replaced, outdated and cloned
+ * directories.
  */
 final class KnownPeers {
   /*
-   * docs/server/identity.md explains the rules. Three of them protect safety. An emptied directory under
-   * an old member id has forgotten its vote and its acknowledgements (checked by directory id). So
-   * has an old copy that was put back (boot counter). Of two copies that both run, only one can be
-   * right (incarnations). The rules hold only while the directory is remembered. So voters, and
-   * the voters before the last change, which may be undone, always keep their places; the other
-   * peers share the rest.
+   * docs/server/identity.md explains the rules. Three of them are needed for safety. An emptied
+   * directory under an existing member ID has lost its vote and its acknowledgments (detected by
+   * directory ID). So has a directory restored from an old copy (detected by boot counter). Of two
+   * running copies, only one can be valid (detected by incarnation).
+   *
+   * The rules apply only while the directory is recorded. Current voters, and the voters before the
+   * last change (which may be rolled back), are therefore never evicted; other peers share the
+   * remaining slots.
    */
 
-  /** Peers remembered while the process runs; the data directory has fewer places. */
+  /** The maximum number of peers kept in memory. The data directory stores fewer. */
   static final int MET_MAX = 100;
 
-  /** The voters of a group, and those before the last change. */
+  /** The voters of a group after and before the last change. */
   private record Voters(List<Long> now, List<Long> before) {
     static final Voters NONE = new Voters(List.of(), List.of());
   }
@@ -44,9 +46,9 @@ final class KnownPeers {
   private final TreeMap<Long, Voters> groups = new TreeMap<>();
 
   /**
-   * Begins with the peers that the data directory remembers.
+   * Creates an instance with the peers recorded in the data directory.
    *
-   * @param places number of peers that the data directory can keep
+   * @param places the maximum number of peers that the data directory can record
    */
   KnownPeers(List<KnownPeer> atStart, int places) {
     this.places = places;
@@ -55,8 +57,8 @@ final class KnownPeers {
   }
 
   /**
-   * The member that had a data directory when this process started, or 0. A peer that was first met
-   * later may be a stranger, so its refusal proves nothing about this member.
+   * Returns the member that owned the given directory at startup, or 0. A peer first seen later is
+   * untrusted, so its rejection proves nothing about this member.
    */
   long memberAtStart(long directoryId) {
     for (KnownPeer each : atStart) {
@@ -67,7 +69,7 @@ final class KnownPeers {
     return 0;
   }
 
-  /** Sets the newest configuration of a group. */
+  /** Sets the latest configuration of a group. */
   void configured(long group, Configuration newest) {
     List<Long> now = newest.electorate();
     Voters last = groups.getOrDefault(group, Voters.NONE);
@@ -78,7 +80,7 @@ final class KnownPeers {
     }
   }
 
-  /** The peers that the data directory must keep, the earliest met first. */
+  /** Returns the peers that the data directory must persist, oldest first. */
   List<KnownPeer> kept() {
     return mostNeeded(places);
   }
@@ -97,7 +99,7 @@ final class KnownPeers {
     return List.copyOf(kept);
   }
 
-  /** 2 for a voter, 1 for a voter before the last change, else 0. */
+  /** Returns 2 for a voter, 1 for a voter before the last change, and 0 otherwise. */
   private int need(long member) {
     int need = 0;
     for (Voters voters : groups.values()) {
@@ -109,18 +111,18 @@ final class KnownPeers {
     return need;
   }
 
-  /** Whether a member has been started again since it was last met. */
+  /** Returns whether a member has restarted since it was last seen. */
   boolean hasRestarted(Identity other) {
     KnownPeer before = met.get(other.memberId());
     return before != null && other.bootCounter() > before.bootCounter();
   }
 
-  /** Remembers the data directory of a member that has not connected, unless it is known. */
+  /** Records the data directory of a member that has not connected, unless it is already known. */
   void learn(KnownPeer peer) {
     met.putIfAbsent(peer.memberId(), peer);
   }
 
-  /** Remembers the present identity of a member. */
+  /** Records the current identity of a member. */
   void remember(Identity other) {
     KnownPeer now = other.knownPeer();
     if (!now.equals(met.get(other.memberId()))) {
@@ -134,7 +136,9 @@ final class KnownPeers {
     }
   }
 
-  /** The objection to a member, or null if its directory is the known one, or the member is new. */
+  /**
+   * Returns a verdict against the member, or null if it is new or its directory is the known one.
+   */
   @Nullable Verdict objection(Identity other, Former former) {
     KnownPeer before = met.get(other.memberId());
     if (before == null) {
@@ -146,7 +150,8 @@ final class KnownPeers {
           "data directory id of member " + MemberId.text(other.memberId()),
           Admission.hex(before.directoryId()),
           Admission.hex(other.directoryId()),
-          "its old data directory was replaced; an emptied directory must join as a new member");
+          "its data directory was replaced; a member with an emptied directory must "
+              + "join as a new member");
     }
     if (other.bootCounter() < before.bootCounter()) {
       return Refuse.of(
@@ -154,13 +159,13 @@ final class KnownPeers {
           "boot counter of member " + MemberId.text(other.memberId()) + " of at least",
           before.bootCounter(),
           other.bootCounter(),
-          "an older copy of its data directory was put back, which has forgotten votes; it must"
-              + " join as a new member");
+          "its data directory was restored from an older copy, which may have lost "
+              + "votes; it must join as a new member");
     }
     return secondLife(before, other, former);
   }
 
-  /** Of a data directory and its copy only one may run. */
+  /** Ensures that only one copy of a data directory is in use. */
   private static @Nullable Verdict secondLife(KnownPeer before, Identity other, Former former) {
     long life = other.lifeAt(before.bootCounter());
     boolean another = life != 0 && before.life() != 0 && life != before.life();
@@ -170,20 +175,20 @@ final class KnownPeers {
           former.bootCounter(),
           "member "
               + MemberId.text(other.memberId())
-              + " is still connected from its start "
+              + " is still connected with boot counter "
               + before.bootCounter()
-              + ", which is being asked whether it lives; start "
+              + ", which is being probed; boot counter "
               + other.bootCounter()
-              + " is let in once it is gone");
+              + " is admitted once that connection is closed");
     }
     if (another || (later && former.sign() == Former.Sign.GIVEN)) {
       return Refuse.of(
           SECOND_LIFE,
-          "the life of member " + MemberId.text(other.memberId()) + " that began with start",
+          "the incarnation of member " + MemberId.text(other.memberId()) + " with boot counter",
           before.bootCounter(),
-          another ? "another one" : "start " + other.bootCounter() + " while that one lives",
-          "a copy of its data directory was started, of which only one can be believed; it must"
-              + " join as a new member");
+          another ? "a different incarnation" : "boot counter " + other.bootCounter() + " while the former is still running",
+          "its data directory was cloned, and only one copy can be trusted; it must "
+              + "join as a new member");
     }
     return null;
   }

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 /** Merges the known addresses of members with those of a configuration. */
 public final class MemberAddresses {
   /*
-   * A removed member keeps its address until another member has it: it may have missed its
-   * removal, and learns of it only if it can connect. A member that replaces a lost one at the
-   * same address gets the address as soon as it is named, although the lost one has a vote until
-   * the change is complete.
+   * A removed member keeps its address until another member takes it, because it may have missed
+   * its removal and must be able to connect to learn of it. A replacement at the same address takes
+   * the address as soon as it is in the configuration, although the lost member remains a voter
+   * until the change completes.
    */
 
   private MemberAddresses() {}
 
-  /** The known addresses, replaced and completed by those of the configuration. */
+  /** Returns the known addresses, overridden and extended by those in the configuration. */
   static Map<Long, InetSocketAddress> merged(
       Map<Long, InetSocketAddress> known, Configuration configuration) {
     Set<Long> order = new LinkedHashSet<>(configuration.targetVoters());
@@ -39,7 +39,7 @@ public final class MemberAddresses {
     return merged;
   }
 
-  /** Reads an address of the form host:port; null if the text has another form. */
+  /** Parses a host:port address, or returns null if it is malformed. */
   public static @Nullable InetSocketAddress parsed(String address) {
     int colon = address.lastIndexOf(':');
     try {

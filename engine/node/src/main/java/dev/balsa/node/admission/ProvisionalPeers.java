@@ -11,19 +11,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Peers that may connect although no configuration or setting on this member names them: a newer
- * configuration may. They are replacements of known members, and members with new numbers. See
- * docs/server/repair.md.
+ * Peers that may connect although they are not in this member's configuration or settings, because
+ * a newer configuration may include them. They are either replacements of known members or members
+ * with new numbers. See docs/server/repair.md.
  */
 final class ProvisionalPeers {
   /*
-   * A provisional peer never takes the place of another peer: a machine with the number of a
-   * member by mistake takes nothing away from that member. It is provisional only while it is
-   * connected. Of two with one number the later one stays, so that neither keeps the other out for
-   * good: the replacement that can join needs only some time until a configuration names it.
+   * A provisional peer never displaces a regular peer, so a machine started with a member's number
+   * by mistake does not affect that member. A peer is provisional only while it is connected. If
+   * two have the same number, the later one wins, so that neither locks the other out permanently:
+   * a valid replacement only needs to stay until a configuration includes it.
    */
 
-  /** Provisional peers with one number; the oldest beyond this is removed. */
+  /** The maximum number of provisional peers per member number. The oldest is evicted. */
   static final int PER_NUMBER_MAX = 1;
 
   private static final long NONE = 0;
@@ -31,8 +31,8 @@ final class ProvisionalPeers {
   /**
    * A provisional peer.
    *
-   * @param beside the known member with the same number; {@link #NONE} if the number is new
-   * @param askedNanos time of its last join request
+   * @param beside the known member with the same number, or {@link #NONE} if the number is new
+   * @param askedNanos the time of its last join request
    */
   private record Peer(Identity identity, long beside, InetSocketAddress address, long askedNanos) {
     Peer at(InetSocketAddress newAddress) {
@@ -52,7 +52,7 @@ final class ProvisionalPeers {
     return peers.containsKey(member);
   }
 
-  /** The known member that an unknown replacement would replace; null if there is none. */
+  /** Returns the known member that an unknown replacement would replace, or null. */
   @Nullable Long memberBeside(long successor) {
     return MemberId.isSuccessor(successor) && !members.containsKey(successor)
         ? memberWithNumberOf(successor)
@@ -68,7 +68,7 @@ final class ProvisionalPeers {
     return null;
   }
 
-  /** The address at which a provisional peer can be dialled; null if it cannot be one. */
+  /** Returns the address of a provisional peer, or null if the peer is not eligible. */
   @Nullable InetSocketAddress address(Hello theirs, long own) {
     long id = theirs.identity().memberId();
     if (!theirs.named() || theirs.peerId() != own || members.containsKey(id)) {
@@ -114,8 +114,8 @@ final class ProvisionalPeers {
   }
 
   /**
-   * Sets the members. A peer that is a member now is no longer provisional. A replacement whose old
-   * member is gone, and a new number that is no longer new, must connect again.
+   * Sets the members. A peer that has become a member is no longer provisional. A peer must
+   * reconnect if the member that it replaces was removed, or if its number is no longer new.
    */
   void settle(Map<Long, InetSocketAddress> newMembers) {
     members = newMembers;
@@ -128,14 +128,14 @@ final class ProvisionalPeers {
     peers.replaceAll((id, peer) -> peer.at(members.getOrDefault(peer.beside(), peer.address())));
   }
 
-  /** Removes a peer that has no connection any more. */
+  /** Removes a peer that has disconnected. */
   void disconnected(long member) {
     peers.remove(member);
   }
 
   /**
-   * The replacements whose last join request is at least {@code againNanos} old; each makes a new
-   * one now.
+   * Returns the replacements whose last join request is at least {@code againNanos} old, and
+   * records a new request for each.
    */
   List<Identity> joinRequests(long nowNanos, long againNanos) {
     List<Identity> due = new ArrayList<>();

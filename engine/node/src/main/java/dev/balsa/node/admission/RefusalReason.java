@@ -3,29 +3,32 @@ package dev.balsa.node.admission;
 import dev.balsa.log.directory.FencedDirectory;
 import org.jspecify.annotations.Nullable;
 
-/** Why a member refuses a connection. The numbers are part of the wire format and never change. */
+/**
+ * The reasons for rejecting a connection. The numbers are part of the wire format and must not
+ * change.
+ */
 public enum RefusalReason {
-  /** A reason that this version does not know; the text of the refusal explains it. */
+  /** A reason that this version does not recognize. The rejection message explains it. */
   OTHER(0),
-  /** The two sides speak different versions of the protocol. */
+  /** The two sides use different protocol versions. */
   PROTOCOL_VERSION(1),
   /** The other side belongs to another cluster. */
   WRONG_CLUSTER(2),
   /** The other side serves another Raft group. */
   WRONG_GROUP(3),
-  /** At the address of one member another member answers. */
+  /** A different member responded at the expected member's address. */
   WRONG_MEMBER(4),
-  /** No list of members and no configuration on this side names the other. */
+  /** The peer is not in this side's member list or in any of its configurations. */
   UNKNOWN_MEMBER(5),
-  /** A member reached itself: another member's address is its own. */
+  /** A member connected to itself, because a peer address is its own address. */
   ITSELF(6),
-  /** Two processes use the same member id. */
+  /** Two processes use the same member ID. */
   SAME_MEMBER(7),
-  /** The member's data directory is not the one it had before. */
+  /** The member's data directory has been replaced. */
   DIRECTORY_CHANGED(8),
   /**
-   * The member's boot counter is below one seen before: an older copy of its data directory was put
-   * back.
+   * The member's boot counter has decreased, because its data directory was restored from an older
+   * copy.
    */
   BOOT_COUNTER_BACK(9),
   /** The message does not follow the protocol. */
@@ -34,23 +37,29 @@ public enum RefusalReason {
   TIMEOUT(11),
   /** Too many connections are waiting for their handshake. */
   TOO_MANY(12),
-  /** TLS failed: there was no certificate, no trusted one, or no common version. */
+  /**
+   * TLS failed because of a missing or untrusted certificate, or because there is no common
+   * version.
+   */
   NOT_TRUSTED(13),
   /** The certificate belongs to another member. */
   WRONG_CERTIFICATE(14),
-  /** The member's data directory is a copy of one that ran on elsewhere. */
+  /** The member's data directory is a clone of one that has since been used elsewhere. */
   SECOND_LIFE(15),
-  /** An earlier incarnation of the member is still connected, and is asked for a sign of life. */
+  /** An earlier incarnation of the member is still connected and is being probed. */
   FORMER_LIFE(16),
   /**
-   * The member uses its first data directory, and a replacement has its place (docs/server/repair.md). A
-   * member with any data does not stop for this reason alone: the replacement may still be catching
-   * up.
+   * The member uses its original data directory, but has been replaced (docs/server/repair.md). A
+   * member that has data does not stop for this reason alone, because the replacement may still be
+   * catching up.
    */
   PLACE_TAKEN(17),
-  /** The other side belongs to a cluster of the same name that began with other members. */
+  /**
+   * The other side belongs to a cluster with the same name that was bootstrapped with different
+   * members.
+   */
   OTHER_BEGINNING(18),
-  /** One side was restored and has not yet stored the id of its cluster. */
+  /** One side was restored and has not yet stored the ID of its cluster. */
   NOT_FORMED(19);
 
   private final int number;
@@ -59,12 +68,12 @@ public enum RefusalReason {
     this.number = number;
   }
 
-  /** The number on the wire. */
+  /** Returns the wire number of this reason. */
   public int number() {
     return number;
   }
 
-  /** Why a member must never run again after this refusal; null if it may. */
+  /** Returns the cause for which this rejection fences the member, or null if it does not. */
   FencedDirectory.@Nullable Cause retires() {
     return switch (this) {
       case DIRECTORY_CHANGED -> FencedDirectory.Cause.DIRECTORY_CHANGED;
@@ -75,19 +84,23 @@ public enum RefusalReason {
   }
 
   /**
-   * Whether the refusal says that the member had another data directory before. An empty directory
-   * started to rejoin believes this from any member, because it can lose nothing but its id.
+   * Returns whether this rejection indicates that the member previously had a different data
+   * directory. A member that rejoins with an empty directory accepts this from any peer, because it
+   * has nothing to lose but its ID.
    */
   public boolean tellsOfAnotherDirectory() {
     return this == DIRECTORY_CHANGED || this == PLACE_TAKEN;
   }
 
-  /** Whether the same connection may succeed soon. */
+  /** Returns whether the rejection is transient. */
   public boolean passes() {
     return this == TIMEOUT || this == FORMER_LIFE || this == NOT_FORMED;
   }
 
-  /** The reason with a number on the wire; {@link #OTHER} if this version does not know it. */
+  /**
+   * Returns the reason with the given wire number, or {@link #OTHER} if the number is not
+   * recognized.
+   */
   public static RefusalReason of(int number) {
     for (RefusalReason reason : values()) {
       if (reason.number == number) {

@@ -5,25 +5,25 @@ public sealed interface Verdict {
   /**
    * The peer may connect.
    *
-   * @param restarted whether it was started again since it was last met, so that connections to its
-   *     earlier incarnation are dead
-   * @param asksToJoin whether it has another data directory than the known one, so that the leader
-   *     may have to add it to the cluster (docs/server/repair.md)
+   * @param restarted whether the peer has restarted since it was last seen, in which case
+   * connections to its earlier incarnation are dead
+   * @param asksToJoin whether its data directory differs from the known one, in which case the
+   * leader may need to add it to the cluster (docs/server/repair.md)
    */
   record Admit(boolean restarted, boolean asksToJoin) implements Verdict {}
 
   /**
    * The peer may not connect.
    *
-   * @param text what was expected, what came, and what to do
-   * @param asksToJoin as in {@link Admit}
+   * @param text a message with the expected value, the actual value and the remedy
+   * @param asksToJoin see {@link Admit}
    */
   record Refuse(RefusalReason reason, String text, boolean asksToJoin) implements Verdict {
     Refuse(RefusalReason reason, String text) {
       this(reason, text, false);
     }
 
-    /** A refusal because a value differs from the expected one. */
+    /** Creates a rejection for a value that differs from the expected one. */
     static Refuse of(
         RefusalReason reason, String what, Object expected, Object actual, String next) {
       String separator = expected.toString().isEmpty() ? "" : " ";
@@ -33,8 +33,8 @@ public sealed interface Verdict {
   }
 
   /**
-   * An earlier incarnation still has a connection here, and must be asked for a sign of life. Until
-   * it has answered or its time is over, the peer is refused with this text and tries again.
+   * An earlier incarnation is still connected and must be probed. Until it responds or times out,
+   * the peer is rejected with this text and retries.
    *
    * @param bootCounter the earlier incarnation
    */

@@ -1,6 +1,6 @@
 /**
- * Decides which peers may connect, for the transport and the simulator alike, without a socket,
- * clock, file or thread. The rules are in docs/server/identity.md and docs/server/repair.md.
+ * Peer admission, shared by the transport and the simulator. It uses no sockets, clocks, files or
+ * threads. The rules are described in docs/server/identity.md and docs/server/repair.md.
  */
 @NullMarked
 package dev.balsa.node.admission;

@@ -24,18 +24,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the states of the members, to find a state machine that is not deterministic before
- * clients read from it. Used by the consensus thread.
+ * Compares the members' states to detect a nondeterministic state machine before clients read from
+ * it. Confined to the consensus thread.
  */
 public final class DivergenceWatch {
   /*
-   * Each member sends its leader the hashes of its state at the last few multiples of
-   * entriesBetweenHashes. The leader looks for the first index at which two members differ, and
-   * informs the members that it compared. If a majority of the voters agrees there, each other
-   * member checks that it still has the differing hash, and stops; this may be the leader itself.
-   * Without a majority all members log the difference and go on, because the right state is
-   * unknown. The hashes form a chain: once different, they stay different. So messages may be late
-   * or lost.
+   * Each member sends the leader its state hashes at the last few multiples of
+   * entriesBetweenHashes. The leader finds the first index at which two members differ, and
+   * notifies the members that it compared. If a majority of the voters agrees at that index, every
+   * other member, possibly including the leader, confirms that it still has the differing hash and
+   * stops. Without a majority, the correct state is unknown, so all members log the difference and
+   * continue.
+   *
+   * The hashes are chained, so once they differ they stay different. Delayed or lost messages are
+   * therefore harmless.
    */
   private static final System.Logger LOGGER = AsyncLogger.of(DivergenceWatch.class);
 
@@ -56,10 +58,10 @@ public final class DivergenceWatch {
   private long tellAtNanos = Long.MIN_VALUE;
 
   /**
-   * Creates a watch without any hashes.
+   * Creates a detector.
    *
-   * @param configuration the present configuration
-   * @param own receives the hashes of this member's state
+   * @param configuration the current configuration
+   * @param own the hashes of this member's state
    */
   public DivergenceWatch(
       NodeSettings settings,
@@ -77,25 +79,25 @@ public final class DivergenceWatch {
     this.lifecycle = lifecycle;
   }
 
-  /** This member has another role. */
+  /** Called when this member's role changes. */
   public void changed(Effect.RoleChanged effect) {
     leads = effect.role() == RoleName.LEADER;
     told.clear();
   }
 
-  /** This member knows another leader, or none. */
+  /** Called when the known leader changes. */
   public void changed(Effect.LeaderChanged effect) {
     leader = effect.leader();
     tellAtNanos = Long.MIN_VALUE;
     said.clear();
   }
 
-  /** Another configuration is in force. */
+  /** Called when the configuration changes. */
   public void changed(Effect.ConfigurationChanged effect) {
     configuration = effect.configuration();
   }
 
-  /** Sends the hashes to the leader, once in an election timeout. */
+  /** Sends the hashes to the leader, once per election timeout. */
   public void turned(long nowNanos) {
     if (leads || leader == HardState.NONE || nowNanos < tellAtNanos) {
       return;
@@ -107,7 +109,7 @@ public final class DivergenceWatch {
     }
   }
 
-  /** A member sent its hashes. */
+  /** Handles the hashes that a member sent. */
   public void take(long from, PeerMessage.StateHashes hashes) {
     if (leads && from != self) {
       told.put(from, hashes.hashes());
@@ -115,7 +117,7 @@ public final class DivergenceWatch {
     }
   }
 
-  /** The leader found a difference. */
+  /** Handles the leader's report of a divergence. */
   public void take(long from, PeerMessage.StateDiffers differs) {
     Divergence divergence = differs.divergence();
     Long here = own.at(divergence.index());
@@ -124,12 +126,14 @@ public final class DivergenceWatch {
     }
   }
 
-  /** The connection to a member was lost. Its state may be another one when it is back. */
+  /**
+   * Discards the hashes of a disconnected member, whose state may be different when it reconnects.
+   */
   public void disconnected(long member) {
     told.remove(member);
   }
 
-  /** The usual case, and a cheap check. */
+  /** Fast path for the common case. */
   private boolean allAgree() {
     List<List<StateHash>> all = List.copyOf(told.values());
     for (int i = 0; i < all.size(); i++) {
@@ -185,7 +189,10 @@ public final class DivergenceWatch {
     return pairs;
   }
 
-  /** The last index before the difference at which all given members had the same hash, or 0. */
+  /**
+   * Returns the last index before the divergence at which all the given members had the same hash,
+   * or 0.
+   */
   private static long lastEqual(SortedMap<Long, SortedMap<Long, Long>> before, Set<Long> members) {
     long last = 0;
     for (Map.Entry<Long, SortedMap<Long, Long>> each : before.entrySet()) {
@@ -223,7 +230,9 @@ public final class DivergenceWatch {
     }
   }
 
-  /** Reports a difference once for each pair of members: their later hashes differ as well. */
+  /**
+   * Reports a divergence only once per pair of members, since all their later hashes differ too.
+   */
   private void say(Divergence divergence) {
     if (!said.addAll(differing(divergence.hashes()))) {
       return;
@@ -231,11 +240,11 @@ public final class DivergenceWatch {
     List<Long> odd = divergence.oddOnes();
     LOGGER.log(
         System.Logger.Level.ERROR,
-        "members have different states: "
+        "member states have diverged: "
             + divergence.where()
             + (divergence.agreed() == null
-                ? "; no majority of the voters is known to agree, so no member stops"
-                : "; a majority agrees, and these members stop: " + odd));
+                ? "; no majority of the voters is known to agree, so no member will stop"
+                : "; a majority agrees, so these members will stop: " + odd));
     observers.diverged(divergence);
   }
 }

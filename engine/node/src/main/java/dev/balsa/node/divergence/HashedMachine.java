@@ -18,16 +18,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a state machine and keeps a chained hash over every command and its answer, so that members
- * with different states notice it. For the applier's thread.
+ * Wraps a state machine and maintains a chained hash of all commands and results, so that
+ * divergence can be detected. Confined to the applier's thread.
  */
 public final class HashedMachine implements StateMachine {
   /*
-   * The hash at an index covers all commands up to it. This class sees only commands, not the
-   * other entries. So the hash at a multiple of "every" is final when the first command after that
-   * index comes; lastIndex, the index of the last command, shows whether a command is the first. A
-   * snapshot stores both numbers before the machine's own state, so that the chain survives a
-   * restart.
+   * The hash at an index covers all commands up to that index. This class sees only commands, not
+   * other entries, so the hash at a multiple of "every" becomes final when the first later command
+   * arrives; lastIndex, the index of the last command, identifies that case. A snapshot stores both
+   * values ahead of the wrapped state, so that the chain survives a restart.
    */
   private static final long MAGIC = 0x42414c5341485348L;
   private static final long SPREAD = 0x9e3779b97f4a7c15L;
@@ -42,10 +41,10 @@ public final class HashedMachine implements StateMachine {
   private long lastIndex;
 
   /**
-   * Wraps a machine.
+   * Wraps a state machine.
    *
-   * @param every entries between two stored hashes
-   * @param hashes receives them
+   * @param every the number of entries between stored hashes
+   * @param hashes receives the hashes
    */
   public HashedMachine(StateMachine machine, int every, StateHashes hashes) {
     this.machine = machine;
@@ -102,7 +101,8 @@ public final class HashedMachine implements StateMachine {
   }
 
   /**
-   * A state behind the index of its last command and the hash there; both are 0 at the beginning.
+   * Returns a state prefixed with the index of its last command and the hash at that index. Both
+   * are initially 0.
    */
   public static FrozenState withHash(FrozenState state, long frozenIndex, long frozenHash) {
     return out -> {

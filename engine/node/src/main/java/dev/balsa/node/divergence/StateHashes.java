@@ -5,9 +5,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The newest hashes of this member's state. Safe for use by many threads. */
+/** The most recent hashes of this member's state. Thread-safe. */
 public final class StateHashes {
-  /** Number of stored hashes. */
+  /** The number of hashes retained. */
   static final int KEPT = 16;
 
   private final ArrayDeque<StateHash> newest = new ArrayDeque<>();
@@ -15,7 +15,7 @@ public final class StateHashes {
   /** Creates an empty list. */
   public StateHashes() {}
 
-  /** Adds a hash with a higher index than all before. */
+  /** Adds a hash, whose index must be higher than all previous ones. */
   synchronized void add(StateHash hash) {
     if (newest.size() == KEPT) {
       newest.removeFirst();
@@ -23,17 +23,17 @@ public final class StateHashes {
     newest.addLast(hash);
   }
 
-  /** Removes all hashes, because a snapshot replaced the state. */
+  /** Removes all hashes after a snapshot is restored. */
   synchronized void clear() {
     newest.clear();
   }
 
-  /** All stored hashes, by ascending index. */
+  /** Returns all stored hashes in ascending index order. */
   synchronized List<StateHash> all() {
     return List.copyOf(newest);
   }
 
-  /** The hash at an index, or null if it is not stored. */
+  /** Returns the hash at the given index, or null if it is not stored. */
   synchronized @Nullable Long at(long index) {
     for (StateHash each : newest) {
       if (each.index() == index) {

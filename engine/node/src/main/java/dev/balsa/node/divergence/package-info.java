@@ -1,4 +1,4 @@
-/** Hashes that find members with different states. */
+/** Detection of diverged member states by comparing hashes. */
 @NullMarked
 package dev.balsa.node.divergence;
 

@@ -38,13 +38,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the state machine: applies committed entries, completes the requests that wait for them, and
- * runs reads. Futures complete on this agent's thread, and so do the functions that clients chain
- * to them. A slow state machine or client delays the answers of this member, never its heartbeats,
- * votes and acknowledgements.
+ * Owns the state machine: applies committed entries, completes their requests, and executes reads.
+ * Futures and their dependent actions complete on this agent's thread. A slow state machine or
+ * client delays this member's responses, but never its heartbeats, votes or acknowledgments.
  */
 final class Applier implements Agent {
-  /** Checks for expired requests in the time of one request timeout. */
+  /** The number of expiry checks per request timeout. */
   private static final int LOOKS_PER_TIMEOUT = 20;
 
   private final NodeSettings settings;
@@ -65,7 +64,7 @@ final class Applier implements Agent {
   private final @Nullable SnapshotFetching fetching;
   private @Nullable SnapshotMeta startsFrom;
 
-  /** As of the last applied entry; a snapshot of that state stores it. */
+  /** The configuration as of the last applied entry, which is stored in snapshots. */
   private Configuration configuration;
 
   private long commitIndex;
@@ -73,7 +72,7 @@ final class Applier implements Agent {
   private long expiryNanos;
 
   /**
-   * Begins with the first entry after a snapshot.
+   * Creates an applier that starts at the first entry after a snapshot.
    *
    * @param startsFrom the snapshot, or null if there is none
    */
@@ -164,17 +163,17 @@ final class Applier implements Agent {
       case Query<?> query -> answerAlone(query);
       case Request.TakeSnapshot wish -> snapshot(wish);
       case Request.MemberChange change ->
-          throw new IllegalStateException("a change of the members is for the consensus thread");
+          throw new IllegalStateException("membership changes belong on the consensus thread");
       case Request.TransferLeadership handover ->
-          throw new IllegalStateException("a handover comes to the applier only with its end");
+          throw new IllegalStateException("the applier accepts only completed leadership transfers");
       case Request.Proposal proposal ->
-          throw new IllegalStateException("a proposal comes to the applier only when it is filed");
+          throw new IllegalStateException("the applier accepts only appended proposals");
     }
   }
 
   /**
-   * Answers a local or bounded read if the state is fresh enough. Otherwise the consensus loop must
-   * confirm the read.
+   * Serves a local or bounded read if the state is fresh enough. Otherwise passes it to the
+   * consensus loop for confirmation.
    */
   private void answerAlone(Query<?> query) {
     long nowNanos = clock.nanos();
@@ -190,19 +189,19 @@ final class Applier implements Agent {
     query.ask(staleness.staleMillis(query, clock.nanos()));
   }
 
-  /** Restores the newest snapshot, which is the wanted one or a later one. */
+  /** Restores the latest snapshot, which may be newer than the requested one. */
   private void restore(SnapshotMeta wanted) {
     SnapshotMeta meta;
     try (SnapshotReader reader = log.snapshots().openNewest()) {
       meta = reader.meta();
-      Check.that(meta.index() >= wanted.index(), "a snapshot is there when it is restored");
+      Check.that(meta.index() >= wanted.index(), "the snapshot to restore must exist");
       if (meta.index() <= appliedIndex.get()) {
         return;
       }
       stateMachine.restore(reader.content());
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "the snapshot of entry " + wanted.index() + " cannot be restored: " + e.getMessage(), e);
+          "cannot restore the snapshot of entry " + wanted.index() + ": " + e.getMessage(), e);
     }
     appliedIndex.lazySet(meta.index());
     appliedTerm = meta.term();
@@ -217,16 +216,15 @@ final class Applier implements Agent {
     reads.take(meta.index()).forEach(this::confirmed);
   }
 
-  /** The state is frozen between two entries; another thread writes it. */
+  /** Freezes the state between two entries. Another thread writes it. */
   private void snapshotIfDue() {
-    // A member that waits to be added does not know the first configuration, which a snapshot
-    // needs.
+    // A member waiting to be added does not yet have the configuration that a snapshot requires.
     if (fetching == null && policy.isDue() && !configuration.isNone()) {
       snapshot();
     }
   }
 
-  /** Returns whether the state machine takes snapshots. */
+  /** Starts a snapshot, and returns false if the state machine does not support snapshots. */
   private boolean snapshot() {
     policy.begin();
     FrozenState state = stateMachine.freeze();
@@ -240,11 +238,11 @@ final class Applier implements Agent {
 
   private void snapshot(Request.TakeSnapshot wish) {
     if (appliedIndex.get() == 0 || configuration.isNone()) {
-      wish.fail(new NotDone(NotDone.Reason.REFUSED, "nothing has been applied here yet"));
+      wish.fail(new NotDone(NotDone.Reason.REFUSED, "this member has not applied any entries yet"));
     } else if (snapshot()) {
       wish.succeed(appliedIndex.get());
     } else {
-      wish.fail(new NotDone(NotDone.Reason.REFUSED, "the state machine takes no snapshots"));
+      wish.fail(new NotDone(NotDone.Reason.REFUSED, "the state machine does not support snapshots"));
     }
   }
 
@@ -254,10 +252,10 @@ final class Applier implements Agent {
     try {
       entries = log.read(from, commitIndex, settings.limits().applyBytesMax());
     } catch (IOException e) {
-      throw new UncheckedIOException("entry " + from + " cannot be read: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot read entry " + from + ": " + e.getMessage(), e);
     }
     if (entries.isEmpty()) {
-      throw new IllegalStateException("entry " + from + " is committed, but not in the log");
+      throw new IllegalStateException("entry " + from + " is committed but missing from the log");
     }
     int done = 0;
     for (Entry entry : entries) {
@@ -273,7 +271,7 @@ final class Applier implements Agent {
   }
 
   private void apply(Entry entry) {
-    Check.that(entry.index() == appliedIndex.get() + 1, "entries are applied one after the other");
+    Check.that(entry.index() == appliedIndex.get() + 1, "entries must be applied in order");
     Bytes result = Bytes.EMPTY;
     if (entry.kind() == EntryKind.NO_OP) {
       stateMachine.termStarted(entry);
@@ -309,7 +307,7 @@ final class Applier implements Agent {
         nowNanos,
         new NotDone(
             NotDone.Reason.OVERLOADED,
-            "this member has not caught up with the leader in time to answer the read"));
+            "read timed out: this member has not caught up with the leader"));
     expiryNanos = nowNanos + pauseNanos();
   }
 
@@ -318,7 +316,7 @@ final class Applier implements Agent {
         1_000_000L * settings.limits().timeouts().requestTimeoutMillis() / LOOKS_PER_TIMEOUT, 1);
   }
 
-  /** Index of the last applied entry. For any thread. */
+  /** Returns the index of the last applied entry. May be called from any thread. */
   public long appliedIndex() {
     return appliedIndex.get();
   }
@@ -350,7 +348,10 @@ final class Applier implements Agent {
     abandon();
   }
 
-  /** Ends all waiting requests, because the thread of this agent is stuck. For any thread. */
+  /**
+   * Fails all pending requests, for use when this agent's thread is stuck. May be called from any
+   * thread.
+   */
   public void abandon() {
     inbox.close().forEach(piece -> piece.drop(lifecycle.reason()));
     pending.failAll(RefusalText.stoppedAfterAppend(lifecycle.reason()));

@@ -34,16 +34,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Turns the core: drains the mailbox, reads the clock once, calls {@code step}, and hands each
- * effect to the agent that carries it out. It never waits for the disk, the network or the state
- * machine, so these never delay heartbeats.
+ * Runs the core: drains the mailbox, reads the clock once, calls {@code step}, and dispatches each
+ * effect to the responsible agent. It never blocks on the disk, the network or the state machine,
+ * so none of them can delay heartbeats.
  */
 final class ConsensusLoop implements Agent {
   /*
-   * The effects of a turn are handed over in this order. First the status, so that a reader never
-   * sees a higher applied index than commit index. Then the writes, so that the disk works while
-   * messages are sent. Then the messages. Last the applier's mail, in which the index of a
-   * proposal (Filed) comes before a commit index that includes it.
+   * The effects of a turn are dispatched in this order:
+   * 1. The status, so that readers never see an applied index above the commit index.
+   * 2. The writes, so that the disk works while messages are being sent.
+   * 3. The peer messages.
+   * 4. The applier's messages, with a proposal's index (Filed) before any commit that covers it.
    */
   private static final Predicate<ConsensusMail> WAITS_FOR_WRITE = ConsensusMail::isProposal;
 
@@ -67,12 +68,12 @@ final class ConsensusLoop implements Agent {
   private final List<ApplierMail> toApplier = new ArrayList<>();
   private List<Event> events = new ArrayList<>();
 
-  /** Whether this member leads and has a write in flight. */
+  /** True if this member is the leader and has a write in flight. */
   private boolean writes;
 
   private boolean led;
 
-  /** The state of the core after the last turn, for other threads. */
+  /** The status of the core after the last turn, published for other threads. */
   private volatile CoreStatus status;
 
   ConsensusLoop(
@@ -103,8 +104,8 @@ final class ConsensusLoop implements Agent {
 
   @Override
   public int doWork() {
-    // The clock is read after the mail is taken. Otherwise, if this thread was delayed in between,
-    // a read that came later would seem to come from a time when a lease still held.
+    // Read the clock after draining the mailbox. Otherwise, if this thread stalled in between, a
+    // later read could appear to have arrived while a lease was still valid.
     int drained = inbox.drain(mail);
     long nowNanos = clock.nanos();
     if (drained == 0 && nowNanos < deadlineNanos()) {
@@ -125,8 +126,7 @@ final class ConsensusLoop implements Agent {
       return drained;
     }
     turn(nowNanos);
-    // Commands that waited for the end of a write, or for this member to lead, go into this same
-    // turn.
+    // Commands that were waiting for a write to finish, or for leadership, join this turn.
     requests.dispatch(nowNanos, events);
     if (!events.isEmpty()) {
       turn(nowNanos);
@@ -176,7 +176,7 @@ final class ConsensusLoop implements Agent {
     List<Effect> effects = core.step(nowNanos, taken);
     Check.that(
         core.deadlineNanos() > nowNanos,
-        "the core's deadline lies in the future after a turn, or it would be turned for ever");
+        "the core's deadline must be in the future after a turn, or the loop would spin");
     CoreStatus turned = core.status();
     contacts.turned(nowNanos, turned.term(), taken);
     voteRequests.turned(nowNanos, turned.leader() != HardState.NONE, taken, effects);
@@ -205,12 +205,12 @@ final class ConsensusLoop implements Agent {
     observers.turnEnded(nowNanos, state, taken, effects);
   }
 
-  /** The state of the core after the last turn. For any thread. */
+  /** Returns the status of the core after the last turn. Thread-safe. */
   public CoreStatus status() {
     return status;
   }
 
-  /** The times of the last messages from other members. For any thread. */
+  /** Returns the times of the last messages from other members. Thread-safe. */
   public Contacts contacts() {
     return contacts;
   }
@@ -282,8 +282,8 @@ final class ConsensusLoop implements Agent {
   }
 
   /**
-   * Ends the requests that have not reached the applier. The applier informs their clients, if it
-   * still runs.
+   * Fails the requests that have not reached the applier. The applier notifies their clients if it
+   * is still running.
    */
   @Override
   public void close() {

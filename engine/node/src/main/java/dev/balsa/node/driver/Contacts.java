@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * When this member last heard from its leader or, as a leader, from its followers. Uses the clock
- * of the node, because that of the core stands still while a group sleeps. Written by the consensus
- * thread, read by any.
+ * Tracks when this member last heard from its leader or, as leader, from its followers. Uses the
+ * node's clock, because the core's clock stops while a group is quiesced. Written by the consensus
+ * thread and readable from any thread.
  */
 final class Contacts {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /** The last answer of one follower in the present term. */
+  /** The time of a follower's last response in the current term. */
   private static final class Contact {
     private final long member;
     private volatile long nanos;
@@ -30,7 +30,7 @@ final class Contacts {
   private volatile List<Contact> followers = List.of();
   private long followersTerm;
 
-  /** Notes the messages of a turn. */
+  /** Records the messages of a turn. */
   void turned(long nowNanos, long term, List<Event> events) {
     if (term != followersTerm) {
       followersTerm = term;
@@ -60,13 +60,13 @@ final class Contacts {
     followers = List.copyOf(more);
   }
 
-  /** Milliseconds since the last message from a leader; -1 if there was none. */
+  /** Returns the milliseconds since the last message from a leader, or -1 if there was none. */
   public long leaderMillis(long nowNanos) {
     long nanos = leaderNanos;
     return nanos == NEVER ? -1 : millisSince(nanos, nowNanos);
   }
 
-  /** Milliseconds since the last answer of each follower in this term. */
+  /** Returns the milliseconds since each follower's last response in this term. */
   public Map<Long, Long> followersMillis(long nowNanos) {
     Map<Long, Long> all = new HashMap<>();
     followers.forEach(each -> all.put(each.member, millisSince(each.nanos, nowNanos)));

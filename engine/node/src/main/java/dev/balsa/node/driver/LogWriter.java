@@ -20,29 +20,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes to the log in groups: the entries that arrived during one sync become the next write with
- * one sync. The slower the disk, the larger the group; there is no timer to tune.
+ * Writes to the log with group commit: all entries that arrive during one sync are written together
+ * with the next. Batches grow as the disk slows down, so there is no timer to tune.
  */
 final class LogWriter implements Agent {
   /*
-   * Messages that confirm a durable write are sent from here, right after the sync and without a
-   * detour through the consensus loop.
+   * Messages that acknowledge a durable write are sent from here directly after the sync, bypassing
+   * the consensus loop.
    *
-   * A disk error ends the node (rule D5): after a failed sync the content of the disk is unknown,
-   * so no later write may be acknowledged, and another attempt would only hide the error. A full
-   * disk is different, as long as it is noticed before a sync: the writes that do not fit wait
-   * here, unacknowledged, and are tried again at intervals. The core learns of it early, while
-   * there is still room for terms, votes and entries on their way, and then accepts only entries
-   * that fit.
+   * A disk error stops the node (rule D5). After a failed sync the disk's content is unknown, so no
+   * later write may be acknowledged, and a retry would only hide the error. A full disk is
+   * recoverable if it is detected before a sync: writes that do not fit stay here unacknowledged
+   * and are retried periodically. The core is notified early, while there is still space for terms,
+   * votes and in-flight entries, and then accepts only entries that fit.
    *
-   * Old entries are read after the writes of their group. So the answer may contain newer entries
-   * than the log had at the request; the core checks the term before the first entry in any case.
+   * Log reads run after the writes of their batch, so the result may contain newer entries than the
+   * log had at the time of the request. The core always checks the term before the first entry.
    */
-  /** Election timeouts between two attempts to write while the disk is full. */
+  /** The number of election timeouts between write attempts while the disk is full. */
   private static final long PAUSE_TIMEOUTS = 2;
 
   /**
-   * Entries may use one part in this many of the remaining room; the rest is for terms, votes and
+   * Entries may use 1/SPARE_PART of the remaining space. The rest is reserved for terms, votes and
    * frames.
    */
   private static final int SPARE_PART = 4;
@@ -61,9 +60,9 @@ final class LogWriter implements Agent {
   private long againNanos;
 
   /**
-   * Creates the agent for a log.
+   * Creates a writer for the given log.
    *
-   * @param pauseNanos time between two attempts while the disk is full
+   * @param pauseNanos the retry interval while the disk is full
    */
   LogWriter(SegmentedLog log, NodeContext context, long pauseNanos) {
     this.log = log;
@@ -76,15 +75,16 @@ final class LogWriter implements Agent {
     tellOfRoom(log.isFull());
   }
 
-  /** Time between two attempts while the disk is full. */
+  /** Returns the retry interval for a full disk. */
   public static long pauseNanos(Settings settings) {
     return PAUSE_TIMEOUTS * settings.electionTimeoutMillis() * 1_000_000L;
   }
 
   /**
-   * Writes the waiting entries.
+   * Writes the queued entries.
    *
-   * @throws UncheckedIOException if the disk fails; then no write of the group is acknowledged
+   * @throws UncheckedIOException if the disk fails, in which case no write in the batch is
+   * acknowledged
    */
   @Override
   public int doWork() {
@@ -104,7 +104,7 @@ final class LogWriter implements Agent {
       }
       read();
     } catch (IOException e) {
-      throw new UncheckedIOException("the log cannot be written or read: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot write or read the log: " + e.getMessage(), e);
     }
     group.clear();
     return Math.max(done, 1);
@@ -183,7 +183,7 @@ final class LogWriter implements Agent {
     return full ? againNanos : Long.MAX_VALUE;
   }
 
-  /** Drops the waiting writes; none of them was acknowledged. */
+  /** Discards the queued writes, none of which has been acknowledged. */
   @Override
   public void close() {
     inbox.close();

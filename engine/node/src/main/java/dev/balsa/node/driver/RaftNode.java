@@ -58,22 +58,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running member of a cluster; the entry point for programs.
+ * A running member of a cluster, and the entry point for applications.
  *
- * <p>Every member accepts every request and passes it on to the leader. Every future completes
- * within {@link dev.balsa.node.NodeLimits.Timeouts#requestTimeoutMillis()} as long as the state
- * machine returns, and at the latest when the node is closed or fails. Futures complete on the
- * applier's thread, and functions chained to them without an executor run there. They may call this
- * node, but must be short, because the state machine waits meanwhile, and must never wait for
- * another request of this node: that would be a deadlock. Consensus, disk and network have other
- * threads and never wait for such functions.
+ * <p>Any member accepts any request and forwards it to the leader. Every future completes within
+ * {@link dev.balsa.node.NodeLimits.Timeouts#requestTimeoutMillis()}, provided that the state
+ * machine does not block, and at the latest when the node closes or fails. Futures complete on the
+ * applier's thread, which also runs their non-async dependent actions. Such actions may call this
+ * node, but must be short, because they delay the state machine. They must never wait for another
+ * request to this node, which would deadlock. They cannot block consensus, disk or network threads.
  *
- * <p>The threads are daemons named {@code balsa-<member>-consensus}, {@code -log}, {@code -applier}
- * {@code -snapshots} and {@code -segments}, and {@code -snapshot-writer} while a snapshot is
- * written. So a node does not keep a program running; wait for {@link #terminated}. Thread-safe.
+ * <p>The node uses daemon threads named {@code balsa-<member>-consensus}, {@code -log}, {@code
+ * -applier}, {@code -snapshots} and {@code -segments}, plus {@code -snapshot-writer} while writing
+ * a snapshot. It therefore does not keep the JVM alive; wait on {@link #terminated} for that.
+ * Thread-safe.
  *
- * <p>One idea: the requests that programs can make of a node, with the promises of each method, and
- * how its parts start and end together.
+ * <p>One idea: the node's API with the guarantees of each method, and the startup and shutdown of
+ * its parts.
  */
 public final class RaftNode implements Transport.Receiver, AutoCloseable {
   private static final System.Logger LOGGER = AsyncLogger.of(RaftNode.class);
@@ -170,9 +170,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         nowNanos);
   }
 
-  /**
-   * Request ids that no other incarnation of this member has used, with overwhelming probability.
-   */
+  /** Returns a source of request IDs that are unique across incarnations with high probability. */
   private static LongSupplier requestIds(NodeSettings settings) {
     long start = new SplittableRandom(settings.seed() * 31 + settings.member()).nextLong();
     AtomicLong next = new AtomicLong(start);
@@ -180,15 +178,16 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
-   * Starts a member. From now on the node owns the log and the transport, and closes them when it
-   * ends.
+   * Starts a member. The node takes ownership of the log and the transport, and closes them when it
+   * terminates.
    *
-   * @param log open, and not used elsewhere
-   * @param transport not started yet
-   * @param stateMachine empty; the newest snapshot is restored, and the log after it is applied
-   * @param observers receive the node's events, in this order
-   * @throws java.io.UncheckedIOException if the transport cannot listen; log and transport are then
-   *     closed
+   * @param log an open log that is not used elsewhere
+   * @param transport a transport that has not been started
+   * @param stateMachine an empty state machine, to which the latest snapshot and subsequent entries
+   * are applied
+   * @param observers the observers, which are notified in the given order
+   * @throws java.io.UncheckedIOException if the transport cannot listen, in which case the log and
+   * the transport are closed
    */
   public static RaftNode start(
       NodeSettings settings,
@@ -206,8 +205,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
-   * As {@link #start(NodeSettings, SegmentedLog, Transport, StateMachine, NodeObserver...)}, with
-   * another scheduler for the agents.
+   * Like {@link #start(NodeSettings, SegmentedLog, Transport, StateMachine, NodeObserver...)}, but
+   * runs the agents on the given scheduler.
    */
   public static RaftNode start(
       NodeSettings settings,
@@ -219,7 +218,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     RaftNode node = new RaftNode(settings, log, transport, stateMachine, observers, scheduler);
     try {
       transport.members(node.status().members().configuration());
-      // The core may have something to send in its first turn.
+      // The core may send messages in its first turn.
       transport.start(node);
     } catch (RuntimeException e) {
       node.shutdown();
@@ -232,64 +231,64 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
-   * Proposes a command. A member that does not lead passes it on to the leader, or waits until
-   * there is one. The node never proposes a command a second time once it may have been appended.
+   * Proposes a command. A member that is not the leader forwards it, waiting for a leader if
+   * necessary. The node never retries a command that may have been appended.
    *
-   * @return completes with the answer of the state machine once this member has applied the
-   *     command, so that a later read here sees it. Fails with {@link
-   *     dev.balsa.node.RequestException.NotDone} if the command was not applied and never will be,
-   *     or with {@link dev.balsa.node.RequestException.Unknown} if the outcome is not known
+   * @return a future that completes with the state machine's result once this member has applied
+   * the command, so that later reads on this member observe it. It fails with {@link
+   * dev.balsa.node.RequestException.NotDone} if the command was not and never will be applied, or
+   * with {@link dev.balsa.node.RequestException.Unknown} if the outcome is unknown
    */
   public CompletableFuture<Bytes> propose(Bytes command) {
     return requests.propose(command);
   }
 
   /**
-   * Proposes each command as {@link #propose} does, in one turn, so that they share a sync and
-   * their messages. Each succeeds or fails by itself.
+   * Proposes each command like {@link #propose}, in a single turn, so that they share a sync and
+   * their messages. Each command succeeds or fails independently.
    *
-   * @return a future for each command, in their order
+   * @return one future per command, in the same order
    */
   public List<CompletableFuture<Bytes>> proposeAll(List<Bytes> commands) {
     return requests.proposeAll(commands);
   }
 
   /**
-   * Proposes a command as {@link #propose} does, but without the answer of the state machine. So a
-   * {@link Witness}, which has no state, can do this, too.
+   * Proposes a command like {@link #propose}, but discards the state machine's result. Unlike
+   * {@code propose}, this method also works on a {@link Witness}.
    */
   public CompletableFuture<?> proposeUnanswered(Bytes command) {
     return requests.proposeUnanswered(command);
   }
 
   /**
-   * Reads from the state machine, linearizably: the answer reflects every write that was answered,
-   * on any member, before this call (dissertation §6.4).
+   * Performs a linearizable read. The result reflects every write that completed on any member
+   * before this call (dissertation §6.4).
    *
-   * @param query run on the applier's thread of this member; should be short. The future fails with
-   *     any exception that it throws
-   * @return fails with {@link dev.balsa.node.RequestException.NotDone} if no majority confirmed a
-   *     leader in time, or if this member is too far behind
+   * @param query the query, which runs on this member's applier thread and should be short. If it
+   * throws, the future fails with that exception
+   * @return a future that fails with {@link dev.balsa.node.RequestException.NotDone} if no majority
+   * confirms a leader in time, or if this member lags too far
    */
   public <T extends @Nullable Object> CompletableFuture<T> read(Supplier<T> query) {
     return requests.read(query);
   }
 
   /**
-   * Reads from the state machine of this member without asking others: the answer reflects some
-   * committed past state. Otherwise as {@link #read}.
+   * Like {@link #read}, but does not contact other members. The result reflects a committed state
+   * that may be stale.
    */
   public <T extends @Nullable Object> CompletableFuture<T> readLocal(Supplier<T> query) {
     return requests.readLocal(query);
   }
 
   /**
-   * Reads from the state machine with a chosen freshness, and returns how stale the answer may be.
+   * Performs a read with the given consistency, and returns the result with its staleness.
    *
-   * @param query as in {@link #read(Supplier)}
-   * @return fails as in {@link #read(Supplier)}, and for {@link Consistency#LEASE} with the reason
-   *     {@link dev.balsa.node.RequestException.NotDone.Reason#REFUSED} if the leader gives no
-   *     leases
+   * @param query see {@link #read(Supplier)}
+   * @return a future that fails as described for {@link #read(Supplier)}. For {@link
+   * Consistency#LEASE}, it also fails with {@link
+   * dev.balsa.node.RequestException.NotDone.Reason#REFUSED} if leases are disabled on the leader
    */
   public <T extends @Nullable Object> CompletableFuture<ReadResult<T>> read(
       Consistency consistency, Supplier<T> query) {
@@ -297,42 +296,42 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
-   * Transfers leadership to another voter (dissertation §3.10). For at most one election timeout
-   * proposals wait for the next leader; if the transfer fails, this member goes on leading.
+   * Transfers leadership to another voter (dissertation §3.10). Proposals are held for up to one
+   * election timeout. If the transfer fails, this member remains the leader.
    *
-   * @param to the next leader
-   * @return completes with {@code to} once that member leads. Fails with {@link
-   *     dev.balsa.node.RequestException.NotDone} if this member does not lead, the other one cannot
-   *     lead, or a third one was elected, and with {@link dev.balsa.node.RequestException.Unknown}
-   *     if there was no news of the next leader within an election timeout
+   * @param to the new leader
+   * @return a future that completes with {@code to} once that member is the leader. It fails with
+   * {@link dev.balsa.node.RequestException.NotDone} if this member is not the leader, the target is
+   * not eligible, or another member is elected, and with {@link
+   * dev.balsa.node.RequestException.Unknown} if no new leader is seen within an election timeout
    */
   public CompletableFuture<Long> transferLeadership(long to) {
     return requests.transferLeadership(to);
   }
 
   /**
-   * Transfers leadership to the best voter: one that was heard from recently, with the highest
-   * priority, and then with the longest log.
+   * Transfers leadership to the best recently active voter, ranked by priority and then by log
+   * length.
    *
-   * @return completes with the next leader
+   * @return a future that completes with the new leader
    */
   public CompletableFuture<Long> transferLeadership() {
     return requests.transferLeadership(HardState.NONE);
   }
 
   /**
-   * Changes the members to any set of voters and learners (dissertation chapter 4). New voters
-   * first catch up with the log. Then entries need majorities of both the old and the new voters,
-   * and in the end only of the new ones. Only the leader accepts a change, one at a time. While the
-   * new voters of a change still catch up, another change replaces it; if that one includes the
-   * first, both complete together.
+   * Changes the membership to any set of voters and learners (dissertation chapter 4). New voters
+   * first catch up with the log. Entries then require majorities of both the old and the new
+   * voters, and finally of the new voters only. Only the leader accepts changes, one at a time. A
+   * change whose new voters are still catching up is superseded by the next one; if that includes
+   * the first, both complete together.
    *
-   * @param change makes the new members from the present ones or, during a change, from those it
-   *     leads to. Runs on the consensus thread; if it throws, the request is refused
-   * @return completes with the members when the change is committed and complete. Fails with {@link
-   *     dev.balsa.node.RequestException.NotDone} if the change was refused or replaced, and with
-   *     {@link dev.balsa.node.RequestException.Unknown} if it still goes on after {@link
-   *     dev.balsa.node.NodeLimits.Timeouts#changeTimeoutMillis()}
+   * @param change computes the new members from the current ones, or from the target of a change in
+   * progress. Runs on the consensus thread; if it throws, the request is rejected
+   * @return a future that completes with the members once the change is committed and complete. It
+   * fails with {@link dev.balsa.node.RequestException.NotDone} if the change is rejected or
+   * superseded, and with {@link dev.balsa.node.RequestException.Unknown} if it is still in progress
+   * after {@link dev.balsa.node.NodeLimits.Timeouts#changeTimeoutMillis()}
    */
   public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
     return requests.changeMembers(change);
@@ -342,10 +341,10 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * Takes a snapshot of this member's state now, regardless of its {@link
    * dev.balsa.node.SnapshotLimits}.
    *
-   * @return completes with the index of the snapshot's last entry as soon as the state is frozen.
-   *     The node then writes it in the background; {@link NodeStatus#snapshotIndex} shows when it
-   *     is durable. Fails with {@link dev.balsa.node.RequestException.NotDone} if no entry has been
-   *     applied yet or the state machine takes no snapshots
+   * @return a future that completes with the snapshot's last index as soon as the state is frozen.
+   * The snapshot is then written in the background; {@link NodeStatus#snapshotIndex} shows when it
+   * is durable. The future fails with {@link dev.balsa.node.RequestException.NotDone} if no entry
+   * has been applied or the state machine does not support snapshots
    */
   public CompletableFuture<Long> takeSnapshot() {
     return requests.takeSnapshot();
@@ -373,16 +372,14 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     return terminated.isDone();
   }
 
-  /** The settings with which the node was started. */
+  /** Returns the settings with which the node was started. */
   public NodeSettings settings() {
     return settings;
   }
 
-  /**
-   * The state of this member. It is consistent: the applied index is never above the commit index.
-   */
+  /** Returns the status of this member. Its applied index never exceeds its commit index. */
   public NodeStatus status() {
-    // Read before the commit index, so that it is never above it.
+    // Read this before the commit index, so that it cannot exceed it.
     long appliedIndex = applier.appliedIndex();
     CoreStatus now = consensus.status();
     boolean leads = now.role() == RoleName.LEADER;
@@ -400,26 +397,29 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         witness);
   }
 
-  /** What the core said after its last turn. Unlike {@link #status} it allocates nothing. */
+  /**
+   * Returns the status of the core after its last turn. Unlike {@link #status}, this method does
+   * not allocate.
+   */
   public CoreStatus coreStatus() {
     return consensus.status();
   }
 
-  /** How long syncing and applying have taken. */
+  /** Returns the durations of syncs and applies. */
   public NodeTimings timings() {
     return context.observers().timings();
   }
 
-  /** How often something happened since the node was started. */
+  /** Returns the value of a counter, accumulated since the node started. */
   public long count(Counter counter) {
     return context.observers().count(counter);
   }
 
   /**
-   * Completes when the node has ended: normally after {@link #close}, exceptionally with the cause
-   * if the state machine threw an exception or the disk failed, or with a {@link
-   * dev.balsa.node.RemovedException} if the cluster has removed the member. A program usually exits
-   * with an error code after a failure. Functions chained to this future run on the last of the
+   * Returns a future that completes when the node terminates. It completes normally after {@link
+   * #close}, exceptionally with the cause if the state machine throws or the disk fails, or with a
+   * {@link dev.balsa.node.RemovedException} if the member is removed from the cluster. Applications
+   * typically exit with an error code after a failure. Dependent actions run on the last of the
    * node's threads.
    */
   public CompletableFuture<@Nullable Void> terminated() {
@@ -427,14 +427,15 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
-   * Stops the node. A leader first hands over to another member, for at most {@link
-   * dev.balsa.node.NodeLimits.Timeouts#handOverTimeoutMillis()}. Then the node refuses new
-   * requests, ends the waiting ones, ends its threads, and closes the transport and the log. This
-   * method waits for that, for at most {@link
-   * dev.balsa.node.NodeLimits.Timeouts#closeTimeoutMillis()}. If a thread is still stuck in the
-   * state machine or the disk by then, the waiting requests end all the same, the transport is
-   * closed, the log stays open for that thread, and {@link #terminated} fails with the reason.
-   * Idempotent. Safe from any thread; called by one of the node's own, it does not wait.
+   * Stops the node. A leader first transfers leadership, waiting up to {@link
+   * dev.balsa.node.NodeLimits.Timeouts#handOverTimeoutMillis()}. The node then rejects new
+   * requests, fails pending ones, stops its threads, and closes the transport and the log. This
+   * method waits up to {@link dev.balsa.node.NodeLimits.Timeouts#closeTimeoutMillis()} for that to
+   * finish. If a thread is still stuck in the state machine or on the disk, pending requests fail
+   * anyway, the transport is closed, the log stays open for that thread, and {@link #terminated}
+   * completes exceptionally.
+   *
+   * <p>Idempotent and thread-safe. Does not wait if called on one of the node's threads.
    */
   @Override
   public void close() {
@@ -470,8 +471,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
-   * Begins to transfer leadership if this member leads and another voter is connected. The node
-   * stops even if this fails; the others then elect a leader after an election timeout.
+   * Starts a leadership transfer if this member is the leader and another voter is connected. The
+   * node stops even if the transfer fails; the others then elect a leader after an election
+   * timeout.
    */
   CompletableFuture<?> handOver() {
     NodeStatus now = status();
@@ -486,8 +488,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   /**
-   * Waits until a node that is stopping has ended. After the timeout, ends its requests and its
-   * transport without the stuck thread.
+   * Waits for a stopping node to terminate. On timeout, fails its requests and closes its transport
+   * without waiting for the stuck thread.
    */
   void awaitEnd(long timeoutNanos) {
     if (!await(terminated, timeoutNanos)) {
@@ -539,7 +541,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
                 .formatted(
                     settings.member(), settings.limits().timeouts().closeTimeoutMillis(), stuck));
     LOGGER.log(System.Logger.Level.ERROR, cause.getMessage());
-    // The applier's thread may be the one that is stuck, so this one answers its clients.
+    // The applier's thread may be the stuck one, so fail its requests from this thread.
     applier.abandon();
     for (ConsensusMail piece : context.mailboxes().consensus().close()) {
       if (piece instanceof Request<?> request) {
@@ -571,7 +573,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     } catch (Exception e) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "closing the " + what + " of member " + settings.member(),
+          "failed to close the " + what + " of member " + settings.member(),
           e);
     }
   }

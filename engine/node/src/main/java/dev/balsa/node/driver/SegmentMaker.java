@@ -5,7 +5,7 @@ import dev.balsa.node.turns.Agent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Prepares the next segment of the log, so that the log writer does not wait for it. */
+/** Preallocates the next log segment, so that the log writer does not have to wait for it. */
 final class SegmentMaker implements Agent {
   private final NextSegment next;
 
@@ -14,7 +14,7 @@ final class SegmentMaker implements Agent {
   }
 
   /**
-   * Prepares one piece.
+   * Preallocates one chunk.
    *
    * @throws UncheckedIOException if the disk fails
    */
@@ -24,7 +24,7 @@ final class SegmentMaker implements Agent {
       return next.makePiece() ? 1 : 0;
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "the next segment of the log cannot be made: " + e.getMessage(), e);
+          "cannot create the next log segment: " + e.getMessage(), e);
     }
   }
 
@@ -38,7 +38,7 @@ final class SegmentMaker implements Agent {
     return Long.MAX_VALUE;
   }
 
-  /** Does nothing: the next start removes an incomplete segment. */
+  /** Does nothing. An incomplete segment is removed at the next startup. */
   @Override
   public void close() {}
 }

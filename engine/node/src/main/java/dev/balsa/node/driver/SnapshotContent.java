@@ -12,16 +12,16 @@ public final class SnapshotContent {
   private SnapshotContent() {}
 
   /**
-   * Restores a state machine outside a node, from a snapshot that a node took.
+   * Restores a state machine from a node's snapshot, without a running node.
    *
-   * @param content as {@link dev.balsa.log.snapshots.SnapshotReader#content()} gives it
+   * @param content the stream returned by {@link dev.balsa.log.snapshots.SnapshotReader#content()}
    * @throws IOException if the stream cannot be read or was not written by a node
    */
   public static void restore(InputStream content, StateMachine machine) throws IOException {
     new HashedMachine(machine, 1, new StateHashes()).restore(content);
   }
 
-  /** The content of a snapshot with which the nodes of a new cluster begin. */
+  /** Returns the content of the initial snapshot for the nodes of a new cluster. */
   public static FrozenState of(FrozenState state) {
     return HashedMachine.withHash(state, 0, 0);
   }

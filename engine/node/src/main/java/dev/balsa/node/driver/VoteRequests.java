@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * consensus thread, read by any.
  */
 final class VoteRequests {
-  /** By voter, the time of the first request since its last response. */
+  /** For each voter, the time of the first request since its last response. */
   private final Map<Long, Long> pendingSinceNanos = new ConcurrentHashMap<>();
 
   /** Records the requests and responses of a turn. */

@@ -1,4 +1,4 @@
-/** The running node, and the agents that take part in each write. */
+/** The running node and the agents on the write path. */
 @NullMarked
 package dev.balsa.node.driver;
 

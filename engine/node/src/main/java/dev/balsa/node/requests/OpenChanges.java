@@ -22,22 +22,22 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The membership changes that clients of this member asked for, from the append of the first entry
- * to the end (dissertation chapter 4). Used by the consensus thread.
+ * Tracks the membership changes requested through this member, from the first appended entry until
+ * completion (dissertation chapter 4). Confined to the consensus thread.
  */
 final class OpenChanges {
   /*
-   * A change is computed from the configuration in force in the turn in which the core gets it. So
-   * two clients that add one member each do not undo each other's work: the second change includes
-   * the first, and both succeed together. Only the leader computes changes, because another member
-   * may know an old configuration.
+   * A change is computed from the current configuration in the turn in which the core receives it.
+   * Two clients that each add a member therefore do not overwrite each other: the second change
+   * includes the first, and both succeed together. Only the leader computes changes, because other
+   * members may have a stale configuration.
    *
-   * An appended change continues under the next leader, or is undone. This member could tell which
-   * only by following every configuration, and so can its clients. So they get "unknown" as the
-   * answer when this member loses leadership.
+   * An appended change either continues under the next leader or is rolled back. Determining which
+   * requires following every configuration, which clients can do equally well, so their requests
+   * complete as "unknown" when this member loses leadership.
    */
 
-  /** A change for the core, with its request and the members before it. */
+  /** A change for the core, with its request and the previous members. */
   record RequestedChange(MemberChange request, MembershipTarget before, MembershipTarget target)
       implements OpenRequests.Open {}
 
@@ -50,7 +50,7 @@ final class OpenChanges {
   /**
    * Creates an empty table.
    *
-   * @param members the members at the start of the node
+   * @param members the members at startup
    */
   OpenChanges(long self, MembershipView members, Transport transport, List<ApplierMail> toApplier) {
     this.transport = transport;
@@ -59,7 +59,7 @@ final class OpenChanges {
     this.toApplier = toApplier;
   }
 
-  /** The members in force. */
+  /** Returns the current members. */
   MembershipView members() {
     return members;
   }
@@ -67,7 +67,7 @@ final class OpenChanges {
   /**
    * Computes the change for the core.
    *
-   * @throws NotDone if this member does not lead, or if the change is not possible
+   * @throws NotDone if this member is not the leader or the change is invalid
    */
   RequestedChange judge(MemberChange request, boolean leads, long leader) {
     if (members.configuration().isNone()) {
@@ -111,7 +111,7 @@ final class OpenChanges {
     }
   }
 
-  /** Two members cannot have the same address. */
+  /** Checks that no two members have the same address. */
   private void checkAddresses(MembershipTarget change) {
     Map<Long, String> addresses = new TreeMap<>();
     for (Address each : members.configuration().addresses()) {
@@ -126,17 +126,17 @@ final class OpenChanges {
       Long other = stays ? taken.put(address, member) : null;
       if (other != null) {
         throw new IllegalArgumentException(
-            "members " + other + " and " + member + " would share " + address);
+            "members " + other + " and " + member + " would have the same address " + address);
       }
     });
   }
 
-  /** The core has appended the first configuration of a change. */
+  /** Called when the core has appended the first configuration of a change. */
   void appended(RequestedChange change, long index) {
     byIndex.put(index, change);
   }
 
-  /** Another configuration is in force, or the present one was committed. */
+  /** Called when the configuration changes or is committed. */
   void changed(Effect.ConfigurationChanged effect) {
     members = new MembershipView(effect.configuration(), effect.index(), effect.committed());
     if (!members.isCommitted() || members.configuration().isJoint()) {
@@ -146,7 +146,7 @@ final class OpenChanges {
     over.values().removeIf(this::end);
   }
 
-  /** Answers a change that is done, also if others go on, or that no longer can be. */
+  /** Completes a change that is done, even if others are in progress, or that was superseded. */
   private boolean end(RequestedChange change) {
     if (isDone(change, members.configuration())) {
       toApplier.add(new ApplierMail.Succeeded<>(change.request(), members));
@@ -158,13 +158,13 @@ final class OpenChanges {
     toApplier.add(
         new ApplierMail.Ended(
             List.of(change.request()),
-            RefusalText.refused("another membership change replaced this one")));
+            RefusalText.refused("superseded by another membership change")));
     return true;
   }
 
   /**
-   * Whether the members are as the change wanted, even if another change did it. A new member may
-   * have come with a later data directory than the one that the change named.
+   * Returns whether the membership satisfies the change, even if another change achieved that. A
+   * new member may have joined with a later data directory than the change specified.
    */
   private static boolean isDone(RequestedChange change, Configuration end) {
     MembershipTarget before = change.before();
@@ -186,15 +186,15 @@ final class OpenChanges {
     return members.stream().anyMatch(member -> MemberId.isSameNumber(member, id));
   }
 
-  /** Ends the requests whose deadline has passed; their changes continue. */
+  /** Times out expired requests. Their changes continue. */
   void expire(long nowNanos) {
     end(
         nowNanos,
-        "the change did not complete in time, because a new voter has not caught up or no"
-            + " majority answers; it goes on");
+        "the membership change timed out, because a new voter has not caught up or no "
+            + "majority is responding; it is still in progress");
   }
 
-  /** Ends all requests, because this member can no longer follow their changes. */
+  /** Fails all requests, because this member can no longer track their changes. */
   void giveUp(String why) {
     end(Long.MAX_VALUE, why);
   }
@@ -210,7 +210,7 @@ final class OpenChanges {
     }
   }
 
-  /** The earliest deadline, or {@link Long#MAX_VALUE}. */
+  /** Returns the earliest deadline, or {@link Long#MAX_VALUE}. */
   long deadlineNanos() {
     long earliestNanos = Long.MAX_VALUE;
     for (RequestedChange change : byIndex.values()) {

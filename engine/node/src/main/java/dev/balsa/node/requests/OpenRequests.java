@@ -37,46 +37,46 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of all requests that no leader has answered yet, with the client or the member that
- * waits for the answer. Used by the consensus thread.
+ * Tracks all requests that await a response from the leader, and the client or member that made
+ * each. Confined to the consensus thread.
  *
- * <p>One idea: every way in which a request can end, in one table, so that one rule holds for all.
+ * <p>One idea: all the ways in which a request can complete are in one table, so that one rule
+ * covers them.
  */
 public final class OpenRequests {
   /*
-   * The rule: a command that may have been appended ends as "unknown"; every other request ends as
-   * "not done", and may be sent again before its deadline.
+   * The rule: a command that may have been appended completes as "unknown". Every other request
+   * completes as "not done", and may be retried before its deadline.
    *
-   * A command that was never sent, or was refused, did not happen. It waits for the next attempt
-   * until its deadline. A command that was sent and not answered may be in the leader's log. Its
-   * client gets "unknown" when the connection is lost, when another member leads, or at the
-   * deadline. Reads change nothing, so they are always sent again.
+   * A command that was never sent, or was rejected, had no effect, and is retried until its
+   * deadline. A command that was sent without a response may be in the leader's log. It completes
+   * as "unknown" when the connection is lost, the leader changes, or the deadline passes. Reads
+   * have no side effects and are always retried.
    *
-   * A leader has one write in flight. Commands that come meanwhile, from its own clients or from
-   * other members, wait here and form the next write together: several writes at a time cost more
-   * processor time and were no faster. If the disk hangs, the bytes that wait here are bounded;
-   * the core refuses the rest.
+   * A leader keeps one write in flight. Commands that arrive in the meantime, local or forwarded,
+   * wait here and form the next write; concurrent writes used more CPU and were no faster. If the
+   * disk hangs, the number of bytes waiting here is limited, and the core rejects the rest.
    */
 
-  /** Shortest time between two searches for expired requests. */
+  /** The minimum interval between scans for expired requests. */
   private static final long EXPIRY_PAUSE_NANOS = 10_000_000;
 
   /** An entry of the table. */
   sealed interface Open permits Proposals, Reads, Transfer, RequestedChange, Forwarded {}
 
   /**
-   * Commands of this member's clients, sent to the leader together. Their order gives their
-   * indexes, so an expired command is replaced by null.
+   * Local commands that were sent to the leader as a batch. Their positions determine their
+   * indexes, so an expired command is replaced with null.
    */
   record Proposals(long to, List<@Nullable Proposal> batch) implements Open {}
 
-  /** Reads of this member's clients, sent to the leader together. */
+  /** Local reads that were sent to the leader as a batch. */
   record Reads(long to, List<Query<?>> batch) implements Open {}
 
   /** A leadership transfer for a client of this member. */
   private record Transfer(TransferLeadership request) implements Open {}
 
-  /** Commands or reads from another member, with the id that it gave them. */
+  /** Commands or reads forwarded by another member, with the ID that it assigned. */
   private record Forwarded(long from, long id, boolean isRead) implements Open {
     PeerMessage refused(Refusal refusal, long askInstead) {
       return isRead
@@ -97,10 +97,10 @@ public final class OpenRequests {
   private long leader = HardState.NONE;
   private boolean diskFull;
 
-  /** Whether this member leads and has a write in flight. */
+  /** True if this member is the leader and has a write in flight. */
   private boolean writes;
 
-  /** Commands from other members that wait for the end of the write. */
+  /** Forwarded commands that are waiting for the current write to finish. */
   private final List<Event.Propose> passedOn = new ArrayList<>();
 
   private long passedOnBytes;
@@ -109,9 +109,9 @@ public final class OpenRequests {
   /**
    * Creates an empty table.
    *
-   * @param ids gives each event and message an id of its own
-   * @param members the members at the start of the node
-   * @param toApplier receives the mail for the applier
+   * @param ids supplies a unique ID for each event and message
+   * @param members the members at startup
+   * @param toApplier collects the messages for the applier
    */
   public OpenRequests(
       NodeSettings settings,
@@ -129,7 +129,7 @@ public final class OpenRequests {
     this.changes = new OpenChanges(settings.member(), members, transport, toApplier);
   }
 
-  /** Adds a request of a client of this member. Commands and reads wait for {@link #dispatch}. */
+  /** Adds a request from a local client. Commands and reads are held until {@link #dispatch}. */
   public void add(Request<?> request, List<Event> events) {
     switch (request) {
       case Proposal proposal -> {
@@ -151,20 +151,17 @@ public final class OpenRequests {
         }
       }
       case Request.TakeSnapshot elsewhere ->
-          throw new IllegalStateException("a snapshot is for the applier");
+          throw new IllegalStateException("snapshot requests belong on the applier thread");
     }
   }
 
-  /**
-   * Adds commands from another member. A command that this member cannot apply must not be
-   * appended.
-   */
+  /** Adds forwarded commands. Rejects them if this member could not apply them. */
   public void add(long from, ForwardedProposal request, List<Event> events) {
     if (request.commands().isEmpty()) {
       return;
     }
     Forwarded open = new Forwarded(from, request.id(), false);
-    // All commands come from one member, so either all or none are readable here.
+    // The commands come from one member, so this member can decode either all or none.
     if (request.commands().stream().anyMatch(command -> stateMachine.refusal(command) != null)) {
       transport.send(from, open.refused(Refusal.UNREADABLE, HardState.NONE));
     } else {
@@ -179,13 +176,13 @@ public final class OpenRequests {
     }
   }
 
-  /** Adds reads from another member. */
+  /** Adds forwarded reads. */
   public void add(long from, ForwardedRead request, List<Event> events) {
     long id = enter(new Forwarded(from, request.id(), true));
     events.add(new Event.Read(id, request.byLease()));
   }
 
-  /** Adds an entry to the table, and returns its id. */
+  /** Adds an entry to the table and returns its ID. */
   private long enter(Open open) {
     long id = ids.getAsLong();
     byId.put(id, open);
@@ -195,13 +192,13 @@ public final class OpenRequests {
   /**
    * Called after each turn of the core.
    *
-   * @param nowWrites whether this member leads, has a write in flight, and its disk has room
+   * @param nowWrites whether this member is the leader, has a write in flight, and has disk space
    */
   public void writes(boolean nowWrites) {
     writes = nowWrites;
   }
 
-  /** Sends the waiting commands and reads to the leader, if it can be reached. */
+  /** Sends the queued commands and reads to the leader, if it is reachable. */
   public void dispatch(long nowNanos, List<Event> events) {
     if (!writes && !passedOn.isEmpty()) {
       events.addAll(passedOn);
@@ -214,7 +211,7 @@ public final class OpenRequests {
     waiting.dispatch(nowNanos, leads, leader, writes, events);
   }
 
-  /** Commands or a membership change were appended, here or at the leader. */
+  /** Called when commands or a membership change have been appended, locally or by the leader. */
   public void proposed(long id, long firstIndex, long term) {
     switch (byId.remove(id)) {
       case Proposals own -> toApplier.add(new ApplierMail.Filed(firstIndex, term, own.batch()));
@@ -223,12 +220,12 @@ public final class OpenRequests {
           transport.send(
               other.from(),
               new ForwardedProposalResponse(other.id(), null, firstIndex, term, HardState.NONE));
-      case null -> {} // a late answer: the request has already ended
-      case Open other -> byId.put(id, other); // the answer to a request of another kind
+      case null -> {} // late response: the request has already completed
+      case Open other -> byId.put(id, other); // response to a different kind of request
     }
   }
 
-  /** A read index was confirmed, here or at the leader. */
+  /** Called when a read index has been confirmed, locally or by the leader. */
   public void ready(long id, long readIndex) {
     switch (byId.remove(id)) {
       case Reads own -> toApplier.add(new ApplierMail.Ready(readIndex, own.batch()));
@@ -241,9 +238,9 @@ public final class OpenRequests {
   }
 
   /**
-   * A request was refused, here or at the leader.
+   * Called when a request has been rejected, locally or by the leader.
    *
-   * @param askInstead the member that leads, or {@link HardState#NONE}
+   * @param askInstead the current leader, or {@link HardState#NONE}
    */
   public void refused(long nowNanos, long id, Refusal refusal, long askInstead) {
     long self = settings.member();
@@ -272,7 +269,7 @@ public final class OpenRequests {
     }
   }
 
-  /** The leader answered a forwarded proposal. */
+  /** Handles the leader's response to a forwarded proposal. */
   public void answered(long nowNanos, ForwardedProposalResponse response) {
     Refusal refusal = response.refusal();
     if (refusal == null) {
@@ -282,7 +279,7 @@ public final class OpenRequests {
     }
   }
 
-  /** The leader answered a forwarded read. */
+  /** Handles the leader's response to a forwarded read. */
   public void answered(long nowNanos, ForwardedReadResponse response) {
     Refusal refusal = response.refusal();
     if (refusal == null) {
@@ -292,7 +289,7 @@ public final class OpenRequests {
     }
   }
 
-  /** A leadership transfer ended. */
+  /** Called when a leadership transfer completes. */
   public void transferred(Effect.Transferred effect) {
     if (byId.remove(effect.id()) instanceof Transfer(TransferLeadership own)) {
       if (effect.outcome() == TransferOutcome.DONE) {
@@ -303,19 +300,19 @@ public final class OpenRequests {
     }
   }
 
-  /** The log writer reported an event, perhaps that the disk is full or has room again. */
+  /** Updates the disk-full state from an event of the log writer. */
   public void told(Event event) {
     diskFull =
         event instanceof Event.DiskFull || (diskFull && !(event instanceof Event.DiskHasRoom));
   }
 
-  /** This member has another role. */
+  /** Called when this member's role changes. */
   public void changed(long nowNanos, Effect.RoleChanged effect) {
     leads = effect.role() == RoleName.LEADER;
     leaderChanged(nowNanos);
   }
 
-  /** This member knows another leader, or none. */
+  /** Called when the known leader changes. */
   public void changed(long nowNanos, Effect.LeaderChanged effect) {
     leader = effect.leader();
     leaderChanged(nowNanos);
@@ -326,36 +323,34 @@ public final class OpenRequests {
     long self = settings.member();
     long current = leads ? self : leader;
     if (current != HardState.NONE) {
-      giveUpOn(to -> to != current && to != self, "the member it was passed on to no longer leads");
+      giveUpOn(to -> to != current && to != self, "the member that it was forwarded to is no longer the leader");
     }
   }
 
-  /** Another configuration is in force, or the present one was committed. */
+  /** Called when the configuration changes or is committed. */
   public void changed(Effect.ConfigurationChanged effect) {
     changes.changed(effect);
   }
 
-  /**
-   * A turn of the core ended. If the leadership was lost in it, so are the requests for changes.
-   */
+  /** Called after each turn. Fails pending membership changes if leadership was lost. */
   public void turned() {
     if (!leads) {
-      changes.giveUp("leadership was lost while the change was going on; look at the members");
+      changes.giveUp("leadership was lost during the membership change; check the member list");
     }
   }
 
-  /** A message from a member arrived. */
+  /** Called when a message arrives from a member. */
   public void heard(long from) {
     waiting.heard(from);
   }
 
-  /** The connection to a member was lost. */
+  /** Called when the connection to a member is lost. */
   public void disconnected(long member) {
     waiting.disconnected(member);
-    giveUpOn(to -> to == member, "the connection to member " + member + ", which leads, was lost");
+    giveUpOn(to -> to == member, "the connection to member " + member + ", the leader, was lost");
   }
 
-  /** Removes the requests that were sent to members which will not answer any more. */
+  /** Removes the requests sent to members that will no longer respond. */
   private void giveUpOn(LongPredicate to, String why) {
     List<Proposal> commands = new ArrayList<>();
     List<Query<?>> reads = new ArrayList<>();
@@ -364,12 +359,12 @@ public final class OpenRequests {
     end(commands, RefusalText.leaderLost(why));
   }
 
-  /** The time of the next turn if no mail comes. */
+  /** Returns the time of the next turn if no message arrives. */
   public long deadlineNanos() {
     return Math.min(Math.min(expiryNanos, waiting.deadlineNanos()), changes.deadlineNanos());
   }
 
-  /** Ends the requests whose deadline has passed. */
+  /** Fails the requests whose deadlines have passed. */
   public void expire(long nowNanos) {
     if (nowNanos >= expiryNanos) {
       int timeoutMillis = settings.limits().timeouts().requestTimeoutMillis();
@@ -384,7 +379,7 @@ public final class OpenRequests {
     changes.expire(nowNanos);
   }
 
-  /** Ends all requests, because the node stops. */
+  /** Fails all requests, because the node is stopping. */
   public void close(String why) {
     end(
         Long.MAX_VALUE,
@@ -402,10 +397,10 @@ public final class OpenRequests {
   }
 
   /**
-   * Ends the commands and reads whose deadline has passed, by the one rule.
+   * Fails expired commands and reads according to the rule above.
    *
-   * @param notDone for those that were not appended
-   * @param unknown for those that may have been appended
+   * @param notDone the exception for requests that were not appended
+   * @param unknown the exception for requests that may have been appended
    */
   private void end(long nowNanos, NotDone notDone, Unknown unknown) {
     expiryNanos = Long.MAX_VALUE;
@@ -416,7 +411,7 @@ public final class OpenRequests {
     end(perhapsAppended, unknown);
   }
 
-  /** Removes some of the commands and reads that were sent to members. */
+  /** Removes the matching commands and reads from those in flight. */
   private void takeBack(
       BiPredicate<Long, Request<?>> which, List<Proposal> commands, List<? super Query<?>> reads) {
     byId.values()
@@ -449,7 +444,7 @@ public final class OpenRequests {
     }
   }
 
-  /** The commands of a batch that have not expired. */
+  /** Returns the commands of a batch that have not expired. */
   static List<Proposal> left(List<@Nullable Proposal> requests) {
     return requests.stream().filter(Objects::nonNull).toList();
   }

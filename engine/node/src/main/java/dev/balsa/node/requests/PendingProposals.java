@@ -11,26 +11,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposals that were appended to a log and not applied here yet, by index and term. Tells which of
- * them are certainly lost and which are unknown. Used by the applier's thread, except for {@link
- * #failAll}.
+ * Tracks proposals that have been appended but not yet applied on this member, by index and term,
+ * and determines which are definitely lost and which are unknown. Confined to the applier's thread,
+ * except for {@link #failAll}.
  */
 public final class PendingProposals {
   /*
-   * Why "lost" is certain: applied entries are committed, and the committed entry at an index
-   * never changes (State Machine Safety, §5.4.3). So if the entry applied at a proposal's index
-   * has another term, the proposal is not there and never will be. Terms never decrease along a
-   * log. So an applied entry of a newer term also proves that every proposal of an older term at a
-   * higher index is lost, before those indexes are written again. The removal of an entry from
-   * this member's log proves nothing: another member may still have it, lead, and commit it.
+   * Why "lost" is certain: applied entries are committed, and the committed entry at an index never
+   * changes (State Machine Safety, §5.4.3). If the entry applied at a proposal's index has a
+   * different term, the proposal is not there and never will be. Terms never decrease along a log,
+   * so an applied entry with a newer term also proves that all older-term proposals at higher
+   * indexes are lost, even before those indexes are rewritten. Truncating an entry from this
+   * member's log proves nothing, because another member may still have it, become leader, and
+   * commit it.
    *
-   * The proposals are in a ring with one slot for each index from first to last. Proposals at the
-   * same index in different terms form a chain. The slots are an atomic array for one case: if the
-   * state machine never returns from apply, the thread that closes the node answers the clients,
-   * and each future accepts only its first answer.
+   * Proposals are stored in a ring buffer with one slot per index from first to last. Proposals
+   * with the same index and different terms are chained. The array is atomic for one case: if the
+   * state machine never returns from apply, the closing thread fails the requests, and each future
+   * keeps only its first result.
    */
 
-  /** Largest distance between the lowest and the highest index, in entries. */
+  /** The maximum distance between the lowest and the highest index. */
   static final int SPAN_MAX = 1 << 20;
 
   private static final int CAPACITY_INITIAL = 1 << 10;
@@ -42,20 +43,20 @@ public final class PendingProposals {
   private long last = -1;
   private int count;
 
-  /** A lower bound of all deadlines. */
+  /** A lower bound on all deadlines. */
   private long earliestNanos = Long.MAX_VALUE;
 
   private long appliedIndex;
   private long appliedTerm;
 
-  /** The number of waiting proposals. */
+  /** Returns the number of pending proposals. */
   public int count() {
     return count;
   }
 
   /**
-   * Adds proposals that were appended at consecutive indexes in one term. Ends those whose outcome
-   * is already known.
+   * Adds proposals that were appended at consecutive indexes in one term, and completes those whose
+   * outcome is already known.
    */
   public void file(long firstIndex, long term, List<@Nullable Proposal> proposals) {
     for (int i = 0; i < proposals.size(); i++) {
@@ -85,8 +86,8 @@ public final class PendingProposals {
                   + index
                   + ", more than "
                   + SPAN_MAX
-                  + " entries from others that wait here; read the state to learn whether it was"
-                  + " applied"));
+                  + " entries away from other pending commands; read the state to check "
+                      + "whether it was applied"));
     }
   }
 
@@ -102,8 +103,8 @@ public final class PendingProposals {
           new Unknown(
               "index "
                   + index
-                  + " was applied before the leader's answer came, and its result is no longer"
-                  + " kept; read the state to learn what it is now"));
+                  + " was applied before the leader's response arrived, and its result "
+                      + "is no longer available; read the state to check the outcome"));
     }
   }
 
@@ -137,7 +138,9 @@ public final class PendingProposals {
     slots = to;
   }
 
-  /** An entry was applied: ends the proposals at its index, and those that are now proven lost. */
+  /**
+   * Completes the proposals at an applied index, and fails those that are now known to be lost.
+   */
   public void applied(long index, long term, Bytes result) {
     appliedIndex = index;
     recent.add(index, term, result);
@@ -165,8 +168,8 @@ public final class PendingProposals {
   }
 
   /**
-   * A snapshot replaced the entries up to an index. It may or may not include the proposals there,
-   * so they end as unknown.
+   * Called when a snapshot is restored. It may or may not include the proposals up to its index, so
+   * they complete as unknown.
    */
   public void restored(long index, long term) {
     appliedIndex = index;
@@ -184,7 +187,7 @@ public final class PendingProposals {
         new Unknown(
             "a snapshot replaced the entries up to "
                 + upTo
-                + "; read the state to learn whether the command is among them");
+                + "; read the state to check whether the command was applied");
     AtomicReferenceArray<@Nullable Proposal> ring = slots;
     long end = Math.min(upTo, last);
     for (; first <= end; first++) {
@@ -199,7 +202,7 @@ public final class PendingProposals {
     }
   }
 
-  /** Ends the proposals whose deadline has passed. */
+  /** Fails the proposals whose deadlines have passed. */
   public void expire(long nowNanos) {
     if (nowNanos < earliestNanos) {
       return;
@@ -207,13 +210,13 @@ public final class PendingProposals {
     sweep(
         proposal -> proposal.deadlineNanos() <= nowNanos,
         new Unknown(
-            "the command was appended but did not commit in time; it may still be applied,"
-                + " read the state to learn whether it was"));
+            "the command was appended but did not commit in time; it may still be "
+                + "applied, so read the state to check"));
   }
 
   /**
-   * Ends all proposals. The only method for any thread, called when the applier has stopped or is
-   * stuck.
+   * Fails all proposals. Called when the applier has stopped or is stuck. This is the only method
+   * that may be called from any thread.
    */
   public void failAll(RequestException cause) {
     AtomicReferenceArray<@Nullable Proposal> ring = slots;
@@ -263,9 +266,9 @@ public final class PendingProposals {
   private static NotDone olderThan(long term) {
     return new NotDone(
         NotDone.Reason.LOST,
-        "the leader that took the command lost leadership, and an entry of term "
+        "the leader that accepted the command lost leadership, and an entry of term "
             + term
-            + " stands before the place the command had; it is safe to try again");
+            + " precedes the command's index; it is safe to retry");
   }
 
   private static NotDone lost(long index, long term, long actualTerm) {
@@ -277,6 +280,6 @@ public final class PendingProposals {
             + actualTerm
             + ", not the command of term "
             + term
-            + "; it is safe to try again");
+            + "; it is safe to retry");
   }
 }

@@ -5,26 +5,24 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of the last applied entries. A proposal needs them if the entry is applied here
- * before the leader's answer brings its index. For one thread.
+ * Caches the results of recently applied entries. A proposal needs them if its entry is applied
+ * before the leader's response reports its index. Not thread-safe.
  */
 final class RecentResults {
-  /** Number of remembered entries. */
+  /** The number of cached entries. */
   static final int ENTRIES_MAX = 1024;
 
-  /** Larger results are not remembered, in bytes. */
+  /** The maximum size of a cached result. */
   static final int RESULT_BYTES_MAX = 4096;
 
   private final long[] indexes = new long[ENTRIES_MAX];
   private final long[] terms = new long[ENTRIES_MAX];
   private final @Nullable Bytes[] results = new @Nullable Bytes[ENTRIES_MAX];
 
-  /** Creates an empty memory. */
   RecentResults() {
     Arrays.fill(indexes, -1);
   }
 
-  /** Remembers the result of an entry. */
   void add(long index, long term, Bytes result) {
     int at = (int) (index % ENTRIES_MAX);
     indexes[at] = index;
@@ -32,13 +30,13 @@ final class RecentResults {
     results[at] = result.length() <= RESULT_BYTES_MAX ? result : null;
   }
 
-  /** The term of an applied entry, or 0 if it is no longer remembered. */
+  /** Returns the term of an applied entry, or 0 if it is no longer cached. */
   long term(long index) {
     int at = (int) (index % ENTRIES_MAX);
     return indexes[at] == index ? terms[at] : 0;
   }
 
-  /** The result of an applied entry, or null if it is not remembered. */
+  /** Returns the result of an applied entry, or null if it is not cached. */
   @Nullable Bytes result(long index) {
     int at = (int) (index % ENTRIES_MAX);
     return indexes[at] == index ? results[at] : null;

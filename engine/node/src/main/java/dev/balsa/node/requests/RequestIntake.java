@@ -30,8 +30,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the requests of clients against the limits of the node, and hands them to the first agent.
- * Safe for use by many threads.
+ * Checks client requests against the node's limits and passes them to the first agent. Thread-safe.
  */
 public final class RequestIntake {
   private final NodeSettings settings;
@@ -52,17 +51,17 @@ public final class RequestIntake {
     this.readsOpen = new Quota(settings.limits().queues().readsMax());
   }
 
-  /** As {@link RaftNode#propose}. */
+  /** Implements {@link RaftNode#propose}. */
   public CompletableFuture<Bytes> propose(Bytes command) {
     return propose(command, true);
   }
 
-  /** As {@link RaftNode#proposeUnanswered}. */
+  /** Implements {@link RaftNode#proposeUnanswered}. */
   public CompletableFuture<?> proposeUnanswered(Bytes command) {
     return propose(command, false);
   }
 
-  /** As {@link RaftNode#proposeAll}. */
+  /** Implements {@link RaftNode#proposeAll}. */
   public List<CompletableFuture<Bytes>> proposeAll(List<Bytes> commands) {
     List<CompletableFuture<Bytes>> results = new ArrayList<>(commands.size());
     Proposal last = null;
@@ -87,13 +86,15 @@ public final class RequestIntake {
     return result;
   }
 
-  /** A {@link Proposal} if the command is within the limits, else a failed future. */
+  /**
+   * Returns a {@link Proposal} if the command is within the limits, or a failed future otherwise.
+   */
   private CompletableFuture<Bytes> admit(Bytes command, boolean needsState) {
     int bytesMax = settings.consensus().commandBytesMax();
     if (command.length() > bytesMax) {
       return refuse(
           NotDone.Reason.TOO_LARGE,
-          "a command of %s bytes is larger than commandBytesMax, %s"
+          "a command of %s bytes exceeds commandBytesMax (%s)"
               .formatted(command.length(), bytesMax));
     }
     String unreadable = stateMachine.refusal(command);
@@ -103,26 +104,26 @@ public final class RequestIntake {
     if (!proposalBytes.take(Proposal.costBytes(command))) {
       return refuse(
           NotDone.Reason.OVERLOADED,
-          "commands of "
+          "too many pending commands: "
               + proposalBytes.taken()
-              + " bytes wait already, and proposalBytesMax is "
+              + " bytes are pending, and proposalBytesMax is "
               + proposalBytes.most()
-              + "; try again when some have been answered");
+              + "; retry later");
     }
     return new Proposal(command, needsState, deadlineNanos(), proposalBytes);
   }
 
-  /** As {@link RaftNode#read}. */
+  /** Implements {@link RaftNode#read}. */
   public <T extends @Nullable Object> CompletableFuture<T> read(Supplier<T> query) {
     return ask(mailboxes.consensus(), Consistency.LINEARIZABLE, stale -> query.get());
   }
 
-  /** As {@link RaftNode#readLocal}. */
+  /** Implements {@link RaftNode#readLocal}. */
   public <T extends @Nullable Object> CompletableFuture<T> readLocal(Supplier<T> query) {
     return ask(mailboxes.applier(), Consistency.LOCAL, stale -> query.get());
   }
 
-  /** As {@link RaftNode#read(Consistency, Supplier)}. */
+  /** Implements {@link RaftNode#read(Consistency, Supplier)}. */
   public <T extends @Nullable Object> CompletableFuture<ReadResult<T>> read(
       Consistency consistency, Supplier<T> query) {
     LongFunction<ReadResult<T>> question = stale -> new ReadResult<>(query.get(), stale);
@@ -134,20 +135,20 @@ public final class RequestIntake {
     };
   }
 
-  /** As {@link RaftNode#transferLeadership(long)}. */
+  /** Implements {@link RaftNode#transferLeadership(long)}. */
   public CompletableFuture<Long> transferLeadership(long to) {
     if (!readsOpen.take(1)) {
-      return refuse(NotDone.Reason.OVERLOADED, "too many requests wait already; try later");
+      return refuse(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
     TransferLeadership request = new TransferLeadership(to, deadlineNanos(), readsOpen);
     hand(mailboxes.consensus(), request);
     return request;
   }
 
-  /** As {@link RaftNode#changeMembers}. */
+  /** Implements {@link RaftNode#changeMembers}. */
   public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
     if (!readsOpen.take(1)) {
-      return refuse(NotDone.Reason.OVERLOADED, "too many requests wait already; try later");
+      return refuse(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
     long deadlineNanos =
         clock.nanos() + settings.limits().timeouts().changeTimeoutMillis() * 1_000_000L;
@@ -156,10 +157,10 @@ public final class RequestIntake {
     return request;
   }
 
-  /** As {@link RaftNode#takeSnapshot}. */
+  /** Implements {@link RaftNode#takeSnapshot}. */
   public CompletableFuture<Long> takeSnapshot() {
     if (!readsOpen.take(1)) {
-      return refuse(NotDone.Reason.OVERLOADED, "too many requests wait already; try later");
+      return refuse(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
     Request.TakeSnapshot request = new Request.TakeSnapshot(deadlineNanos(), readsOpen);
     hand(mailboxes.applier(), request);
@@ -171,9 +172,9 @@ public final class RequestIntake {
     if (!readsOpen.take(1)) {
       return refuse(
           NotDone.Reason.OVERLOADED,
-          "readsMax, "
+          "too many pending reads: readsMax is "
               + readsOpen.most()
-              + ", reads wait already; try again when some have been answered");
+              + "; retry later");
     }
     Query<T> request =
         new Query<>(consistency, question, clock.nanos(), deadlineNanos(), readsOpen);
@@ -198,10 +199,10 @@ public final class RequestIntake {
       }
       case FULL ->
           request.fail(
-              new NotDone(NotDone.Reason.OVERLOADED, "too many requests wait already; try later"));
+              new NotDone(NotDone.Reason.OVERLOADED, "too many pending requests; retry later"));
       case CLOSED ->
           request.fail(
-              new NotDone(NotDone.Reason.STOPPED, lifecycle.reason() + "; ask another member"));
+              new NotDone(NotDone.Reason.STOPPED, lifecycle.reason() + "; try another member"));
     }
     return false;
   }
@@ -221,6 +222,6 @@ public final class RequestIntake {
         snapshot ? NotDone.Reason.REFUSED : NotDone.Reason.NOT_LEADER,
         "member "
             + settings.member()
-            + " is a witness, which keeps the log and no state; ask another member");
+            + " is a witness and has no state; try another member");
   }
 }

@@ -4,14 +4,13 @@ import dev.balsa.node.Consistency;
 import dev.balsa.node.ReadResult;
 import dev.balsa.node.turns.Request.Query;
 
-/** Tracks how stale the state of the applier is. For the applier's thread. */
+/** Tracks the staleness of the applied state. Confined to the applier's thread. */
 public final class StalenessTracker {
   /*
-   * The time of the leader's last message does not tell how stale the state is: the message may
-   * have been delayed, and the leader may have been replaced. But once a read that began at some
-   * time of this member's clock has been confirmed, and its index is applied, the state reflects
-   * all entries that were committed before that time. So each linearizable read gives a bound for
-   * later reads, with one clock only.
+   * The time of the leader's last message does not bound staleness, because the message may have
+   * been delayed and the leader replaced. However, once a read has been confirmed and its index
+   * applied, the state reflects all entries committed before that read began. Each linearizable
+   * read therefore provides a bound for later reads, using only the local clock.
    */
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -19,7 +18,7 @@ public final class StalenessTracker {
   private boolean known;
   private long asOfNanos;
 
-  /** A read that began at a time may be answered. */
+  /** Records that a read that began at the given time has been confirmed. */
   public void confirmed(long askedNanos) {
     if (!known || askedNanos - asOfNanos > 0) {
       known = true;
@@ -27,7 +26,7 @@ public final class StalenessTracker {
     }
   }
 
-  /** Whether the state is fresh enough for a read. */
+  /** Returns whether the state is fresh enough for the given consistency level. */
   public boolean suffices(Consistency consistency, long nowNanos) {
     return switch (consistency) {
       case Consistency.Local local -> true;
@@ -38,7 +37,7 @@ public final class StalenessTracker {
     };
   }
 
-  /** As {@link ReadResult#staleMillis}, rounded up. */
+  /** Returns the value for {@link ReadResult#staleMillis}, rounded up. */
   public long staleMillis(Query<?> query, long nowNanos) {
     return switch (query.consistency()) {
       case Consistency.Linearizable fresh -> 0;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Linearizable reads that wait until their index is applied (dissertation §6.4). Safe for use by
- * many threads.
+ * Linearizable reads that are waiting for their read index to be applied (dissertation §6.4).
+ * Thread-safe.
  */
 public final class WaitingReads {
   private record Batch(long readIndex, List<Query<?>> queries) {}
@@ -18,10 +18,10 @@ public final class WaitingReads {
   private final PriorityQueue<Batch> batches =
       new PriorityQueue<>(Comparator.comparingLong(Batch::readIndex));
 
-  /** The lowest index that a read waits for, so that applying an entry usually takes no lock. */
+  /** The lowest pending read index, which lets most applies skip the lock. */
   private volatile long lowestIndex = Long.MAX_VALUE;
 
-  /** Adds reads that may run once an index is applied. */
+  /** Adds reads that may run once the given index is applied. */
   public synchronized void add(long readIndex, List<Query<?>> queries) {
     batches.add(new Batch(readIndex, queries));
     noteLowest();
@@ -32,7 +32,7 @@ public final class WaitingReads {
     lowestIndex = lowest == null ? Long.MAX_VALUE : lowest.readIndex();
   }
 
-  /** Removes and returns the reads that may run now, in order of their indexes. */
+  /** Removes and returns the reads that may run now, in index order. */
   public List<Query<?>> take(long appliedIndex) {
     if (appliedIndex < lowestIndex) {
       return List.of();
@@ -50,12 +50,12 @@ public final class WaitingReads {
     return ready;
   }
 
-  /** Whether no read waits. */
+  /** Returns whether no reads are waiting. */
   public boolean isEmpty() {
     return lowestIndex == Long.MAX_VALUE;
   }
 
-  /** Ends the reads whose deadline has passed. */
+  /** Fails the reads whose deadlines have passed. */
   public void expire(long nowNanos, RequestException cause) {
     List<Query<?>> over = new ArrayList<>();
     synchronized (this) {
@@ -77,7 +77,7 @@ public final class WaitingReads {
     over.forEach(query -> query.fail(cause));
   }
 
-  /** Ends all reads. */
+  /** Fails all reads. */
   public void failAll(RequestException cause) {
     expire(Long.MAX_VALUE, cause);
   }

@@ -22,8 +22,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands and reads of this member's clients that wait: for this member to lead, for a connection
- * to the leader, or for the end of the leader's last write. Used by the consensus thread.
+ * Local commands and reads that are waiting for leadership, for a connection to the leader, or for
+ * the leader's current write to finish. Confined to the consensus thread.
  */
 final class WaitingRequests {
   private final NodeSettings settings;
@@ -32,7 +32,7 @@ final class WaitingRequests {
   private final List<Proposal> proposals = new ArrayList<>();
   private final List<Query<?>> reads = new ArrayList<>();
 
-  /** Members whose connection was lost, until their next message. */
+  /** Members that have disconnected and have not sent a message since. */
   private final Set<Long> lost = new HashSet<>();
 
   private long leaderChangedNanos = Long.MIN_VALUE;
@@ -41,7 +41,7 @@ final class WaitingRequests {
   /**
    * Creates an empty queue.
    *
-   * @param ids adds requests to the table when they are sent to a leader, and returns their id
+   * @param ids registers requests when they are sent to a leader, and returns their ID
    */
   WaitingRequests(
       NodeSettings settings, Transport transport, ToLongFunction<OpenRequests.Open> ids) {
@@ -58,19 +58,17 @@ final class WaitingRequests {
     reads.add(read);
   }
 
-  /**
-   * Adds requests again that a member refused because it does not lead. They go before later ones.
-   */
+  /** Requeues requests that a non-leader rejected, ahead of later requests. */
   void addAgain(long nowNanos, List<Proposal> refusedProposals, List<Query<?>> refusedReads) {
     proposals.addAll(0, refusedProposals);
     reads.addAll(0, refusedReads);
-    // A leader that has just become known is asked at once. An old one would only refuse again.
+    // Retry a newly discovered leader immediately; the old one would only reject them again.
     if (nowNanos > leaderChangedNanos) {
       retryAtNanos = nowNanos + settings.limits().timeouts().retryMillis() * 1_000_000L;
     }
   }
 
-  /** Removes and returns some of the waiting requests. */
+  /** Removes and returns the matching requests. */
   List<Request<?>> take(Predicate<Request<?>> which) {
     List<Request<?>> taken = new ArrayList<>();
     proposals.removeIf(each -> which.test(each) && taken.add(each));
@@ -78,25 +76,25 @@ final class WaitingRequests {
     return taken;
   }
 
-  /** The role of this member or the leader that it knows has changed. */
+  /** Called when this member's role or the known leader changes. */
   void leaderChanged(long nowNanos) {
     leaderChangedNanos = nowNanos;
     retryAtNanos = Long.MIN_VALUE;
   }
 
-  /** A message from a member arrived. */
+  /** Called when a message arrives from a member. */
   void heard(long from) {
     if (!lost.isEmpty()) {
       lost.remove(from);
     }
   }
 
-  /** The connection to a member was lost. */
+  /** Called when the connection to a member is lost. */
   void disconnected(long member) {
     lost.add(member);
   }
 
-  /** When to send the refused requests again. */
+  /** Returns the time at which to retry rejected requests. */
   long deadlineNanos() {
     return retryAtNanos == Long.MIN_VALUE || isEmpty() ? Long.MAX_VALUE : retryAtNanos;
   }
@@ -106,10 +104,12 @@ final class WaitingRequests {
   }
 
   /**
-   * Sends all requests to the leader, if it can be reached.
+   * Sends all requests to the leader, if it is reachable.
    *
-   * @param leads whether this member leads, so that its own core gets them as events
-   * @param writes whether this member leads and has a write in flight; commands then wait
+   * @param leads whether this member is the leader, in which case the requests go to its own core
+   * as events
+   * @param writes whether this member is the leader and has a write in flight, in which case
+   * commands are held
    */
   void dispatch(long nowNanos, boolean leads, long leader, boolean writes, List<Event> events) {
     if (nowNanos < retryAtNanos) {
@@ -148,7 +148,8 @@ final class WaitingRequests {
   }
 
   /**
-   * The proposals in batches with the bounds of one AppendEntries, so that each fits into a frame.
+   * Splits the proposals into batches within the limits of one AppendEntries, so that each fits in
+   * a frame.
    */
   private List<List<@Nullable Proposal>> batches() {
     long costMax =

@@ -1,4 +1,4 @@
-/** Requests of clients and of other members, from their arrival to their answer. */
+/** Tracking of local and forwarded requests from arrival to response. */
 @NullMarked
 package dev.balsa.node.requests;
 

@@ -20,45 +20,47 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client session for a cluster whose state machines are wrapped in {@link Sessions}. Each command
- * is applied once, even if it is sent again because its outcome was unknown (dissertation §6.3),
- * and the commands take effect in the order of the calls of {@link #propose}.
+ * is applied at most once, even if it is resent after an unknown outcome (dissertation §6.3), and
+ * commands take effect in the order of the calls to {@link #propose}.
  *
- * <p>The session opens with the first command and stays alive while this process runs. It can still
- * expire, if the cluster gets no command of it for {@link SessionLimits#timeoutMillis()} or has too
- * many sessions. Commands that may have been applied then end with {@link Unknown}, because no
- * other session can tell their outcome. All others continue in a new session.
+ * <p>The session opens with the first command and is kept alive while this process runs. It can
+ * still expire if the cluster receives none of its commands for {@link
+ * SessionLimits#timeoutMillis()} or has too many sessions. Commands that may have been applied then
+ * fail with {@link Unknown}, because a new session cannot determine their outcome. All other
+ * commands continue in a new session.
  *
- * <p>Safe for use by many threads. Futures complete on a thread of the node, as those of {@link
- * RaftNode}, or on the thread {@code balsa-<member>-session}; functions chained to them should be
- * short.
+ * <p>Thread-safe. Futures complete on one of the node's threads, as with {@link RaftNode}, or on
+ * the {@code balsa-<member>-session} thread, so dependent actions should be short.
  */
 public final class ClientSession implements AutoCloseable {
   /*
-   * A call gets its number when it is first sent, and keeps it. Numbers are at most resultsMax
-   * ahead of the oldest unanswered call, so the cluster never keeps more results; further calls
-   * wait here. Every command tells the cluster below which number all calls are complete, so that
-   * it can delete their results. A call that was given up is complete too: if one of its attempts
-   * arrives later, it is refused and not applied.
+   * A call is assigned a sequence number when it is first sent. Numbers run at most resultsMax
+   * ahead of the oldest outstanding call, which bounds the results that the cluster stores; further
+   * calls wait here. Every command carries the number below which all calls are complete, so that
+   * the cluster can delete their results. An abandoned call also counts as complete: a late attempt
+   * is rejected, not applied.
    *
    * Commands are proposed under the lock, so they enter the log in order. SessionWindow decides
-   * which to send again if one is lost or out of order. The node's answers are handled without the
-   * lock, because chained functions may do anything.
+   * which to resend after a loss or reordering. The node's responses are handled outside the lock,
+   * because dependent actions can run arbitrary code.
    */
 
   private enum Phase {
     NEW,
     OPENING,
     OPEN,
-    /** The session has expired; its last commands must end before another session begins. */
+    /**
+     * The session has expired. Its in-flight commands must complete before a new session opens.
+     */
     EXPIRED,
     CLOSED
   }
 
   /**
-   * A command that was proposed.
+   * A proposed command.
    *
-   * @param call receives the answer; null for the opening of the session
-   * @param attempt number of times that the call was sent until then
+   * @param call the call that receives the result, or null for the command that opens the session
+   * @param attempt the number of times that the call has been sent
    */
   private record Asked(CompletableFuture<Bytes> answer, @Nullable SessionCall call, int attempt) {}
 
@@ -80,12 +82,12 @@ public final class ClientSession implements AutoCloseable {
   private long sentNanos;
 
   /**
-   * A session that is opened with the first command.
+   * Creates a session, which opens with the first command.
    *
-   * @param node takes commands; every future must end
-   * @param limits hold for this session, on all members
-   * @param times of its request timeout and bytes
-   * @param ticker calls {@link #tick}, or {@link SessionTicker#NONE}
+   * @param node proposes commands; every returned future must complete
+   * @param limits the limits of this session, which all members enforce
+   * @param times supplies the request timeout and the limit on pending bytes
+   * @param ticker calls {@link #tick}; may be {@link SessionTicker#NONE}
    */
   public ClientSession(
       Function<Bytes, CompletableFuture<Bytes>> node,
@@ -103,22 +105,24 @@ public final class ClientSession implements AutoCloseable {
   }
 
   /**
-   * Has a command applied once.
+   * Proposes a command that is applied at most once. The session retries for {@link
+   * NodeLimits.Timeouts#requestTimeoutMillis()}, so the request completes within twice that time.
+   * Commands are rejected as overloaded while the pending ones exceed {@link
+   * NodeLimits.Queues#proposalBytesMax()}.
    *
-   * @return completes with the answer of the state machine. The session repeats a command for
-   *     {@link NodeLimits.Timeouts#requestTimeoutMillis()}, so it ends within twice that time: with
-   *     {@link NotDone} if it was not applied and never will be, with {@link Unknown} if the
-   *     outcome is not known. All waiting commands together may have {@link
-   *     NodeLimits.Queues#proposalBytesMax()}; further ones are refused as overloaded
+   * @return a future that completes with the state machine's result. It fails with {@link NotDone}
+   * if the command was not and never will be applied, or with {@link Unknown} if the outcome is
+   * unknown
    */
   public CompletableFuture<Bytes> propose(Bytes command) {
     return propose(command, payload -> {});
   }
 
   /**
-   * As {@link #propose(Bytes)}.
+   * Like {@link #propose(Bytes)}, with a callback for each attempt.
    *
-   * @param onSend gets the payload of the log entry of each attempt, under the lock of the session
+   * @param onSend receives the log entry payload of each attempt; called with the session's lock
+   * held
    */
   public CompletableFuture<Bytes> propose(Bytes command, Consumer<Bytes> onSend) {
     long cost = Request.Proposal.costBytes(command);
@@ -153,7 +157,7 @@ public final class ClientSession implements AutoCloseable {
   /**
    * Sends the calls that are due, in order.
    *
-   * @param paused whether there was a pause since the last failure
+   * @param paused whether a delay has elapsed since the last failure
    */
   private void send(List<Asked> asked, boolean paused) {
     if (phase == Phase.NEW && !waiting.isEmpty()) {
@@ -165,7 +169,7 @@ public final class ClientSession implements AutoCloseable {
     }
     for (SessionCall call : window.due(paused)) {
       if (isOver(call)) {
-        // The cluster would refuse the later calls until this one has ended.
+        // The cluster would reject later calls until this one has completed.
         window.again(call, false);
         return;
       }
@@ -221,7 +225,7 @@ public final class ClientSession implements AutoCloseable {
         phase = Phase.OPEN;
         send(asked, false);
       } else {
-        // An opening with unknown outcome leaves at worst an unused session, which expires.
+        // An open command with an unknown outcome at worst leaves an unused session, which expires.
         phase = Phase.NEW;
         NotDone why = result == null ? SessionCall.notDone(failure) : SessionCall.withoutSessions();
         if (why != null) {
@@ -280,7 +284,7 @@ public final class ClientSession implements AutoCloseable {
     return call.isHopeless() || phase == Phase.CLOSED || clock.nanos() - call.deadlineNanos >= 0;
   }
 
-  /** Gives up a call whose deadline has passed, unless the node may still answer. */
+  /** Abandons an expired call, unless an attempt is still in flight. */
   private void endIfOver(SessionCall call, List<SessionCall> over) {
     if (isOver(call) && !call.isUnderWay()) {
       call.ended = true;
@@ -296,8 +300,8 @@ public final class ClientSession implements AutoCloseable {
   }
 
   /**
-   * Begins another session when the last command of the expired one has ended. Calls that may have
-   * been applied end as unknown; the others go to the front of the queue for the next session.
+   * Starts a new session once the expired one has no commands in flight. Calls that may have been
+   * applied complete as unknown; the others are requeued at the front.
    */
   private void renew(List<SessionCall> over) {
     if (phase != Phase.EXPIRED || window.calls().stream().anyMatch(SessionCall::isUnderWay)) {
@@ -317,8 +321,8 @@ public final class ClientSession implements AutoCloseable {
   }
 
   /**
-   * Sends calls again, ends expired ones, and keeps the session alive. The session's thread calls
-   * this; without one, the user does.
+   * Resends calls, fails expired ones, and keeps the session alive. Called by the session's ticker,
+   * or by the owner if there is none.
    */
   public void tick() {
     List<Asked> asked = new ArrayList<>();
@@ -364,7 +368,7 @@ public final class ClientSession implements AutoCloseable {
   }
 
   /**
-   * Closes the session as {@link #end}, and waits half a second at most until the cluster knows.
+   * Closes the session like {@link #end}, and waits up to half a second for the cluster to confirm.
    * Idempotent.
    */
   @Override
@@ -377,10 +381,11 @@ public final class ClientSession implements AutoCloseable {
   }
 
   /**
-   * Closes the session: takes no more commands, answers those that wait for their turn, and tells
-   * the cluster. Commands that are under way are not sent again. Idempotent.
+   * Closes the session without waiting: rejects new commands, fails queued ones, and notifies the
+   * cluster. In-flight commands are not resent. Idempotent.
    *
-   * @return ends once the cluster has answered; if it does not, the session expires
+   * @return a future that completes when the cluster responds; without a response, the session
+   * expires eventually
    */
   public CompletableFuture<Bytes> end() {
     boolean wasOpen;

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The session of one client: its applied commands and their results. */
+/** The state of one client's session: its applied commands and their results. */
 final class Session {
   private final long id;
   private final SessionLimits limits;
@@ -50,37 +50,37 @@ final class Session {
     return limits;
   }
 
-  /** Log time of the opening. */
+  /** Returns the log time at which the session was opened. */
   long openedMillis() {
     return openedMillis;
   }
 
-  /** The number of frozen states at the time of its creation. */
+  /** Returns the number of times that the table had been frozen when this object was created. */
   long generation() {
     return generation;
   }
 
-  /** Log time of the last command. */
+  /** Returns the log time of the last command. */
   long usedMillis() {
     return usedMillis;
   }
 
-  /** Index of the last command. */
+  /** Returns the index of the last command. */
   long usedIndex() {
     return usedIndex;
   }
 
-  /** The client has the answers of all commands below this number. */
+  /** Returns the number below which the client has acknowledged all results. */
   long answeredBelow() {
     return answeredBelow;
   }
 
-  /** The number of the next command. All before it were applied, or given up by the client. */
+  /** Returns the next expected command number. All earlier commands were applied or abandoned. */
   long next() {
     return results.isEmpty() ? answeredBelow : results.lastKey() + 1;
   }
 
-  /** The stored results by number, without gaps. */
+  /** Returns the stored results by command number, which has no gaps. */
   SortedMap<Long, Bytes> results() {
     return results;
   }
@@ -89,7 +89,7 @@ final class Session {
     return resultBytes;
   }
 
-  /** Log time at which the session expires. */
+  /** Returns the log time at which the session expires. */
   long deadlineMillis() {
     return usedMillis + limits.timeoutMillis();
   }
@@ -99,7 +99,7 @@ final class Session {
     usedMillis = nowMillis;
   }
 
-  /** Deletes the results that the client has. */
+  /** Deletes the results that the client has acknowledged. */
   void forget(long below) {
     if (below <= answeredBelow) {
       return;
@@ -113,7 +113,7 @@ final class Session {
     over.clear();
   }
 
-  /** The stored result of a command, or null. */
+  /** Returns the stored result of a command, or null. */
   @Nullable Bytes result(long number) {
     return results.get(number);
   }
@@ -128,7 +128,7 @@ final class Session {
     return (long) SessionLimits.OVERHEAD_BYTES + result.length();
   }
 
-  /** A hash that is equal on all members with equal content. */
+  /** Returns a hash that depends only on the session's content. */
   long hash() {
     long hash = mixed(id);
     hash = mixed(hash ^ limits.sessionsMax());
@@ -151,7 +151,7 @@ final class Session {
     return mixed(hash ^ result.length());
   }
 
-  /** Spreads every bit over all bits. */
+  /** Mixes the bits so that each input bit affects all output bits. */
   static long mixed(long value) {
     long mixed = value + 0x9e3779b97f4a7c15L;
     mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -4,20 +4,23 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 
-/** The result of a session command; for a plain command it is the state machine's own result. */
+/**
+ * The result of a session command. A plain command returns the state machine's result directly.
+ */
 public sealed interface SessionAnswer {
   /**
-   * The session is open.
+   * The session was opened.
    *
-   * @param session its number
+   * @param session the session ID
    */
   record Opened(long session) implements SessionAnswer {}
 
   /**
    * The command was applied.
    *
-   * @param result the state machine's result; empty for commands that it does not see
-   * @param repeated whether an earlier entry with the same number applied it
+   * @param result the state machine's result; empty for commands that do not reach the state
+   * machine
+   * @param repeated whether an earlier entry with the same number had already applied it
    */
   record Done(Bytes result, boolean repeated) implements SessionAnswer {}
 
@@ -28,18 +31,17 @@ public sealed interface SessionAnswer {
    */
   record Refused(Reason why) implements SessionAnswer {}
 
-  /** Why a command was refused. The number is part of the format and never changes. */
+  /**
+   * The reasons for rejecting a command. The numbers are part of the format and must not change.
+   */
   enum Reason {
-    /**
-     * There is no such session: it was idle too long, was closed, or was removed because there were
-     * too many.
-     */
+    /** The session does not exist: it timed out, was closed, or was evicted. */
     EXPIRED(1),
-    /** The client said that it has the answer, or no longer waits for it. */
+    /** The client has already acknowledged the result or abandoned the command. */
     ANSWERED(2),
     /** The session has too many results that the client has not acknowledged. */
     TOO_MANY_RESULTS(3),
-    /** The results of this session, or of all sessions, take too many bytes. */
+    /** The results of this session, or of all sessions, exceed the size limit. */
     TOO_MANY_BYTES(4),
     /** An earlier command of the session has not been applied yet. */
     OUT_OF_ORDER(5);
@@ -51,7 +53,7 @@ public sealed interface SessionAnswer {
     }
   }
 
-  /** Encodes the answer as the result of an entry. */
+  /** Encodes this object as the result of an entry. */
   default Bytes encode() {
     return switch (this) {
       case Opened opened -> new ByteWriter(16).octet(1).varint(opened.session()).written();
@@ -65,19 +67,19 @@ public sealed interface SessionAnswer {
   }
 
   /**
-   * Decodes the result of a session command. Shares the given bytes.
+   * Decodes the result of a session command, without copying the bytes.
    *
-   * @throws IllegalArgumentException if they are no answer of this version
+   * @throws IllegalArgumentException if the bytes are not a valid result for this version
    */
   static SessionAnswer decode(Bytes encoded) {
-    ByteReader in = new ByteReader("a session answer", encoded);
+    ByteReader in = new ByteReader("a session result", encoded);
     int kind = in.octet("its kind");
     return switch (kind) {
       case 1 -> new Opened(in.varint("its session"));
       case 2 -> new Done(in.rest(), false);
       case 3 -> new Refused(reason(in));
       case 4 -> new Done(in.rest(), true);
-      default -> throw in.malformed("is of kind " + kind);
+      default -> throw in.malformed("has unknown kind "  + kind);
     };
   }
 
@@ -88,6 +90,6 @@ public sealed interface SessionAnswer {
         return reason;
       }
     }
-    throw in.malformed("gives the reason " + number);
+    throw in.malformed("has unknown reason " + number);
   }
 }

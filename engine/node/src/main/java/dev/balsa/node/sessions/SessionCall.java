@@ -9,16 +9,16 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A command of a {@link ClientSession} until its answer. Guarded by the session's lock. */
+/** A pending command of a {@link ClientSession}. Guarded by the session's lock. */
 final class SessionCall extends CompletableFuture<Bytes> {
   final Bytes command;
   final long deadlineNanos;
   final Consumer<Bytes> onSend;
 
-  /** The number in the session; 0 before the first attempt. */
+  /** The sequence number within the session, or 0 before the first attempt. */
   long number;
 
-  /** Whether it has ended; later answers are ignored. */
+  /** True once the call has completed. Later responses are ignored. */
   boolean ended;
 
   private int attempts;
@@ -26,7 +26,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   private long answersBefore;
   private boolean ambiguous;
   private NotDone refused =
-      new NotDone(Reason.NO_LEADER, "no session could be opened in time; it is safe to try again");
+      new NotDone(Reason.NO_LEADER, "timed out opening a session; it is safe to retry");
 
   SessionCall(Bytes command, long deadlineNanos, Consumer<Bytes> onSend) {
     this.command = command;
@@ -35,9 +35,9 @@ final class SessionCall extends CompletableFuture<Bytes> {
   }
 
   /**
-   * The call is sent to the node.
+   * Records an attempt.
    *
-   * @param answers number of answered calls of the session until now
+   * @param answers the number of responses that the session has received so far
    */
   void sent(long answers) {
     attempts++;
@@ -45,46 +45,46 @@ final class SessionCall extends CompletableFuture<Bytes> {
     answersBefore = answers;
   }
 
-  /** The node has ended one of the attempts. */
+  /** Records that an attempt has completed. */
   void back() {
     underWay--;
   }
 
-  /** Whether an attempt has not ended yet. */
+  /** Returns whether an attempt is in flight. */
   boolean isUnderWay() {
     return underWay > 0;
   }
 
-  /** Number of attempts in this session. */
+  /** Returns the number of attempts in this session. */
   int attempts() {
     return attempts;
   }
 
   /**
-   * Whether it may be sent again without a pause: after the first attempt, or if another call was
-   * answered since.
+   * Returns whether the call may be resent without delay: after the first attempt, or if another
+   * call has since received a response.
    */
   boolean mayBeSentAtOnce(long answers) {
     return attempts <= 1 || answers > answersBefore;
   }
 
-  /** Whether an attempt may have been applied although there was no answer. */
+  /** Returns whether an attempt without a response may have been applied. */
   boolean isAmbiguous() {
     return ambiguous;
   }
 
-  /** Prepares the call for another session. */
+  /** Resets the call for a new session. */
   void restart() {
     number = 0;
     attempts = 0;
   }
 
-  /** The last attempt was certainly not applied. */
+  /** Records that the last attempt was definitely not applied. */
   void refused(NotDone why) {
     refused = why;
   }
 
-  /** The cluster refused the last attempt. */
+  /** Records that the cluster rejected the last attempt. */
   void refused(SessionAnswer.Reason why, long session, SessionLimits limits) {
     switch (why) {
       case EXPIRED -> refused = expired(session, limits);
@@ -93,14 +93,14 @@ final class SessionCall extends CompletableFuture<Bytes> {
         refused =
             new NotDone(
                 Reason.STOPPED,
-                "the cluster was told that the client no longer waits for the answer");
+                "the client has already abandoned this command");
       }
       case OUT_OF_ORDER -> refused = outOfOrder();
       case TOO_MANY_RESULTS, TOO_MANY_BYTES -> refused = full(why);
     }
   }
 
-  /** The last attempt failed without an answer of the cluster. */
+  /** Records that the last attempt failed without a response from the cluster. */
   void failed(@Nullable Throwable failure) {
     NotDone why = notDone(failure);
     if (why == null) {
@@ -110,32 +110,31 @@ final class SessionCall extends CompletableFuture<Bytes> {
     }
   }
 
-  /** The failure if the command was certainly not applied, else null. */
+  /** Returns the failure if the command was definitely not applied, or null otherwise. */
   static @Nullable NotDone notDone(@Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof NotDone notDone ? notDone : null;
   }
 
-  /** Whether another attempt is useless. */
+  /** Returns whether the last rejection rules out a retry. */
   boolean isHopeless() {
     return switch (refused.reason()) {
       case TOO_LARGE, REFUSED, OLDER_MEMBER, STOPPED, NOT_LEADER -> true;
-      // It may take long until there is room again, so the call ends at once if its outcome is
-      // known.
+      // The disk may stay full for a long time, so fail immediately if the outcome is known.
       case NO_SPACE -> !ambiguous;
       case NO_LEADER, LOST, OVERLOADED, SESSION_EXPIRED -> false;
     };
   }
 
-  /** Ends the call without a result. */
+  /** Fails the call. */
   void end() {
     completeExceptionally(
         ambiguous
             ? new Unknown(
                 "the command was sent "
                     + attempts
-                    + " times and no answer tells whether it was applied, once, or not at all;"
-                    + " read the state to learn which")
+                    + " times without a conclusive response; it was applied at most "
+                        + "once, so read the state to check")
             : refused);
   }
 
@@ -144,42 +143,42 @@ final class SessionCall extends CompletableFuture<Bytes> {
         Reason.SESSION_EXPIRED,
         "session "
             + session
-            + " has expired: nothing of it came through for "
+            + " has expired: it was idle for "
             + limits.timeoutMillis()
-            + " ms, or it had to make room; it is safe to try again");
+            + " ms or was evicted; it is safe to retry");
   }
 
   private static NotDone outOfOrder() {
     return new NotDone(
         Reason.LOST,
-        "a command before it in the session was lost, and the time was over before both could be"
-            + " applied; it is safe to try again");
+        "an earlier command in the session was lost, and the request timed out before "
+            + "both could be applied; it is safe to retry");
   }
 
   static NotDone withoutSessions() {
     return new NotDone(
         Reason.STOPPED,
-        "the state machines of this cluster have no sessions around them; start every member with"
-            + " dev.balsa.node.sessions.Sessions around its state machine");
+        "this cluster does not support sessions; wrap the state machine of every "
+            + "member in dev.balsa.node.sessions.Sessions");
   }
 
   static NotDone overloaded(long bytes) {
     return new NotDone(
         Reason.OVERLOADED,
-        "commands of "
+        "too many pending commands: "
             + bytes
-            + " bytes wait in the session already; try again when some have been answered");
+            + " bytes are pending in the session; retry later");
   }
 
   private static NotDone full(SessionAnswer.Reason why) {
     return new NotDone(
         Reason.OVERLOADED,
-        "the results that sessions keep until they are acknowledged are "
-            + (why == SessionAnswer.Reason.TOO_MANY_BYTES ? "too large" : "too many")
-            + "; try again when some have been answered");
+        "the unacknowledged session results exceed the "
+            + (why == SessionAnswer.Reason.TOO_MANY_BYTES ? "size limit" : "count limit")
+            + "; retry later");
   }
 
-  /** The decoded answer; null if there is none or it is not one of a session. */
+  /** Returns the decoded result, or null if there is none or it is not a session result. */
   static @Nullable SessionAnswer decoded(@Nullable Bytes result) {
     try {
       return result == null ? null : SessionAnswer.decode(result);

@@ -5,29 +5,29 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 
 /**
- * A log entry of a cluster with {@link Sessions} (dissertation §6.3).
+ * A log entry of a cluster that uses {@link Sessions} (dissertation §6.3).
  *
- * <p>The time in a command is that of its session: milliseconds on a monotonic clock since the
- * client learned that the session is open.
+ * <p>Times in commands are relative to the session: milliseconds on a monotonic clock since the
+ * client learned that the session was open.
  */
 public sealed interface SessionCommand {
   /*
-   * A session command begins with four bytes; the first of them occurs in no UTF-8 text and in no
-   * command of the key-value store. All other payloads are plain commands, so a log that was
-   * written without sessions stays readable. A plain command that happens to begin with these
-   * bytes is wrapped; see Plain.
+   * A session command starts with a four-byte marker whose first byte occurs neither in UTF-8 text
+   * nor in key-value commands. All other payloads are plain commands, so a log written without
+   * sessions remains readable. A plain command that happens to start with the marker is wrapped;
+   * see Plain.
    */
 
   /** The first bytes of a session command. */
   Bytes MARK = Bytes.wrap(new byte[] {(byte) 0xf5, 's', 'e', 's'});
 
-  /** Bytes that a session command adds to the program's command, at most. */
+  /** The maximum number of bytes that a session command adds to the application's command. */
   int OVERHEAD_BYTES = 5 + 4 * ByteWriter.VARINT_BYTES_MAX;
 
   /**
-   * Opens a session; its number is the index of this entry.
+   * Opens a session, whose ID is the index of this entry.
    *
-   * @param limits the limits of this session
+   * @param limits the limits of the session
    */
   record Open(SessionLimits limits) implements SessionCommand {}
 
@@ -37,28 +37,28 @@ public sealed interface SessionCommand {
   /**
    * Keeps an idle session alive.
    *
-   * @param answeredBelow the client has the answers of all commands below this number
-   * @param elapsedMillis age of the session
+   * @param answeredBelow the number below which the client has received all results
+   * @param elapsedMillis the age of the session
    */
   record KeepAlive(long session, long answeredBelow, long elapsedMillis)
       implements SessionCommand {}
 
   /**
-   * A command of a session. It is applied once, even if it is in the log several times, and after
-   * the commands with lower numbers.
+   * A command within a session. It is applied once, even if it appears in the log several times,
+   * and only after the commands with lower numbers.
    *
-   * @param number its number in the session, from 1; the same for each attempt
-   * @param answeredBelow the client has the answers of all commands below this number
-   * @param elapsedMillis age of the session
-   * @param command for the state machine
+   * @param number the sequence number, starting at 1; the same for every attempt
+   * @param answeredBelow the number below which the client has received all results
+   * @param elapsedMillis the age of the session
+   * @param command the command for the state machine
    */
   record Numbered(long session, long number, long answeredBelow, long elapsedMillis, Bytes command)
       implements SessionCommand {}
 
   /**
-   * A command without a session. It is applied each time it is in the log.
+   * A command outside a session. It is applied every time it appears in the log.
    *
-   * @param command for the state machine
+   * @param command the command for the state machine
    */
   record Plain(Bytes command) implements SessionCommand {}
 
@@ -98,9 +98,9 @@ public sealed interface SessionCommand {
   }
 
   /**
-   * Decodes a proposal. The result shares the given bytes.
+   * Decodes a proposal, without copying the bytes.
    *
-   * @throws IllegalArgumentException if it begins like a session command but has no known version
+   * @throws IllegalArgumentException if it has the session marker but an unknown format
    */
   static SessionCommand decode(Bytes encoded) {
     if (!isMarked(encoded)) {
@@ -135,8 +135,8 @@ public sealed interface SessionCommand {
       }
       case 4 ->
           throw in.malformed(
-              "is of an older version, which applied the commands of a session in any order;"
-                  + " this version cannot read its log: begin with an empty data directory");
+              "is from an older version, which applied session commands in any order; "
+                  + "this version cannot read that log, so start with an empty data directory");
       case 5 -> new Plain(in.rest());
       case 6 ->
           new Numbered(
@@ -145,14 +145,14 @@ public sealed interface SessionCommand {
               in.varint("answeredBelow"),
               in.varint("elapsedMillis"),
               in.rest());
-      default -> throw in.malformed("is of kind " + kind);
+      default -> throw in.malformed("has unknown kind " + kind);
     };
   }
 
   private static int intValue(ByteReader in, String name) {
     long value = in.varint(name);
     if (value < 0 || value > Integer.MAX_VALUE) {
-      throw in.malformed("has " + value + " for " + name + ", where a smaller number belongs");
+      throw in.malformed("has " + value + " for " + name + ", which is out of range");
     }
     return (int) value;
   }

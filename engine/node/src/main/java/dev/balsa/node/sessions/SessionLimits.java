@@ -3,38 +3,37 @@ package dev.balsa.node.sessions;
 import dev.balsa.core.Check;
 
 /**
- * The limits of sessions. The command that opens a session stores its limits in the log, because
- * members with different settings must still give the same answers.
+ * The limits of sessions. They are stored in the log by the command that opens a session, so that
+ * members with different settings still return the same results.
  *
- * @param sessionsMax open sessions; when there are more, the one that was idle longest expires; 1
- *     to 100,000, standard 1,000
- * @param resultsMax results of one session that the client has not acknowledged. So a client's
- *     commands can be at most this far ahead of its oldest unanswered one; 1 to 65,536, standard
- *     4,096
- * @param resultBytesMax the same in bytes, with {@value #OVERHEAD_BYTES} bytes added for each
- *     result. Commands beyond it are refused, so there is at most one result more; 1 KiB to 1 GiB,
- *     standard 4 MiB
- * @param bytesMax the same for all sessions together; 1 KiB to 16 GiB, standard 256 MiB
- * @param timeoutMillis idle time, in log time, after which a session expires; 100 to 86,400,000,
- *     standard 60,000
+ * @param sessionsMax the maximum number of open sessions. Beyond it, the least recently used
+ * session expires; 1 to 100,000; the default is 1,000
+ * @param resultsMax the maximum number of unacknowledged results per session, which also limits how
+ * far a client can run ahead of its oldest outstanding command; 1 to 65,536; the default is 4,096
+ * @param resultBytesMax the maximum total size of those results, plus {@value #OVERHEAD_BYTES}
+ * bytes each. Commands are rejected once it is reached, so it is exceeded by at most one result; 1
+ * KiB to 1 GiB; the default is 4 MiB
+ * @param bytesMax the same limit across all sessions; 1 KiB to 16 GiB; the default is 256 MiB
+ * @param timeoutMillis the idle time, in log time, after which a session expires; 100 to
+ * 86,400,000; the default is 60,000
  */
 public record SessionLimits(
     int sessionsMax, int resultsMax, int resultBytesMax, long bytesMax, int timeoutMillis) {
-  /** Bytes added to the length of each result. */
+  /** The per-result overhead, in bytes. */
   public static final int OVERHEAD_BYTES = 64;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
 
-  /** Good values for most programs. */
+  /** The default limits. */
   public static final SessionLimits STANDARD =
       new SessionLimits(1_000, 4_096, 4 * MIB, 256L * MIB, 60_000);
 
   /**
-   * Checks all ranges.
+   * Validates the limits.
    *
-   * @throws IllegalArgumentException naming the limit, its value and its range
+   * @throws IllegalArgumentException if a limit is out of range
    */
   public SessionLimits {
     Check.range("sessionsMax", sessionsMax, 1, 100_000);
@@ -44,14 +43,14 @@ public record SessionLimits(
     Check.range("timeoutMillis", timeoutMillis, 100, 86_400_000);
   }
 
-  /** The same limits with another idle time, in milliseconds. */
+  /** Returns a copy with the given idle timeout, in milliseconds. */
   public SessionLimits withTimeout(int newTimeoutMillis) {
     return new SessionLimits(sessionsMax, resultsMax, resultBytesMax, bytesMax, newTimeoutMillis);
   }
 
   /**
-   * The most that one command can advance log time, in milliseconds, and the interval at which an
-   * idle client keeps its session alive: a quarter of the idle time.
+   * Returns a quarter of the idle timeout. This is both the keep-alive interval and the maximum
+   * amount by which one command can advance log time.
    */
   int stepMillis() {
     return timeoutMillis / 4;

@@ -16,18 +16,18 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * The sessions in a snapshot, before the state of the wrapped machine.
+ * The sessions in a snapshot, which precede the state of the wrapped state machine.
  *
- * @param nowMillis log time
- * @param sessions in the order of last use
+ * @param nowMillis the log time
+ * @param sessions the sessions, least recently used first
  */
 record SessionSnapshot(long nowMillis, List<Session> sessions) {
   /*
-   * The format: "sessions", then numbers of 8 bytes: format, log time, number of sessions. For
-   * each session: its id, five limits, log time of the opening and of the last use, index of the
-   * last use, first unacknowledged number, number of results. For each result: its number, its
-   * length and its bytes. Then the hash of the table, which a reader computes again, so that a
-   * forgotten field is noticed, and the CRC32C of everything before.
+   * Format: "sessions", followed by 8-byte numbers: format version, log time, session count. For
+   * each session: ID, five limits, log times of the opening and the last use, index of the last
+   * use, first unacknowledged number, result count. For each result: number, length, bytes.
+   * Finally, the hash of the table, which the reader recomputes to detect omitted fields, and the
+   * CRC32C of everything before it.
    */
 
   static final Bytes MARK = Bytes.utf8("sessions");
@@ -70,9 +70,9 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
   }
 
   /**
-   * Reads the part after {@link #MARK}, up to and including the checksum.
+   * Reads the data after {@link #MARK}, up to and including the checksum.
    *
-   * @throws IOException if the stream cannot be read or is damaged
+   * @throws IOException if the stream cannot be read or is corrupt
    */
   static SessionTable read(InputStream from) throws IOException {
     CheckedInputStream checked = new CheckedInputStream(from, new CRC32C());
@@ -81,7 +81,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     try {
       long format = in.readLong();
       if (format != FORMAT) {
-        throw new UnsupportedFormatException("the snapshot of the sessions", format, FORMAT);
+        throw new UnsupportedFormatException("the session snapshot", format, FORMAT);
       }
       long nowMillis = in.readLong();
       List<Session> sessions = new ArrayList<>();
@@ -99,7 +99,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
       }
       return table;
     } catch (EOFException e) {
-      throw malformed("ends in the middle");
+      throw malformed("is truncated");
     } catch (IllegalArgumentException e) {
       throw malformed("has a limit out of range (" + e.getMessage() + ")");
     }
@@ -118,7 +118,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
       int length = small(in);
       byte[] result = in.readNBytes(length);
       if (result.length < length) {
-        throw malformed("ends in the middle of a result");
+        throw malformed("is truncated within a result");
       }
       session.keep(number, Bytes.wrap(result));
     }
@@ -128,15 +128,15 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
   private static int small(DataInputStream in) throws IOException {
     long value = in.readLong();
     if (value < 0 || value > RESULT_BYTES_MAX) {
-      throw malformed("has " + value + " where a smaller number belongs");
+      throw malformed("contains the value " + value + ", which is out of range");
     }
     return (int) value;
   }
 
   private static IOException malformed(String what) {
     return new IOException(
-        "the snapshot of the sessions "
+        "the session snapshot "
             + what
-            + "; it is damaged or incomplete and nothing of it was taken over: use another copy");
+            + "; it is corrupt or incomplete and was not restored, so use another copy");
   }
 }

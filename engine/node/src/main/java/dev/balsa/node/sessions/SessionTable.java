@@ -9,29 +9,28 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All open sessions of one member, and log time. Used by the applier's thread. */
+/** The open sessions of one member, and the log time. Confined to the applier's thread. */
 final class SessionTable {
   /*
-   * Log time is a clock that all members agree on, because it is computed from the log alone. With
-   * its own clock, one member could expire a session that another one still has, and they would
-   * answer the same entry differently.
+   * Log time is a clock that all members agree on, because it is derived from the log alone. With
+   * local clocks, one member could expire a session that another still has, and they would return
+   * different results for the same entry.
    *
-   * Each command contains the age of its session by the client's clock. Log time is the maximum of
-   * (log time of the opening + age of the session) over all commands so far. So only the speed of
-   * the clients' clocks matters, not the time that they show: a clock that is wrong by a year
-   * changes nothing. Log time is never ahead of real time unless a clock runs too fast, because
-   * the age is counted from after the opening.
+   * Each command carries the age of its session by the client's clock. Log time is the maximum of
+   * (log time at opening + session age) over all commands so far. Only the rate of the clients'
+   * clocks matters, not their absolute time. Log time never runs ahead of real time unless a clock
+   * is fast, because the age is measured from after the opening.
    *
-   * A single command advances log time by at most a quarter of its session's idle time. So a wrong
-   * number cannot expire a session that was used during the last three quarters. After a long time
-   * without commands, log time needs a few commands to catch up; until then sessions live longer,
-   * which does no harm.
+   * One command advances log time by at most a quarter of its session's idle timeout, so a bad
+   * value cannot expire a session that was used within the last three quarters. After a long idle
+   * period, log time takes a few commands to catch up; until then sessions live longer, which is
+   * harmless.
    *
-   * Only commands of other sessions expire a session. The last session of a cluster stays until
-   * another one comes.
+   * Sessions are expired only by the commands of other sessions, so the last session of a cluster
+   * remains until another one opens.
    */
 
-  /** In the order of last use. */
+  /** Ordered from least to most recently used. */
   private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>();
 
   /** Sessions by their deadline in log time. */
@@ -44,7 +43,7 @@ final class SessionTable {
 
   SessionTable() {}
 
-  /** Restores a table, with the sessions in the order of last use. */
+  /** Restores a table from sessions ordered from least to most recently used. */
   SessionTable(long nowMillis, Iterable<Session> content) {
     this.nowMillis = nowMillis;
     for (Session session : content) {
@@ -52,24 +51,23 @@ final class SessionTable {
     }
   }
 
-  /** Log time, in milliseconds. */
+  /** Returns the log time in milliseconds. */
   long nowMillis() {
     return nowMillis;
   }
 
-  /** The number of open sessions. */
   int size() {
     return sessions.size();
   }
 
-  /** A hash that is equal on all members with equal content. */
+  /** Returns a hash that depends only on the table's content. */
   long hash() {
     return Session.mixed(hash ^ Session.mixed(nowMillis));
   }
 
-  /** Opens a session. If there are too many, removes those that were idle longest. */
+  /** Opens a session, evicting the least recently used sessions if there are too many. */
   void open(long id, SessionLimits limits) {
-    Check.that(!sessions.containsKey(id), "each index is applied once");
+    Check.that(!sessions.containsKey(id), "each index must be applied only once");
     while (sessions.size() >= limits.sessionsMax()) {
       remove(sessions.values().iterator().next());
     }
@@ -117,7 +115,7 @@ final class SessionTable {
     }
   }
 
-  /** Why a session cannot store another result; null if it can. */
+  /** Returns the reason that the session cannot store another result, or null if it can. */
   SessionAnswer.@Nullable Reason full(Session session) {
     SessionLimits limits = session.limits();
     if (session.results().size() >= limits.resultsMax()) {
@@ -155,7 +153,10 @@ final class SessionTable {
     resultBytes -= session.resultBytes();
   }
 
-  /** An immutable view of all sessions, in the order of last use. Copies one reference for each. */
+  /**
+   * Returns an immutable view of all sessions, least recently used first. Copies one reference per
+   * session.
+   */
   List<Session> freeze() {
     generation++;
     return List.copyOf(sessions.values());

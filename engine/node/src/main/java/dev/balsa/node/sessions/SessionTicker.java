@@ -1,8 +1,11 @@
 package dev.balsa.node.sessions;
 
-/** Calls {@link ClientSession#tick} again and again. The session calls it under its own lock. */
+/**
+ * Calls {@link ClientSession#tick} periodically. The session calls these methods with its lock
+ * held.
+ */
 public interface SessionTicker {
-  /** For a session whose owner calls {@link ClientSession#tick}. */
+  /** A ticker that does nothing, for a session whose owner calls {@link ClientSession#tick}. */
   SessionTicker NONE =
       new SessionTicker() {
         @Override
@@ -13,17 +16,17 @@ public interface SessionTicker {
       };
 
   /**
-   * A thread of its own, which begins with the first {@link #start}.
+   * Returns a ticker with a dedicated thread, which starts on the first call to {@link #start}.
    *
-   * @param pauseMillis how long it pauses between two calls
+   * @param pauseMillis the delay between ticks
    */
   static SessionTicker thread(String name, int pauseMillis) {
     return new TickerThread(name, pauseMillis);
   }
 
-  /** Begins to call, unless it does already. */
+  /** Starts ticking, if not already started. */
   void start(Runnable tick);
 
-  /** Ends after the call that goes on. */
+  /** Stops ticking after any tick in progress. */
   void stop();
 }

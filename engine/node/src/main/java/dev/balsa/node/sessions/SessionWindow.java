@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The calls of one session that have a number and no answer. Decides which of them to send again.
- * Guarded by the lock of the {@link ClientSession}.
+ * The numbered calls of a session that await a response. Decides which of them to resend. Guarded
+ * by the lock of the {@link ClientSession}.
  */
 final class SessionWindow {
   /*
-   * The cluster applies the commands of a session in order. So after a lost command it refuses all
-   * later ones. Therefore the client sends everything from the first lost command on again, in
-   * order, even commands that are still on their way (go-back-N). If one was already applied, the
-   * cluster only repeats the answer.
+   * The cluster applies a session's commands in order, so it rejects all commands after a lost one.
+   * The client therefore resends everything from the first lost command, in order, including
+   * commands still in flight (go-back-N). For a command that was already applied, the cluster just
+   * repeats the result.
    *
-   * This happens at once if the first of these commands was sent only once, or if another call was
-   * answered since; otherwise at the next tick. So a member that refuses everything does not get
-   * commands without a pause.
+   * The resend is immediate if the first of these commands was sent only once, or if another call
+   * has since received a response; otherwise it waits for the next tick. This avoids flooding a
+   * member that rejects everything.
    */
   private static final long NONE = Long.MAX_VALUE;
 
@@ -30,57 +30,57 @@ final class SessionWindow {
   /**
    * Creates an empty window.
    *
-   * @param sizeMax how far numbers may be ahead of the oldest unanswered call
+   * @param sizeMax how far numbers may run ahead of the oldest outstanding call
    */
   SessionWindow(int sizeMax) {
     this.sizeMax = sizeMax;
   }
 
   /**
-   * Whether one more call may be sent: the window has room, and no earlier call must be sent again.
+   * Returns whether another call may be sent: the window is not full, and no resend is pending.
    */
   boolean isOpen() {
     return againFrom == NONE && (calls.isEmpty() || lastNumber - calls.firstKey() + 1 < sizeMax);
   }
 
-  /** Gives a call the next number. */
+  /** Assigns the next number to a call. */
   void add(SessionCall call) {
     lastNumber++;
     call.number = lastNumber;
     calls.put(lastNumber, call);
   }
 
-  /** A call is about to be sent. */
+  /** Called just before a call is sent. */
   void sent(SessionCall call) {
     call.sent(answers);
   }
 
-  /** All calls below this number have ended. */
+  /** Returns the number below which all calls have completed. */
   long answeredBelow() {
     return calls.isEmpty() ? lastNumber + 1 : calls.firstKey();
   }
 
-  /** All calls, in order. */
+  /** Returns all calls in order. */
   List<SessionCall> calls() {
     return List.copyOf(calls.values());
   }
 
-  /** A call was answered. */
+  /** Removes a call that received its result. */
   void answered(SessionCall call) {
     answers++;
     calls.remove(call.number);
   }
 
-  /** A call ended without an answer. */
+  /** Removes a call that was abandoned. */
   void givenUp(SessionCall call) {
     calls.remove(call.number);
   }
 
   /**
-   * A call must be sent again, because its last attempt was lost or may have been.
+   * Schedules a resend, because the call's last attempt may have been lost.
    *
-   * @param outOfOrder whether the cluster missed an earlier call. If that happens twice, that
-   *     earlier call may be lost unnoticed, so everything is sent again
+   * @param outOfOrder whether the cluster is missing an earlier call. If that happens twice, the
+   * earlier call may have been lost undetected, so all calls are resent
    */
   void again(SessionCall call, boolean outOfOrder) {
     long from = outOfOrder && call.attempts() > 1 ? calls.firstKey() : call.number;
@@ -88,9 +88,9 @@ final class SessionWindow {
   }
 
   /**
-   * Removes and returns the calls to send again now, in order.
+   * Returns the calls to resend now, in order, and clears the pending resend.
    *
-   * @param paused whether there was a pause since the last time
+   * @param paused whether a delay has elapsed since the last attempt
    */
   List<SessionCall> due(boolean paused) {
     if (againFrom == NONE) {

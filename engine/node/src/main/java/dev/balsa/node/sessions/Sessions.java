@@ -17,32 +17,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a state machine so that it applies each command of a client session once, however often the
- * client sends it (dissertation §6.3), and in the order of the client's numbers. The results are
- * part of the state until the client acknowledges them; a repeated command gets the stored answer.
- * A command that comes too early is refused and must be sent again. {@link ClientSession} is the
- * client for it.
+ * Wraps a state machine so that each command of a client session is applied once and in sequence,
+ * no matter how often the client sends it (dissertation §6.3). Results remain part of the state
+ * until the client acknowledges them, and a duplicate command returns the stored result. An
+ * out-of-order command is rejected and must be resent. {@link ClientSession} implements the client
+ * side.
  *
- * <p>Commands without a session pass through unchanged. Wrap the state machines of all members of a
- * cluster, or of none. Logs and snapshots from before the change stay readable.
+ * <p>Commands outside a session pass through unchanged. Wrap the state machines of either all
+ * members of a cluster or none. Logs and snapshots written before wrapping remain readable.
  *
- * <p>For the applier's thread, as every {@link StateMachine}.
+ * <p>Confined to the applier's thread, like any {@link StateMachine}.
  */
 public final class Sessions implements StateMachine {
   private final StateMachine machine;
   private SessionTable table = new SessionTable();
 
-  /** Wraps a state machine, without open sessions. */
+  /** Wraps a state machine. No sessions are open initially. */
   public Sessions(StateMachine machine) {
     this.machine = machine;
   }
 
   /**
-   * Applies a plain command, or a session command that was not applied before.
+   * Applies a plain command, or a session command that has not been applied before.
    *
-   * @return an answer for {@link SessionAnswer#decode}; for a plain command the state machine's own
-   * @throws IllegalArgumentException if the payload begins like a session command but has no known
-   *     version
+   * @return a result for {@link SessionAnswer#decode}, or the state machine's own result for a
+   * plain command
+   * @throws IllegalArgumentException if the payload has the session marker but an unknown format
    */
   @Override
   public Bytes apply(Entry entry) {
@@ -111,23 +111,23 @@ public final class Sessions implements StateMachine {
     return Objects.requireNonNullElse(result, Bytes.EMPTY);
   }
 
-  /** A hash of all sessions and of log time; equal content has equal hashes on every member. */
+  /** Returns a hash of all sessions and the log time, which depends only on their content. */
   public long stateHash() {
     return table.hash();
   }
 
-  /** Log time, in milliseconds. */
+  /** Returns the log time in milliseconds. */
   public long logTimeMillis() {
     return table.nowMillis();
   }
 
-  /** The number of open sessions. */
+  /** Returns the number of open sessions. */
   public int openSessions() {
     return table.size();
   }
 
   /**
-   * The state of the sessions and of the wrapped machine. Copies one reference for each open
+   * Captures the sessions and the state of the wrapped state machine. Copies one reference per open
    * session.
    */
   @Override
@@ -145,17 +145,12 @@ public final class Sessions implements StateMachine {
     };
   }
 
-  /**
-   * Restores the sessions and the wrapped machine. A snapshot from before the machine was wrapped
-   * restores only the machine; no session is open then.
-   */
   @Override
   public void termStarted(Entry entry) {
     machine.termStarted(entry);
   }
 
-  @Override
-  public void restore(InputStream snapshot) throws IOException {
+  /** Restores the sessions and the wrapped state machine. A snapshot taken before wrapping has no sessions. */ @Override public void restore(InputStream snapshot) throws IOException {
     byte[] head = snapshot.readNBytes(SessionSnapshot.MARK.length());
     if (!Bytes.wrap(head).equals(SessionSnapshot.MARK)) {
       machine.restore(new SequenceInputStream(new ByteArrayInputStream(head), snapshot));

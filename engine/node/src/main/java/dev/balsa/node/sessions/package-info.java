@@ -1,6 +1,6 @@
 /**
- * Client sessions: commands that are applied once, however often a client sends them (dissertation
- * §6.3).
+ * Client sessions, which ensure that a command is applied only once even if the client resends it
+ * (dissertation §6.3).
  */
 @NullMarked
 package dev.balsa.node.sessions;

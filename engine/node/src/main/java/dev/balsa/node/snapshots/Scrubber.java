@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Reads durable data again, slowly, to find rot. The snapshotter turns it, so no request waits for
- * it.
+ * Rereads durable data at a limited rate to detect corruption. Runs on the snapshotter, so it never
+ * delays requests.
  */
 public final class Scrubber {
   private static final System.Logger LOGGER = AsyncLogger.of(Scrubber.class);
@@ -30,10 +30,10 @@ public final class Scrubber {
   }
 
   /**
-   * Reads the next piece if it is due.
+   * Reads the next chunk if it is due.
    *
-   * @return 0 if it was not
-   * @throws UncheckedIOException if data that the log needs has changed
+   * @return 0 if no read was due
+   * @throws UncheckedIOException if data that the log needs is corrupt
    */
   public int goOn(long nowNanos) throws IOException {
     if (nowNanos < nextNanos) {
@@ -47,12 +47,12 @@ public final class Scrubber {
       read = scrub.step(Scrub.BUFFER_BYTES);
     } catch (DamagedLogException damage) {
       throw new UncheckedIOException(
-          "the check of durable data found damage: " + damage.getMessage(), damage);
+          "scrubbing found corrupt data: " + damage.getMessage(), damage);
     } catch (DamagedSnapshotException unneeded) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "a snapshot is damaged; the log still has all of its entries, and the next snapshot"
-              + " replaces it: "
+          "a snapshot is corrupt; the log still has all of its entries, and the next "
+              + "snapshot will replace it: "
               + unneeded.getMessage());
     }
     nextNanos = nowNanos + (long) (read * 1e9 / limits.bytesPerSecond());
@@ -62,7 +62,7 @@ public final class Scrubber {
     return 1;
   }
 
-  /** When the next piece is due. */
+  /** Returns the time at which the next read is due. */
   public long deadlineNanos() {
     return nextNanos;
   }

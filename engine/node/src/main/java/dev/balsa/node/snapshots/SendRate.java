@@ -1,8 +1,8 @@
 package dev.balsa.node.snapshots;
 
 /**
- * Limits the bytes that are sent in a second: after each chunk it waits for as long as the chunk
- * takes at that rate.
+ * Limits the send rate by delaying each chunk for the time that the previous one takes at that
+ * rate.
  */
 final class SendRate {
   private final long bytesPerSecond;
@@ -12,17 +12,17 @@ final class SendRate {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /** Whether a chunk may be sent now. */
+  /** Returns whether a chunk may be sent now. */
   boolean allows(long nowNanos) {
     return nowNanos >= freeNanos;
   }
 
-  /** A chunk was sent. */
+  /** Records that a chunk was sent. */
   void sent(int bytes, long nowNanos) {
     freeNanos = nowNanos + (long) (bytes * 1e9 / bytesPerSecond);
   }
 
-  /** When the next chunk may be sent. */
+  /** Returns the time at which the next chunk may be sent. */
   long freeNanos() {
     return freeNanos;
   }

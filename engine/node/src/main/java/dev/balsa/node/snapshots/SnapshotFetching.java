@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps the log of a {@link Witness} short. A witness has no state to freeze, so it fetches a
- * snapshot from another member when one is due, and then deletes the log up to there. Used by the
+ * Keeps the log of a {@link Witness} short. A witness has no state to snapshot, so it fetches a
+ * snapshot from another member when one is due, and then compacts its log. Confined to the
  * applier's thread.
  */
 public final class SnapshotFetching {
   /*
-   * The witness asks one member after the other for a snapshot newer than its own. A member
-   * without one does not answer, and after a timeout the next one is asked. The snapshot arrives
-   * in the same way as one that a leader sends to a follower far behind, and with the same checks.
-   * Until it is durable, the log stays complete.
+   * The witness requests a newer snapshot from each member in turn. A member that has none does not
+   * respond, and the next member is tried after a timeout. The snapshot is transferred and checked
+   * like one that a leader sends to a lagging follower. The log is not compacted until the snapshot
+   * is durable.
    */
   private final long self;
   private final Snapshots snapshots;
@@ -32,7 +32,7 @@ public final class SnapshotFetching {
   private long askAtNanos;
 
   /**
-   * Creates it before any request.
+   * Creates a fetcher.
    *
    * @param policy decides when a snapshot is due
    */
@@ -50,15 +50,15 @@ public final class SnapshotFetching {
     this.askAtNanos = nowNanos;
   }
 
-  /** The log begins after a restored snapshot. */
+  /** Called when a snapshot has been restored. */
   public void restored(long index) {
     settledIndex = Math.max(settledIndex, index);
   }
 
   /**
-   * Deletes the log up to a snapshot that has arrived, or asks for a snapshot if one is due.
+   * Compacts the log up to a received snapshot, or requests a snapshot if one is due.
    *
-   * @param members all members with a log
+   * @param members all members that have a log
    */
   public void goOn(long appliedIndex, List<Long> members, long nowNanos) {
     SnapshotMeta newest = snapshots.newest();
@@ -83,7 +83,7 @@ public final class SnapshotFetching {
     snapshotter.add(new SnapshotMail.Fetch(asked, settledIndex));
   }
 
-  /** When to ask the next member. */
+  /** Returns the time at which to try the next member. */
   public long deadlineNanos() {
     return policy.isDue() ? askAtNanos : Long.MAX_VALUE;
   }

@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when a snapshot is due: after a number of bytes of applied entries, and earlier while
- * space on the volume is scarce. Used by the applier's thread.
+ * Decides when a snapshot is due: after a given number of bytes has been applied, or sooner if the
+ * volume is low on space. Confined to the applier's thread.
  */
 public final class SnapshotPolicy {
   /** Reports the free space of a volume. */
   public interface Volume {
-    /** In bytes. */
+    /** Returns the free space in bytes. */
     long freeBytes() throws IOException;
   }
 
-  /** Checks of the free space that are skipped while no entry is applied. */
+  /** The number of free space checks to skip while no entries are applied. */
   private static final long IDLE_LOOKS = 59;
 
   private final SnapshotLimits limits;
@@ -33,17 +33,17 @@ public final class SnapshotPolicy {
     this.lookNanos = limits.space().freeBytesMin() == 0 ? Long.MAX_VALUE : nowNanos;
   }
 
-  /** An entry was applied. */
+  /** Records that an entry was applied. */
   public void applied(long bytes) {
     bytesSince += bytes;
   }
 
-  /** A snapshot is being taken, or was restored. */
+  /** Resets the byte count when a snapshot is started or restored. */
   public void begin() {
     bytesSince = 0;
   }
 
-  /** Whether a snapshot should be taken now. */
+  /** Returns whether a snapshot should be taken now. */
   public boolean isDue() {
     return bytesSince
         >= (scarce
@@ -51,12 +51,12 @@ public final class SnapshotPolicy {
             : limits.everyBytesAfter(snapshotBytes.getAsLong()));
   }
 
-  /** Bytes of the log to keep before a snapshot. */
+  /** Returns the number of log bytes to retain before a snapshot. */
   public long keptBytes() {
     return scarce ? 0 : limits.keptBytes();
   }
 
-  /** Checks the free space if a check is due. Returns whether it did and space is scarce. */
+  /** Checks the free space if a check is due, and returns true if that check found low space. */
   public boolean findsScarcity(long nowNanos) {
     if (nowNanos < lookNanos) {
       return false;
@@ -71,14 +71,14 @@ public final class SnapshotPolicy {
     return scarce;
   }
 
-  /** When to check the free space again. */
+  /** Returns the time of the next free space check. */
   public long deadlineNanos() {
     return lookNanos;
   }
 
   /**
-   * When to check the free space again if no entry is applied until then. A log that does not grow
-   * needs fewer checks.
+   * Returns the time of the next free space check if no entries are applied. A log that is not
+   * growing needs fewer checks.
    */
   public long idleDeadlineNanos() {
     return lookNanos == Long.MAX_VALUE

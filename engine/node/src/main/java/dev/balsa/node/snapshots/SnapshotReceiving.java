@@ -14,25 +14,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives a snapshot from another member (§7): one at a time, the newest one offered. When the
- * connection breaks, the chunks stay for a while, so that the transfer can continue.
+ * Receives snapshots from other members (§7), one at a time, preferring the newest. If the
+ * connection breaks, the received chunks are retained for a while so that the transfer can resume.
  */
 public final class SnapshotReceiving {
   /*
-   * Chunks that this member's newest snapshot also has are copied from there. Chunks of an
-   * unfinished transfer are reused when a newer snapshot, or another sender, takes over. If the
-   * checksum of the complete snapshot is wrong after such copying, the next transfers use only the
-   * sender's chunks, until one succeeds: a disk that returns wrong bytes must not keep a member
-   * from catching up for ever.
+   * Chunks that also occur in this member's latest snapshot are copied locally. Chunks of an
+   * unfinished transfer are reused when a newer snapshot or another sender takes over. If the final
+   * checksum is wrong after such reuse, later transfers use only the sender's chunks until one
+   * succeeds, so that a disk that returns bad data cannot prevent the member from ever catching up.
    *
-   * A snapshot becomes durable only after the sender's term has. Otherwise a crash could leave it
-   * beside an older term, whose deposed leader has other entries at the same indexes.
+   * A snapshot is made durable only after the sender's term is. Otherwise a crash could leave it
+   * alongside an older term, whose deposed leader has different entries at the same indexes.
    */
 
-  /** Bytes copied from the own snapshot in one turn, at most. */
+  /** The maximum number of bytes copied from the local snapshot in one turn. */
   public static final int TAKEN_BYTES_MAX = 4 << 20;
 
-  /** An answer to the sender of a snapshot. */
+  /** A response to the sender of a snapshot. */
   record Answer(long to, SnapshotMeta meta, PeerMessage.SnapshotChunkResponse response) {}
 
   private record Source(long from, SnapshotMeta meta, long sizeBytes) {}
@@ -48,12 +47,12 @@ public final class SnapshotReceiving {
   private long senderTerm;
 
   /**
-   * Creates it before any transfer.
+   * Creates an idle receiver.
    *
-   * @param observers are told of complete snapshots
-   * @param silenceNanos time without a chunk after which another member may send a snapshot that is
-   *     not newer: the sender may have lost leadership, and the next leader may have no newer
-   *     snapshot
+   * @param observers notified of completed snapshots
+   * @param silenceNanos the time without a chunk after which another member may send a snapshot
+   * that is not newer. The sender may have lost leadership, and the new leader may have no newer
+   * snapshot
    */
   SnapshotReceiving(SegmentedLog log, Observers observers, long silenceNanos) {
     this.log = log;
@@ -65,8 +64,8 @@ public final class SnapshotReceiving {
   /**
    * Handles a chunk.
    *
-   * @return the answer to the sender; null if the chunk is not wanted, or if the answer comes from
-   *     {@link #goOn}
+   * @return the response to the sender, or null if the chunk is ignored or {@link #goOn} will
+   * respond
    * @throws IOException if the disk fails
    */
   @Nullable Answer take(long from, PeerMessage.SnapshotChunk chunk, long nowNanos)
@@ -100,7 +99,7 @@ public final class SnapshotReceiving {
     if (into.isTaking()) {
       return null;
     }
-    // The chunk's constructor has checked that it lies in the snapshot.
+    // The chunk's constructor has verified that it lies within the snapshot.
     if (!into.isComplete() && chunk.position() == into.position() && !write(into, chunk)) {
       return nothing(offered);
     }
@@ -110,8 +109,9 @@ public final class SnapshotReceiving {
   }
 
   /**
-   * Whether a snapshot that is offered replaces one that is still being sent. If leadership moves,
-   * two members may send the same snapshot, and would undo each other's work.
+   * Returns whether an offered snapshot supersedes the one being received. After a leader change,
+   * two members may send the same snapshot and would otherwise keep restarting each other's
+   * transfer.
    */
   private static boolean takesThePlace(Source offered, Source present) {
     long index = offered.meta().index();
@@ -120,9 +120,9 @@ public final class SnapshotReceiving {
   }
 
   /**
-   * Copies from the own snapshot, for a bounded time.
+   * Copies a limited amount of data from the local snapshot.
    *
-   * @return the answer to the sender; null if there was nothing to copy
+   * @return the response to the sender, or null if there was nothing to copy
    * @throws IOException if the disk fails
    */
   @Nullable Answer goOn(long nowNanos) throws IOException {
@@ -159,7 +159,7 @@ public final class SnapshotReceiving {
             present.meta().index(), 0, present.sizeBytes(), List.of(), true));
   }
 
-  /** Tells the sender to begin again, because the chunks were deleted. */
+  /** Returns a response that makes the sender start over, because the chunks were deleted. */
   private static Answer nothing(Source present) {
     return new Answer(
         present.from(),
@@ -177,7 +177,10 @@ public final class SnapshotReceiving {
     }
   }
 
-  /** Completes the snapshot. Returns whether its checksum is right; if not, deletes it. */
+  /**
+   * Commits the snapshot and returns true, or deletes it and returns false if its checksum is
+   * wrong.
+   */
   private boolean commit(SnapshotReceiver complete) throws IOException {
     boolean whole = true;
     try {
@@ -199,7 +202,7 @@ public final class SnapshotReceiving {
     return whole;
   }
 
-  /** When to continue copying, or to give up because no chunk comes. */
+  /** Returns the time at which to resume copying or to abort a stalled transfer. */
   long deadlineNanos(long stallNanos) {
     if (receiver == null) {
       return Long.MAX_VALUE;
@@ -207,7 +210,7 @@ public final class SnapshotReceiving {
     return receiver.isTaking() ? heardNanos : heardNanos + stallNanos;
   }
 
-  /** Whether no chunk has come for so long that the transfer is given up. */
+  /** Returns whether the transfer has received no chunk within the stall timeout. */
   boolean hasStalled(long nowNanos, long stallNanos) {
     return receiver != null && nowNanos - heardNanos >= stallNanos;
   }

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a snapshot to one follower (§7): first the list of its parts, then the chunks that the
- * follower lacks, in order. A few chunks may be unacknowledged.
+ * follower lacks, in order. Several chunks may be in flight.
  *
- * <p>Silence does not mean that chunks were lost; they may be waiting for a slow link. So it only
- * triggers a one-byte probe, which queues behind them. Chunks are sent again when the response to
- * the last message shows that they are missing.
+ * <p>A missing response does not mean that chunks were lost, since they may be queued on a slow
+ * link. A timeout therefore only triggers a one-byte probe, which queues behind them. Chunks are
+ * resent when the response to the last message shows that they are missing.
  */
 final class SnapshotSending {
   private final long to;
@@ -39,7 +39,7 @@ final class SnapshotSending {
   private long movedNanos;
   private long sentNanos;
 
-  /** Begins a transfer. */
+  /** Starts a transfer. */
   SnapshotSending(
       long to,
       long term,
@@ -70,8 +70,8 @@ final class SnapshotSending {
   }
 
   /**
-   * Handles an answer of the follower. Chunks that the follower has from an earlier attempt or from
-   * another snapshot are not sent.
+   * Handles the follower's response. Chunks that the follower has from an earlier attempt or
+   * another snapshot are skipped.
    */
   void answered(PeerMessage.SnapshotChunkResponse answer, long nowNanos) {
     List<ByteRange> ranges = answer.wanted();
@@ -86,7 +86,7 @@ final class SnapshotSending {
     if (answer.presentBytes() < present) {
       return;
     }
-    // A follower without the complete outline does not know yet which other chunks it needs.
+    // Until the follower has the complete outline, it cannot determine which chunks it needs.
     boolean begins = !ranges.isEmpty() && ranges.getFirst().from() < outlineBytes;
     wanted = begins ? List.of(new ByteRange(ranges.getFirst().from(), outlineBytes)) : ranges;
     if (answer.presentBytes() > present) {
@@ -98,11 +98,11 @@ final class SnapshotSending {
     }
   }
 
-  /** Asks the follower what it lacks if no response has arrived for too long. */
+  /** Probes the follower if its response is overdue. */
   void repeat(long nowNanos) {
     if (nowNanos - sentNanos >= resendNanos()) {
       if (wanted.isEmpty()) {
-        // The answer to any chunk names the chunks that are still missing.
+        // The response to any chunk lists the chunks that are still missing.
         wanted = List.of(new ByteRange(0, Math.min(outlineBytes, limits.chunkBytes())));
         next = 0;
       }
@@ -112,8 +112,8 @@ final class SnapshotSending {
   }
 
   /**
-   * Whether a chunk may be sent now. Before the first answer, which names the chunks that the
-   * follower has, only one may.
+   * Returns whether a chunk may be sent now. Only one chunk is sent before the first response,
+   * which reports what the follower already has.
    */
   boolean wantsToSend() {
     long chunks = heard ? limits.chunksInFlight() : 1;
@@ -130,7 +130,7 @@ final class SnapshotSending {
     return null;
   }
 
-  /** Bytes that were sent and not acknowledged. */
+  /** Returns the number of unacknowledged bytes. */
   private long unanswered() {
     long bytes = 0;
     for (ByteRange range : wanted) {
@@ -140,10 +140,10 @@ final class SnapshotSending {
   }
 
   /**
-   * Sends the next chunk; only if {@link #wantsToSend}.
+   * Sends the next chunk. Requires {@link #wantsToSend}.
    *
-   * @return its length in bytes
-   * @throws IOException if the snapshot cannot be read, or is damaged
+   * @return the length of the chunk in bytes
+   * @throws IOException if the snapshot cannot be read or is corrupt
    */
   int send(long nowNanos) throws IOException {
     ByteRange range =
@@ -151,7 +151,7 @@ final class SnapshotSending {
     probeDue = false;
     ByteBuffer piece = ByteBuffer.allocate((int) (range.to() - range.from()));
     if (reader.read(range.from(), piece) < piece.capacity()) {
-      throw new IOException("the snapshot of entry " + meta.index() + " is shorter than it was");
+      throw new IOException("the snapshot of entry " + meta.index() + " has been truncated");
     }
     transport.send(
         to,
@@ -163,7 +163,9 @@ final class SnapshotSending {
     return piece.capacity();
   }
 
-  /** The rate limit delays this transfer; that must not count as silence of the follower. */
+  /**
+   * Called when the rate limit delays this transfer, so that the delay does not count as a stall.
+   */
   void held(long nowNanos) {
     if (wantsToSend() && !awaiting) {
       movedNanos = nowNanos;
@@ -171,7 +173,7 @@ final class SnapshotSending {
     }
   }
 
-  /** Whether there was no progress for so long that the transfer is given up. */
+  /** Returns whether the transfer has made no progress within the stall timeout. */
   boolean hasStalled(long nowNanos) {
     return nowNanos - movedNanos >= stallNanos();
   }

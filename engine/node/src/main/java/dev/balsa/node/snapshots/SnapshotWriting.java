@@ -12,17 +12,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one snapshot of this member's own state (§7), on a thread of its own or within a turn. The
- * snapshotter starts it, reads its result, and may cancel it. One of the {@code write…} methods is
- * called, once, by any thread.
+ * Writes one snapshot of this member's state (§7), either on a separate thread or within a turn.
+ * The snapshotter starts it, collects its result, and may cancel it. Exactly one of the {@code
+ * write…} methods is called, once, on any thread.
  */
 final class SnapshotWriting {
   /*
-   * The method that cancels the writing waits until it has ended. After that, the data directory
-   * may have a new owner, which may write a draft with the same name.
+   * Cancellation waits until the write has stopped, because the data directory may afterward have a
+   * new owner that writes a temporary file with the same name.
    *
-   * The file is synced at intervals while it is written. Otherwise the sync at the end would write
-   * everything at once, and on some file systems a sync of the log waits for all of it.
+   * The file is synced periodically during the write. Otherwise the final sync would flush
+   * everything at once, and on some file systems a log sync would have to wait for all of it.
    */
   private enum Progress {
     WAITS,
@@ -40,10 +40,10 @@ final class SnapshotWriting {
   private @Nullable Throwable failure;
 
   /**
-   * Creates it without writing yet.
+   * Creates the task without starting it.
    *
-   * @param bytesPerSecond rate of the slow way
-   * @param whenOver called at the end of the slow way, by the writing thread
+   * @param bytesPerSecond the rate of a throttled write
+   * @param whenOver called on the writing thread when a throttled write finishes
    */
   SnapshotWriting(
       SnapshotMail.Take take, Snapshots snapshots, long bytesPerSecond, Runnable whenOver) {
@@ -53,19 +53,19 @@ final class SnapshotWriting {
     this.whenOver = whenOver;
   }
 
-  /** The frozen state to write. */
+  /** Returns the frozen state to write. */
   SnapshotMail.Take take() {
     return take;
   }
 
-  /** Writes without pauses. */
+  /** Writes the snapshot without throttling. */
   void writeAtOnce() {
     write(writer -> writer);
   }
 
   /**
-   * Writes and syncs one piece after the other with pauses, so that disk and processors stay free
-   * for other work.
+   * Writes and syncs the snapshot in throttled chunks, leaving disk and CPU capacity for other
+   * work.
    */
   void writeSlowly() {
     write(writer ->
@@ -95,27 +95,27 @@ final class SnapshotWriting {
     }
   }
 
-  /** Waits until the next piece. Throws if the writing was cancelled. */
+  /** Waits until the next chunk is due. Throws if the write was canceled. */
   private void pause(long nanos) throws IOException {
     try {
       if (givenUp.await(nanos, TimeUnit.NANOSECONDS)) {
-        throw new IOException("the snapshot was cancelled, because the node stops");
+        throw new IOException("the snapshot was canceled because the node is stopping");
       }
     } catch (InterruptedException fromState) {
-      // Only the state machine's own code can interrupt this thread; a shorter pause does no harm.
+      // Only the state machine can interrupt this thread, and a shorter pause is harmless.
     }
   }
 
-  /** Whether the writing has ended, with or without success. */
+  /** Returns whether the write has finished, successfully or not. */
   boolean isOver() {
     return over.getCount() == 0;
   }
 
   /**
-   * Returns if the snapshot was written.
+   * Returns normally if the snapshot was written.
    *
-   * @throws IOException if the disk or the state threw one; other exceptions of the state are
-   *     thrown unchanged
+   * @throws IOException if the disk or the state threw it; other exceptions from the state are
+   * rethrown unchanged
    */
   void result() throws IOException {
     Throwable thrown = failure;
@@ -124,11 +124,11 @@ final class SnapshotWriting {
       case IOException failed -> throw failed;
       case RuntimeException failed -> throw failed;
       case Error failed -> throw failed;
-      default -> throw new IllegalStateException("the state cannot be written", thrown);
+      default -> throw new IllegalStateException("cannot write the state", thrown);
     }
   }
 
-  /** Cancels the writing, and waits until it has ended. */
+  /** Cancels the write and waits for it to stop. */
   void giveUp() {
     givenUp.countDown();
     if (progress.compareAndSet(Progress.WAITS, Progress.OVER)) {

@@ -29,21 +29,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes, sends and receives snapshots (§7), and reads durable data again, so that heartbeats,
- * writes and the state machine never wait for these.
+ * Writes, sends and receives snapshots (§7), and scrubs durable data, so that this work never
+ * delays heartbeats, writes or the state machine.
  */
 public final class Snapshotter implements Agent {
   /*
-   * The core decides which follower needs a snapshot and how a snapshot changes the log. This
-   * class only moves snapshots from disk to disk. They contain only committed entries, so any
-   * member may send one, any number of times; the core of the receiver ignores old
-   * ones.
+   * The core decides which follower needs a snapshot and how a snapshot affects the log; this class
+   * only moves snapshots between disks. Snapshots contain only committed entries, so any member may
+   * send one any number of times, and the receiver's core ignores old ones.
    *
-   * The state that the applier froze is written on another thread, except in a simulator: this may
-   * take long, and followers wait for the other snapshots meanwhile.
-   *
-   * A full disk does no harm here: the log stays, and the next snapshot is another attempt. Any
-   * other disk error ends the node, as in the log writer.
+   * Except in a simulator, the frozen state is written on another thread, because writing can be
+   * slow and must not delay transfers to followers. A full disk is harmless here: the log is
+   * retained, and the next snapshot retries. Any other disk error stops the node, as in the log
+   * writer.
    */
   private static final System.Logger LOGGER = AsyncLogger.of(Snapshotter.class);
 
@@ -65,10 +63,10 @@ public final class Snapshotter implements Agent {
   private long servedLast;
 
   /**
-   * Begins with the newest durable snapshot.
+   * Creates a snapshotter that starts from the latest durable snapshot.
    *
-   * @param writer writes snapshots of this member's own state slowly; null to write them within a
-   *     turn
+   * @param writer runs throttled writes of this member's snapshots, or null to write them within a
+   * turn
    */
   public Snapshotter(
       SegmentedLog log,
@@ -92,9 +90,9 @@ public final class Snapshotter implements Agent {
   }
 
   /**
-   * Continues all transfers.
+   * Advances all transfers.
    *
-   * @throws UncheckedIOException if the disk fails or durable data has changed
+   * @throws UncheckedIOException if the disk fails or durable data is corrupt
    */
   @Override
   public int doWork() {
@@ -107,7 +105,7 @@ public final class Snapshotter implements Agent {
       write();
       return done + goOn() + takeOwn() + scrubber.goOn(clock.nanos());
     } catch (IOException e) {
-      throw new UncheckedIOException("a snapshot cannot be written or read: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
     }
   }
 
@@ -131,7 +129,7 @@ public final class Snapshotter implements Agent {
     }
   }
 
-  /** Writes the state that the applier froze last, one snapshot at a time. */
+  /** Writes the most recently frozen state, one snapshot at a time. */
   private void write() throws IOException {
     endWriting();
     SnapshotMail.Take next = wanted;
@@ -168,10 +166,10 @@ public final class Snapshotter implements Agent {
     } catch (DiskFullException full) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "no snapshot of entry " + take.meta().index() + " was taken: " + full.getMessage());
+          "cannot take a snapshot of entry " + take.meta().index() + ": " + full.getMessage());
       return;
     }
-    // A newer snapshot from another member may have arrived meanwhile.
+    // A newer snapshot may have arrived from another member during the write.
     if (take.meta().equals(snapshots.newest())) {
       long discard = log.discardableIndex(take.meta().index(), take.keptBytes());
       consensus.add(new ConsensusMail.Done(new Event.SnapshotTaken(take.meta(), discard)));
@@ -234,7 +232,7 @@ public final class Snapshotter implements Agent {
     }
   }
 
-  /** Copies the chunks of an arriving snapshot that are already on this disk. */
+  /** Copies the chunks of an incoming snapshot that are already on this disk. */
   private int takeOwn() throws IOException {
     try {
       return answer(receiving.goOn(clock.nanos()));
@@ -258,7 +256,7 @@ public final class Snapshotter implements Agent {
   private void doesNotFit(DiskFullException full) throws IOException {
     LOGGER.log(
         System.Logger.Level.WARNING,
-        "the snapshot that another member sends does not fit: " + full.getMessage());
+        "no space for the incoming snapshot: " + full.getMessage());
     receiving.abort();
   }
 
@@ -285,7 +283,7 @@ public final class Snapshotter implements Agent {
     return sent;
   }
 
-  /** Sends a chunk to the next follower in turn, if the rate allows. */
+  /** Sends a chunk to the next follower in round-robin order, if the rate limit allows. */
   private boolean sendOne(long nowNanos) throws IOException {
     SnapshotSending next = null;
     for (SnapshotSending each : sendings.values()) {
@@ -308,8 +306,8 @@ public final class Snapshotter implements Agent {
       if (next.meta().equals(snapshots.newest())) {
         throw damaged;
       }
-      // The damaged snapshot is not needed any more, so the node can go on: the next attempt sends
-      // the newest one.
+      // The corrupt snapshot is obsolete, so the node can continue. The next attempt sends the
+      // latest one.
       LOGGER.log(
           System.Logger.Level.WARNING,
           "stopped sending an old snapshot of entry "
@@ -342,7 +340,7 @@ public final class Snapshotter implements Agent {
     return deadline;
   }
 
-  /** Ends all transfers and deletes the unfinished files. */
+  /** Aborts all transfers and deletes the unfinished files. */
   @Override
   public void close() {
     inbox.close();

@@ -5,21 +5,21 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * An output stream with a limited rate: after each piece it pauses until the piece has taken its
- * time. A piece that took too long does not make the next ones faster. For one thread.
+ * A rate-limited output stream that pauses after each chunk. A slow chunk does not let later chunks
+ * exceed the rate. Not thread-safe.
  */
 final class ThrottledOutputStream extends OutputStream {
-  /** Bytes between two pauses. */
+  /** The number of bytes between pauses. */
   static final int PIECE_BYTES = 1 << 20;
 
-  /** The work between two pieces. */
+  /** The action to run between chunks. */
   @FunctionalInterface
   interface Pause {
     /**
-     * Waits, perhaps with useful work.
+     * Waits until the given time, optionally doing other work.
      *
-     * @param untilNanos by the clock; may be in the past
-     * @throws IOException to stop the writing
+     * @param untilNanos the time on the stream's clock, which may be in the past
+     * @throws IOException to abort the write
      */
     void pause(long untilNanos) throws IOException;
   }
@@ -32,9 +32,9 @@ final class ThrottledOutputStream extends OutputStream {
   private int pieceBytes;
 
   /**
-   * Begins now.
+   * Creates a stream whose first chunk starts now.
    *
-   * @param out stays open
+   * @param out the underlying stream, which is not closed
    */
   ThrottledOutputStream(OutputStream out, long bytesPerSecond, NanoClock clock, Pause pause) {
     this.out = out;

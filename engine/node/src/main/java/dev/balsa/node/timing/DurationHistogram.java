@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.LongStream;
 
-/** Counts durations in buckets, as a histogram of Prometheus does. Safe for use by many threads. */
+/** A Prometheus-style histogram of durations. Thread-safe. */
 public final class DurationHistogram {
   private final long[] boundsNanos;
 
@@ -15,18 +15,18 @@ public final class DurationHistogram {
 
   private final AtomicLong sumNanos = new AtomicLong();
 
-  /** Creates one with the ascending upper bounds of its buckets. */
+  /** Creates a histogram with the given ascending upper bucket bounds. */
   public DurationHistogram(long... boundsNanos) {
     this.boundsNanos = boundsNanos.clone();
     this.counts = new AtomicLongArray(boundsNanos.length + 1);
   }
 
-  /** Creates one in which each bound is twice the one before it. */
+  /** Returns a histogram in which each bound is twice the previous one. */
   public static DurationHistogram doubling(long firstNanos, int buckets) {
     return new DurationHistogram(LongStream.range(0, buckets).map(i -> firstNanos << i).toArray());
   }
 
-  /** Counts one duration. */
+  /** Records a duration. */
   public void record(long nanos) {
     int bucket = 0;
     while (bucket < boundsNanos.length && nanos > boundsNanos[bucket]) {
@@ -37,8 +37,8 @@ public final class DurationHistogram {
   }
 
   /**
-   * For each bound in nanoseconds, how many durations were at most so long. The last bound is
-   * {@link Long#MAX_VALUE}.
+   * Returns, for each bound in nanoseconds, the number of durations less than or equal to it. The
+   * last bound is {@link Long#MAX_VALUE}.
    */
   public NavigableMap<Long, Long> cumulativeCounts() {
     NavigableMap<Long, Long> cumulative = new TreeMap<>();
@@ -50,7 +50,7 @@ public final class DurationHistogram {
     return cumulative;
   }
 
-  /** The sum of all durations. */
+  /** Returns the sum of all durations. */
   public long sumNanos() {
     return sumNanos.get();
   }

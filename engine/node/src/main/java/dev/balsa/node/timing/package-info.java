@@ -1,4 +1,4 @@
-/** Durations of the work of a member, for metrics. */
+/** Duration histograms for a member's metrics. */
 @NullMarked
 package dev.balsa.node.timing;
 

@@ -17,7 +17,7 @@ public class QueuedMessage {
    * Creates an element that can be added to a queue once.
    *
    * @param groupId the Raft group that sends the message
-   * @param weight the bytes that the message takes on the wire
+   * @param weight the size of the message on the wire, in bytes
    */
   public QueuedMessage(long groupId, PeerMessage message, int weight) {
     this.groupId = groupId;

@@ -8,11 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the messages that wait for the link to one member (decision 0006). Not thread-safe.
+ * Orders the messages queued for the link to one member (decision 0006). Not thread-safe.
  *
- * <p>Messages leave in the order in which they were added, except that an urgent message overtakes
- * messages with payloads once it has waited long enough for a full link. Urgent messages never
- * overtake each other, and neither do the others.
+ * <p>Messages are sent in FIFO order, except that an urgent message overtakes messages with
+ * payloads once it has waited long enough on a congested link. Order is always preserved among
+ * urgent messages and among non-urgent messages.
  */
 public final class SendQueue<T extends QueuedMessage> {
   private final ArrayDeque<T> urgent = new ArrayDeque<>();
@@ -29,7 +29,7 @@ public final class SendQueue<T extends QueuedMessage> {
   /**
    * Creates an empty queue.
    *
-   * @param overtakeNanos how long an urgent message waits for a full link before it overtakes
+   * @param overtakeNanos how long an urgent message waits on a congested link before it overtakes
    */
   public SendQueue(long overtakeNanos) {
     this.overtakeNanos = overtakeNanos;
@@ -86,8 +86,8 @@ public final class SendQueue<T extends QueuedMessage> {
   }
 
   /**
-   * Other traffic must not count: a heartbeat with a position is how a leader finds lost entries,
-   * and snapshots or other groups can keep a link full indefinitely.
+   * Ignores other traffic, because a leader relies on heartbeats with a position to detect lost
+   * entries, and snapshots or other groups can keep a link congested indefinitely.
    */
   private boolean overtakesOwnEntries(T message) {
     T overtaken = bulk.peek();
@@ -96,7 +96,7 @@ public final class SendQueue<T extends QueuedMessage> {
         && appendsByGroup.containsKey(message.groupId());
   }
 
-  /** Records that the link has taken all that it can for now. */
+  /** Records that the link cannot accept more data for now. */
   public void settle() {
     crowded = !isEmpty();
   }

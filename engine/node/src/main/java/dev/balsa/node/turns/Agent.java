@@ -3,36 +3,39 @@ package dev.balsa.node.turns;
 import dev.balsa.node.NanoClock;
 
 /**
- * A part of a node that works in turns; an {@link AgentRunner} turns it.
+ * A component of a node that works in turns, driven by an {@link AgentRunner}.
  *
- * <p>An agent has no thread, reads no clock but the one it was given, never waits, and gets its
- * work through a {@link Mailbox}. One thread turns it at a time.
+ * <p>An agent has no thread, reads only the clock that it was given, never blocks, and receives its
+ * work through a {@link Mailbox}. Only one thread runs it at a time.
  */
 public interface Agent extends AutoCloseable {
   /**
-   * Does the work that there is now, and returns.
+   * Performs the work that is currently available.
    *
-   * @return how much was done; 0 if another turn right now would do nothing
+   * @return the amount of work done, or 0 if an immediate further turn would do nothing
    */
   int doWork();
 
-  /** Whether there is work now, so that the next turn need not wait for the deadline. */
+  /** Returns whether work is available before the deadline. */
   boolean hasMail();
 
-  /** When to turn at the latest if no mail comes, by the node's {@link NanoClock}. */
+  /**
+   * Returns the latest time for the next turn if no message arrives, by the node's {@link
+   * NanoClock}.
+   */
   long deadlineNanos();
 
   /**
-   * As {@link #deadlineNanos}, but later if a turn at that time would find no work. Threads that
-   * turn many agents use this, so that an idle agent costs them nothing.
+   * Like {@link #deadlineNanos}, but returns a later time if a turn at the deadline would find no
+   * work. Shared threads use this to avoid running idle agents.
    */
   default long idleDeadlineNanos() {
     return deadlineNanos();
   }
 
   /**
-   * Ends the agent: refuses new mail, and answers all requests that wait here. Called once, by the
-   * thread that turned the agent.
+   * Closes the agent, which rejects new messages and completes all its pending requests. Called
+   * once, on the thread that ran the agent.
    */
   @Override
   void close();

@@ -1,38 +1,38 @@
 package dev.balsa.node.turns;
 
 /**
- * Turns one {@link Agent}: on a thread of its own, on a shared thread, or by hand in a simulator.
- * Safe for use by many threads.
+ * Runs one {@link Agent} on a dedicated thread, on a shared thread, or step by step in a simulator.
+ * Thread-safe.
  */
 public interface AgentRunner {
-  /** Begins to turn the agent. */
+  /** Starts running the agent. */
   void start();
 
-  /** Tells that the agent has work. Cheap if the agent is being turned already. */
+  /** Signals that the agent has work. Cheap if the agent is already running. */
   void wake();
 
   /**
-   * Tells that mail came which can wait for the next turn, but may have an earlier deadline. A
-   * thread that sleeps until {@link Agent#deadlineNanos} need not wake for it.
+   * Signals that a non-urgent message has arrived and may have moved the deadline forward. A thread
+   * that sleeps until {@link Agent#deadlineNanos} need not wake up.
    */
   default void deadlineChanged() {}
 
-  /** Whether the caller is the thread that turns the agent. */
+  /** Returns whether the current thread is the one that runs the agent. */
   boolean isCurrent();
 
-  /** Whether the agent is not closed yet. */
+  /** Returns whether the agent has not yet been closed. */
   boolean isAlive();
 
-  /** The code that the agent's thread is in, outside of the JDK, to report a stuck thread. */
+  /** Returns the top non-JDK stack frame of the agent's thread, for reporting a stuck thread. */
   String whereabouts();
 
-  /** The code that a thread is in, outside of the JDK. */
+  /** Returns the top non-JDK stack frame of the given thread. */
   static String whereabouts(Thread thread) {
     for (StackTraceElement frame : thread.getStackTrace()) {
       if (!frame.getClassName().startsWith("java.") && !frame.getClassName().startsWith("jdk.")) {
         return thread.getName() + " is in " + frame;
       }
     }
-    return thread.getName() + " is ending";
+    return thread.getName() + " is exiting";
   }
 }

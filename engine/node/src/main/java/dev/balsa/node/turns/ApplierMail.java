@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mail for the applier. A {@link Query} comes directly if the applier may be able to answer it
- * alone.
+ * A message for the applier. A {@link Query} is sent directly if the applier may be able to serve
+ * it locally.
  */
 public sealed interface ApplierMail
     permits ApplierMail.Filed,
@@ -22,14 +22,14 @@ public sealed interface ApplierMail
         ApplierMail.Ended,
         ApplierMail.Succeeded,
         Request {
-  /** Ends the requests in this mail, because the applier has stopped. */
+  /** Completes the requests in this message, because the applier has stopped. */
   void drop(String why);
 
   /**
-   * Proposals were appended, here or at the leader that they were sent to.
+   * Proposals were appended, locally or by the leader that they were forwarded to.
    *
-   * @param firstIndex index of the first; the others follow without gaps
-   * @param proposals contains null for each proposal that has ended meanwhile
+   * @param firstIndex the index of the first proposal; the others follow consecutively
+   * @param proposals the proposals, with null for each that has already completed
    */
   record Filed(long firstIndex, long term, List<@Nullable Proposal> proposals)
       implements ApplierMail {
@@ -52,7 +52,7 @@ public sealed interface ApplierMail
     public void drop(String why) {}
   }
 
-  /** The read index of some reads was confirmed; they may run once it is applied. */
+  /** The read index of a batch of reads was confirmed. They may run once it is applied. */
   record Ready(long readIndex, List<Query<?>> queries) implements ApplierMail {
     @Override
     public void drop(String why) {
@@ -61,9 +61,9 @@ public sealed interface ApplierMail
     }
   }
 
-  /** A request succeeded outside of the state machine. */
+  /** A request succeeded without involving the state machine. */
   record Succeeded<T>(Request<T> request, T answer) implements ApplierMail {
-    /** Completes the request with its answer. */
+    /** Completes the request with its result. */
     public void tell() {
       request.succeed(answer);
     }
@@ -74,7 +74,7 @@ public sealed interface ApplierMail
     }
   }
 
-  /** Requests ended before they reached the state machine. */
+  /** Requests failed before they reached the state machine. */
   record Ended(List<? extends Request<?>> requests, RequestException cause) implements ApplierMail {
     @Override
     public void drop(String why) {

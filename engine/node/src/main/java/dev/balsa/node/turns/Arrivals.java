@@ -3,28 +3,30 @@ package dev.balsa.node.turns;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Lets one of many threads inside at a time, without waiting. A thread first puts its mail down and
- * then calls {@link #enter}. If another thread is inside, that one does another round for the new
- * mail. Safe for use by many threads.
+ * A nonblocking gate that admits one thread at a time. A thread first enqueues its message and then
+ * calls {@link #enter}. If another thread holds the gate, that thread runs another round for the
+ * new message. Thread-safe.
  */
 final class Arrivals {
   private final AtomicInteger count;
 
   /**
-   * Creates it.
+   * Creates a gate.
    *
-   * @param inside whether a thread is inside already
+   * @param inside whether a thread initially holds the gate
    */
   Arrivals(boolean inside) {
     this.count = new AtomicInteger(inside ? 1 : 0);
   }
 
-  /** Returns whether the caller is inside now. If not, the thread inside will handle its mail. */
+  /**
+   * Returns whether the caller now holds the gate. If not, the holder will process its message.
+   */
   boolean enter() {
     return count.getAndIncrement() == 0;
   }
 
-  /** As {@link #enter}, but only if a thread is inside. Returns whether one is. */
+  /** Registers an arrival only if another thread holds the gate, and returns whether one does. */
   boolean join() {
     for (int before = count.get(); before != 0; before = count.get()) {
       if (count.compareAndSet(before, before + 1)) {
@@ -34,16 +36,19 @@ final class Arrivals {
     return false;
   }
 
-  /** The number of threads that have arrived, with the one inside. Must be read before the mail. */
+  /**
+   * Returns the number of arrivals, including the holder. Must be called before reading the
+   * messages.
+   */
   int seen() {
     return count.get();
   }
 
   /**
-   * Leaves if no other thread has arrived since.
+   * Releases the gate unless another thread has arrived.
    *
-   * @param seen the result of {@link #seen} before the mail was read last
-   * @return whether the caller has left; if not, there may be more mail
+   * @param seen the result of {@link #seen} before the messages were last read
+   * @return whether the gate was released; if not, there may be more messages
    */
   boolean leave(int seen) {
     return count.addAndGet(-seen) == 0;

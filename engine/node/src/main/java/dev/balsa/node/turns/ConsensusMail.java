@@ -3,10 +3,13 @@ package dev.balsa.node.turns;
 import dev.balsa.core.Event;
 import dev.balsa.node.PeerMessage;
 
-/** Mail for the consensus loop. */
+/** A message for the consensus loop. */
 public sealed interface ConsensusMail
     permits ConsensusMail.Arrived, ConsensusMail.Lost, ConsensusMail.Done, Request {
-  /** Whether it contains commands; a leader handles these when its last write is durable. */
+  /**
+   * Returns whether this message contains commands, which a leader defers until its last write is
+   * durable.
+   */
   default boolean isProposal() {
     return false;
   }
@@ -22,6 +25,6 @@ public sealed interface ConsensusMail
   /** The connection to a member was lost. */
   record Lost(long member) implements ConsensusMail {}
 
-  /** The log writer or the snapshotter reports an event. */
+  /** An event from the log writer or the snapshotter. */
   record Done(Event event) implements ConsensusMail {}
 }

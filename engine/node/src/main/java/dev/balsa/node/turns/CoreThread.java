@@ -6,34 +6,33 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the core of a node on the thread that brings the mail, so that no other thread must wake up
- * for it. The node's own consensus thread keeps the deadlines and takes over when there is more
- * work.
+ * Runs the core inline on the thread that enqueues a message, which avoids waking another thread.
+ * The node's dedicated consensus thread handles deadlines and takes over when there is more work.
  */
 final class CoreThread implements AgentRunner {
   /*
-   * A visitor is a thread that brings mail and turns the core for it. Arrivals lets one thread
-   * inside at a time. A visitor does two rounds and then passes the core to the own thread; for
-   * Arrivals this still counts as the same thread inside.
+   * A visitor is a thread that enqueues a message and runs the core inline. The gate admits one
+   * thread at a time. After two rounds, a visitor hands the core to the dedicated thread without
+   * releasing the gate.
    *
-   * The own thread sleeps until the deadline after the last turn. If a visitor leaves an earlier
-   * deadline, it wakes the own thread.
+   * The dedicated thread sleeps until the deadline of the last turn. A visitor that produces an
+   * earlier deadline wakes it.
    *
-   * Some threads may not turn the core and only wake the own thread. A virtual thread may lose its
-   * carrier in the middle of a turn, and heartbeats would stop until it is back. With little stack
-   * left the core would fail in the middle of a turn, and the node with it.
+   * Some threads must not run the core, and only wake the dedicated thread. A virtual thread may
+   * lose its carrier mid-turn, which would stall heartbeats. A thread that is low on stack could
+   * overflow mid-turn, which would fail the node.
    */
   private static final System.Logger LOGGER = AsyncLogger.of(CoreThread.class);
 
   private static final int VISITOR_ROUNDS_MAX = 2;
   private static final int ALL_ROUNDS = Integer.MAX_VALUE;
 
-  /** Small stack frames that a turn needs, with a large margin. */
+  /** The stack depth that a turn needs, in small frames, with a large margin. */
   private static final int FRAMES_NEEDED = 1_000;
 
   private static final long AWAKE = Long.MIN_VALUE;
 
-  /** Pause between two checks of a core whose deadline has passed while another thread turns it. */
+  /** The polling interval while the deadline has passed and another thread is running the core. */
   private static final long PAUSE_NANOS = 100_000;
 
   private final Thread thread;
@@ -42,19 +41,19 @@ final class CoreThread implements AgentRunner {
   private final NanoClock clock;
   private final Parker parker = new Parker();
 
-  /** The own thread is inside first, so there is no visitor before the start. */
+  /** The dedicated thread initially holds the gate, so no visitor can enter before startup. */
   private final Arrivals arrivals = new Arrivals(true);
 
-  /** Whether a visitor has passed the core to the own thread. */
+  /** True if a visitor has handed the core to the dedicated thread. */
   private volatile boolean given = true;
 
-  /** Whether a thread that may not turn the core has brought mail. */
+  /** True if a thread that must not run the core has enqueued a message. */
   private volatile boolean wanted;
 
   private volatile @Nullable Thread inside;
   private volatile long deadlineNanos = Long.MIN_VALUE;
 
-  /** Time until which the own thread sleeps, or {@link #AWAKE}. */
+  /** The time until which the dedicated thread sleeps, or {@link #AWAKE}. */
   private volatile long sleepsUntilNanos = AWAKE;
 
   CoreThread(String name, Agent core, Lifecycle lifecycle, NanoClock clock) {
@@ -97,7 +96,7 @@ final class CoreThread implements AgentRunner {
     return frames == 0 ? 0 : 1 + useStack(frames - 1);
   }
 
-  /** Turns the core until no more mail arrives. The caller must be inside. */
+  /** Runs the core until no more messages arrive. The caller must hold the gate. */
   private void turn(int roundsMax) {
     try {
       for (int round = 0; round < roundsMax; round++) {
@@ -118,7 +117,8 @@ final class CoreThread implements AgentRunner {
         }
       }
     } catch (Throwable thrown) {
-      // The agent catches exceptions of its turns. Any other must not reach the visitor.
+      // The agent catches exceptions from its turns. Any other exception must not reach the
+      // visitor.
       lifecycle.fail(thrown);
     }
     inside = null;
@@ -129,10 +129,10 @@ final class CoreThread implements AgentRunner {
   private void run() {
     try {
       while (lifecycle.isRunning()) {
-        // Functions that programs chain to a future may interrupt this thread. An interrupted
-        // thread cannot sleep.
+        // Dependent actions of a future may interrupt this thread, and an interrupted thread cannot
+        // park.
         if (Thread.interrupted()) {
-          LOGGER.log(System.Logger.Level.DEBUG, "an interrupt of {0} was ignored", thread);
+          LOGGER.log(System.Logger.Level.DEBUG, "ignored an interrupt of {0}", thread);
         }
         if (takesCore()) {
           turn(ALL_ROUNDS);
@@ -148,7 +148,7 @@ final class CoreThread implements AgentRunner {
     }
   }
 
-  /** Whether the own thread has work and is inside now. */
+  /** Acquires the gate if the dedicated thread has work, and returns whether it did. */
   private boolean takesCore() {
     if (given) {
       given = false;
@@ -164,8 +164,8 @@ final class CoreThread implements AgentRunner {
   private void sleep() {
     parker.announce();
     try {
-      // A visitor that leaves after this line sees until when this thread sleeps. The next check
-      // sees earlier deadlines.
+      // A visitor that leaves after this point sees the wake-up time. The check below catches
+      // earlier deadlines.
       long untilNanos = deadlineNanos;
       sleepsUntilNanos = untilNanos;
       if (given || wanted || deadlineNanos != untilNanos || !lifecycle.isRunning()) {
@@ -175,7 +175,7 @@ final class CoreThread implements AgentRunner {
       if (waitNanos > 0) {
         parker.park(waitNanos);
       } else if (arrivals.seen() != 0) {
-        // The thread inside will handle the deadline in its next round.
+        // The thread that holds the gate will handle the deadline in its next round.
         parker.park(PAUSE_NANOS);
       }
     } finally {

@@ -1,7 +1,7 @@
 package dev.balsa.node.turns;
 
 /**
- * Turns an agent while its node runs. An exception of the agent ends the node, and with it all its
+ * Runs an agent while its node is running. An exception from the agent stops the node and all its
  * agents.
  */
 public final class GuardedAgent implements Agent {
@@ -13,7 +13,7 @@ public final class GuardedAgent implements Agent {
   /**
    * Wraps an agent.
    *
-   * @param ended called when the agent is closed, by the thread that closes it
+   * @param ended called on the closing thread once the agent is closed
    */
   public GuardedAgent(Agent agent, Lifecycle lifecycle, Runnable ended) {
     this.agent = agent;

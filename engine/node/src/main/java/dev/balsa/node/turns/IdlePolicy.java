@@ -4,8 +4,8 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 
 /**
- * Lets a {@link Scheduler} suspend a node that is idle. The consensus loop reports here what the
- * core does not see. All methods run on the consensus thread and do nothing by default.
+ * Lets a {@link Scheduler} suspend an idle node. The consensus loop uses it to report activity that
+ * is not visible to the core. All methods run on the consensus thread and do nothing by default.
  */
 public interface IdlePolicy {
   /** Never suspends the node. */

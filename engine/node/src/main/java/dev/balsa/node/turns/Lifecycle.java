@@ -12,39 +12,39 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node runs, and why it stopped. A stopped node never runs again. Safe for use by many
- * threads.
+ * Tracks whether a node is running and why it stopped. A stopped node cannot be restarted.
+ * Thread-safe.
  */
 public final class Lifecycle {
   private static final System.Logger LOGGER = AsyncLogger.of(Lifecycle.class);
 
-  /** The value for a stop without an error. */
+  /** The marker for a normal stop. */
   private static final Object ON_PURPOSE = new Object();
 
   private final long member;
   private final Observers observers;
 
   /**
-   * Null while the node runs; then the exception that ended it, or {@link #ON_PURPOSE}. It is the
-   * exception itself, without a wrapper, because a node that is out of memory must be able to end.
+   * Null while the node is running; then the exception that stopped it, or {@link #ON_PURPOSE}. The
+   * exception is not wrapped, so that a node can stop even when it is out of memory.
    */
   private final AtomicReference<@Nullable Object> ending = new AtomicReference<>();
 
   /** Set once, before the node is used by more than one thread. */
   private List<AgentRunner> runners = List.of();
 
-  /** Creates the state of a running node. */
+  /** Creates the lifecycle of a running node. */
   public Lifecycle(long member, Observers observers) {
     this.member = member;
     this.observers = observers;
   }
 
-  /** Sets the runners to wake when the node ends, so that they close their agents. */
+  /** Sets the runners to wake when the node stops, so that they close their agents. */
   public void wakes(List<AgentRunner> newRunners) {
     runners = List.copyOf(newRunners);
   }
 
-  /** Whether the node runs. */
+  /** Returns whether the node is running. */
   public boolean isRunning() {
     return ending.get() == null;
   }
@@ -58,12 +58,12 @@ public final class Lifecycle {
     };
   }
 
-  /** The exception that ended the node; null if it runs or was stopped on purpose. */
+  /** Returns the exception that stopped the node, or null if it is running or stopped normally. */
   public @Nullable Throwable failure() {
     return ending.get() instanceof Throwable cause ? cause : null;
   }
 
-  /** Why the node refuses requests, as a text for clients. */
+  /** Returns a message for clients that explains why the node rejects requests. */
   public String reason() {
     Throwable cause = failure();
     if (cause instanceof RemovedException) {
@@ -74,16 +74,16 @@ public final class Lifecycle {
         : "member " + member + " failed: " + cause;
   }
 
-  /** Stops on purpose. */
+  /** Stops the node normally. */
   public void stop() {
     end(ON_PURPOSE);
   }
 
-  /** Stops because of an error. Only the first call counts and is reported. */
+  /** Stops the node because of an error. Only the first call has an effect. */
   public void fail(Throwable cause) {
     if (end(cause)) {
-      String message = "member " + member + " failed and stops: " + cause;
-      // A stack trace does not help to find a broken disk or a different state.
+      String message = "member " + member + " failed and is stopping: " + cause;
+      // A stack trace does not help diagnose a disk failure or a divergence.
       if (cause instanceof UncheckedIOException
           || cause instanceof DivergedException
           || cause instanceof EntriesLostException) {
@@ -95,7 +95,7 @@ public final class Lifecycle {
     }
   }
 
-  /** Stops because the cluster has removed this member. */
+  /** Stops the node because this member was removed from the cluster. */
   public void removed(long index) {
     RemovedException cause = new RemovedException(member, index);
     if (end(cause)) {
@@ -104,7 +104,7 @@ public final class Lifecycle {
     }
   }
 
-  /** Stops because this member has lost entries that it had acknowledged. */
+  /** Stops the node because this member has lost entries that it had acknowledged. */
   public void entriesLost(Effect.EntriesLost lost) {
     fail(new EntriesLostException(member, lost.matchIndex(), lost.leader()));
   }

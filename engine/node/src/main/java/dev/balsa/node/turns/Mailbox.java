@@ -7,20 +7,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue from many threads to the one that turns an agent, in order of arrival.
+ * A multi-producer, single-consumer FIFO queue that feeds an agent.
  *
- * <p>Mail from outside is bounded by number and bytes, separately for each {@link Lane}, so that
- * many client requests cannot displace messages from peers. Mail within the node is never refused:
- * a lost completion would be an error, and the limits of the core bound its amount. Safe for use by
- * many threads, except that only one drains.
+ * <p>External messages are limited by count and size, separately for each {@link Lane}, so that
+ * client requests cannot crowd out peer messages. Internal messages are never rejected: losing a
+ * completion would be a bug, and the core's limits bound their number. Thread-safe, but only one
+ * thread may drain.
  *
- * <p>While the consumer {@linkplain #hold holds back} a kind of mail, such mail does not wake it.
- * It waits for other mail, for the deadline, or until the consumer wants it again.
+ * <p>Messages that the consumer {@linkplain #hold holds back} do not wake it. They are drained with
+ * the next other message, at the deadline, or when the hold is lifted.
  *
- * @param <T> the kind of mail
+ * @param <T> the message type
  */
 public final class Mailbox<T> {
-  /** The source of a piece of mail. */
+  /** The source of a message. */
   public enum Lane {
     /** Other members. */
     PEER,
@@ -30,26 +30,26 @@ public final class Mailbox<T> {
 
   /** The result of {@link #offer}. */
   public enum Outcome {
-    /** The mail will be drained. */
+    /** The message was enqueued. */
     TAKEN,
-    /** The mail was refused, because its lane is full. */
+    /** The message was rejected because its lane is full. */
     FULL,
-    /** The mail was refused, because the mailbox is closed. */
+    /** The message was rejected because the mailbox is closed. */
     CLOSED
   }
 
   /**
-   * The bounds of one lane.
+   * The limits of one lane.
    *
-   * @param eventsMax pieces of mail that may wait
-   * @param bytesMax bytes that may wait; a single piece always fits into an empty lane
+   * @param eventsMax the maximum number of queued messages
+   * @param bytesMax the maximum number of queued bytes; an empty lane always accepts one message
    */
   public record Bounds(int eventsMax, long bytesMax) {}
 
   /*
-   * There are two arrays: producers fill one under the lock, the consumer empties the other
-   * without it. So a drain takes the lock once, whatever the amount, and copies nothing. An idle
-   * consumer reads the counter without the lock.
+   * The queue is double-buffered: producers fill one array under the lock while the consumer
+   * empties the other without it. A drain therefore takes the lock once and copies nothing. An idle
+   * consumer reads the counter without locking.
    */
   private static final int CAPACITY_INITIAL = 64;
 
@@ -60,7 +60,7 @@ public final class Mailbox<T> {
   private @Nullable Object[] spare = new Object[CAPACITY_INITIAL];
   private volatile int waiting;
 
-  /** Whether some of the waiting mail has woken the consumer. */
+  /** True if a queued message has woken the consumer. */
   private volatile boolean urgent;
 
   private volatile @Nullable Predicate<? super T> heldBack;
@@ -69,7 +69,7 @@ public final class Mailbox<T> {
   /** Set once, before the mailbox is used by more than one thread. */
   private @Nullable AgentRunner runner;
 
-  /** The amount of waiting mail in one lane. Guarded by the lock of the mailbox. */
+  /** The number and size of the queued messages in one lane. Guarded by the mailbox's lock. */
   private static final class Load {
     private final Bounds bounds;
     private int events;
@@ -100,22 +100,21 @@ public final class Mailbox<T> {
     this.clients = new Load(clients);
   }
 
-  /** Creates a mailbox for mail within the node only. */
+  /** Creates a mailbox for internal messages only. */
   public Mailbox() {
     this(new Bounds(0, 0), new Bounds(0, 0));
   }
 
-  /** Sets the runner that mail wakes. */
+  /** Sets the runner to wake when a message arrives. */
   public void wakes(AgentRunner newRunner) {
     runner = newRunner;
   }
 
   /**
-   * Holds back mail from outside of some kind: it does not wake the consumer. Called by the
-   * consumer.
+   * Prevents matching external messages from waking the consumer. Called by the consumer.
    *
-   * @param kind null to hold back nothing; {@link #hasMail} then reports mail that has come
-   *     meanwhile
+   * @param kind the messages to hold back, or null to lift the hold, after which {@link #hasMail}
+   * reports any held messages
    */
   public void hold(@Nullable Predicate<? super T> kind) {
     heldBack = kind;
@@ -137,9 +136,9 @@ public final class Mailbox<T> {
   }
 
   /**
-   * Adds mail from outside.
+   * Adds an external message.
    *
-   * @param size its size in bytes
+   * @param size the size of the message in bytes
    */
   public Outcome offer(Lane lane, T mail, long size) {
     Outcome outcome = enqueue(lane, mail, size);
@@ -149,7 +148,10 @@ public final class Mailbox<T> {
     return outcome;
   }
 
-  /** As {@link #offer}, without waking the consumer: {@link #announce} must follow. */
+  /**
+   * Like {@link #offer}, but does not wake the consumer. The caller must then call {@link
+   * #announce}.
+   */
   public Outcome enqueue(Lane lane, T mail, long size) {
     Load load = lane == Lane.PEER ? peers : clients;
     synchronized (lock) {
@@ -164,10 +166,10 @@ public final class Mailbox<T> {
     return Outcome.TAKEN;
   }
 
-  /** Wakes the consumer for mail of this kind that was enqueued, unless it holds the kind back. */
+  /** Wakes the consumer for an enqueued message, unless the message is held back. */
   public void announce(T mail) {
-    // Must be read after the mail is added: a consumer that ends the holding back at this moment
-    // checks for mail after that.
+    // Read this after adding the message: a consumer that lifts the hold concurrently checks for
+    // messages afterward.
     Predicate<? super T> waits = heldBack;
     if (waits == null || !waits.test(mail)) {
       wake(true);
@@ -175,18 +177,18 @@ public final class Mailbox<T> {
   }
 
   /**
-   * Adds mail within the node.
+   * Adds an internal message.
    *
-   * @return false if the mailbox is closed and the mail was not added
+   * @return false if the mailbox is closed and the message was not added
    */
   public boolean add(T mail) {
     return addAll(List.of(mail), true);
   }
 
   /**
-   * Adds several pieces of mail within the node, with one lock.
+   * Adds several internal messages under a single lock acquisition.
    *
-   * @param now whether to wake the consumer; if not, the mail is drained with the next
+   * @param now whether to wake the consumer; if false, the messages wait for the next drain
    * @return false if the mailbox is closed and nothing was added
    */
   public boolean addAll(List<? extends T> mail, boolean now) {
@@ -211,15 +213,15 @@ public final class Mailbox<T> {
     waiting = count + 1;
   }
 
-  /** Whether there is mail that is not held back. */
+  /** Returns whether there are messages that are not held back. */
   public boolean hasMail() {
     return waiting > 0 && (urgent || heldBack == null);
   }
 
   /**
-   * Moves all mail to the end of a list, in order of arrival.
+   * Appends all queued messages to the list, in arrival order.
    *
-   * @return the number of pieces
+   * @return the number of messages
    */
   @SuppressWarnings("unchecked")
   public int drain(List<? super T> into) {
@@ -245,7 +247,7 @@ public final class Mailbox<T> {
     return count;
   }
 
-  /** Closes the mailbox for new mail, and returns the waiting mail. Idempotent. */
+  /** Closes the mailbox and returns the remaining messages. Idempotent. */
   public List<T> close() {
     synchronized (lock) {
       closed = true;

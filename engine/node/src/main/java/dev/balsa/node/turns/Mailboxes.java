@@ -4,7 +4,7 @@ import dev.balsa.core.Effect;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.PeerMessage;
 
-/** The mailboxes of the agents. The agent that makes segments has none. */
+/** The mailboxes of a node's agents. The agent that preallocates segments has none. */
 public record Mailboxes(
     Mailbox<ConsensusMail> consensus,
     Mailbox<Effect.ToLog> logWriter,

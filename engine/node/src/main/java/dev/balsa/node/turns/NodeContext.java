@@ -4,13 +4,13 @@ import dev.balsa.node.NanoClock;
 import dev.balsa.node.Transport;
 
 /**
- * The parts that the agents of one node share.
+ * The components shared by the agents of one node.
  *
- * @param mailboxes pass mail between the agents
- * @param transport sends messages to other members
- * @param observers count events and inform the node's observers
- * @param clock the clock of the node
- * @param lifecycle whether the node runs, and why it stopped
+ * @param mailboxes the queues between the agents
+ * @param transport the transport to other members
+ * @param observers the node's counters and observers
+ * @param clock the node's clock
+ * @param lifecycle the node's running state
  */
 public record NodeContext(
     Mailboxes mailboxes,

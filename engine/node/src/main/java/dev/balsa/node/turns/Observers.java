@@ -25,13 +25,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Counts the events of a node and informs its observers, in their order. Without observers, turns,
- * writes and entries create no event objects. Safe for use by many threads.
+ * Counts a node's events and notifies its observers in order. If there are no observers, no event
+ * objects are allocated for turns, writes or entries. Thread-safe.
  */
 public final class Observers {
   private static final System.Logger LOGGER = AsyncLogger.of(Observers.class);
 
-  /** An observer, and whether it has thrown an exception; only the first one is logged. */
+  /** An observer and whether it has thrown. Only its first exception is logged. */
   private record Watching(NodeObserver observer, AtomicBoolean hasThrown) {}
 
   private final List<Watching> all;
@@ -77,9 +77,9 @@ public final class Observers {
   }
 
   /**
-   * A turn ended.
+   * Called after each turn.
    *
-   * @param state creates the member's state; called only if there are observers
+   * @param state supplies the member's state; called only if there are observers
    */
   public void turnEnded(
       long nowNanos, Supplier<MemberState> state, List<Event> events, List<Effect> effects) {
@@ -159,9 +159,9 @@ public final class Observers {
         if (watching.hasThrown().compareAndSet(false, true)) {
           LOGGER.log(
               System.Logger.Level.WARNING,
-              "the observer "
+              "observer "
                   + watching.observer().getClass().getName()
-                  + " threw an exception; the node goes on, further ones are not reported",
+                  + " threw an exception; its further exceptions will not be logged",
               thrown);
         }
       }

@@ -4,7 +4,7 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.node.NanoClock;
 
 /**
- * A thread that turns one agent. Without work it sleeps until the agent's deadline or until it is
+ * A thread dedicated to one agent. When idle, it sleeps until the agent's deadline or until it is
  * woken.
  */
 final class OwnThread implements AgentRunner {
@@ -43,7 +43,7 @@ final class OwnThread implements AgentRunner {
     return AgentRunner.whereabouts(thread);
   }
 
-  /** Whether the thread sleeps because there is no work. */
+  /** Returns whether the thread is parked because it has no work. */
   boolean isAsleep() {
     return thread.getState() == Thread.State.TIMED_WAITING;
   }
@@ -64,10 +64,10 @@ final class OwnThread implements AgentRunner {
   }
 
   private void turn() {
-    // Functions that clients chain to a future may interrupt this thread. An interrupted thread
-    // closes the file that it reads, and cannot sleep.
+    // Dependent actions of a future may interrupt this thread. An interrupt would close the file
+    // being read and prevent parking.
     if (Thread.interrupted()) {
-      LOGGER.log(System.Logger.Level.DEBUG, "an interrupt of {0} was ignored", thread.getName());
+      LOGGER.log(System.Logger.Level.DEBUG, "ignored an interrupt of {0}", thread.getName());
     }
     if (agent.doWork() > 0) {
       return;

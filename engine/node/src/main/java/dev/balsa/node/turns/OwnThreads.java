@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs each agent of a node on a thread of its own. Other threads may turn the core as well; see
- * {@link CoreThread}.
+ * Runs each agent of a node on a dedicated thread. Other threads may also run the core; see {@link
+ * CoreThread}.
  */
 public final class OwnThreads implements Scheduler {
   private static final int KEPT_MILLIS = 1_000;
@@ -26,7 +26,7 @@ public final class OwnThreads implements Scheduler {
     this.snapshotWriter = snapshotWriter(prefix + "snapshot-writer");
   }
 
-  /** Runs tasks on one daemon thread, which exists only while there are some. */
+  /** Returns an executor with a single daemon thread that exits when idle. */
   public static Executor snapshotWriter(String name) {
     ThreadPoolExecutor executor =
         new ThreadPoolExecutor(

@@ -7,15 +7,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one thread sleep and others wake it, with one unpark for each sleep. Waking a thread that
- * does not sleep costs one read.
+ * Lets one thread park and others wake it, with at most one unpark per park. Waking a thread that
+ * is not parked costs one read.
  */
 public final class Parker {
   /*
-   * No wake-up is lost. The sleeper announces itself, checks for mail once more, and then parks; a
-   * producer adds its mail first and wakes afterwards. Both write before they read, so at least
-   * one of them sees the other. The first of many producers removes the sleeper's name, so there
-   * is one unpark for all of them.
+   * No wake-up is lost. The consumer announces itself, rechecks for messages, and then parks; a
+   * producer enqueues first and wakes afterward. Both write before they read, so at least one sees
+   * the other. The first producer clears the sleeper field, so concurrent producers cause only one
+   * unpark.
    */
   private static final VarHandle SLEEPER =
       ConstantBootstraps.fieldVarHandle(
@@ -23,22 +23,23 @@ public final class Parker {
 
   private volatile @Nullable Thread sleeper;
 
-  /** Creates a parker on which no thread sleeps. */
+  /** Creates a parker. */
   public Parker() {}
 
   /**
-   * Announces that the calling thread will sleep. It must check for mail once more before it does.
+   * Announces that the current thread is about to park. It must recheck for messages before
+   * parking.
    */
   public void announce() {
     sleeper = Thread.currentThread();
   }
 
-  /** Tells that the calling thread does not sleep, or no longer. */
+  /** Withdraws the announcement of the current thread. */
   public void revoke() {
     sleeper = null;
   }
 
-  /** Sleeps until the thread is woken or the time has passed; may return early. */
+  /** Parks until the thread is woken or the time elapses. May return spuriously. */
   public void park(long nanos) {
     LockSupport.parkNanos(this, nanos);
   }

@@ -2,10 +2,7 @@ package dev.balsa.node.turns;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A bounded amount that requests share: they take a part of it and give it back. Safe for use by
- * many threads.
- */
+/** A limited amount from which requests acquire and release shares. Thread-safe. */
 public final class Quota {
   private final long most;
   private final AtomicLong taken = new AtomicLong();
@@ -14,7 +11,7 @@ public final class Quota {
     this.most = most;
   }
 
-  /** Takes an amount if enough is left. */
+  /** Acquires the given amount if it is available. */
   public boolean take(long amount) {
     long sum = taken.addAndGet(amount);
     if (sum > most) {
@@ -24,26 +21,26 @@ public final class Quota {
     return true;
   }
 
-  /** Takes an amount of any size if nothing else is taken. */
+  /** Acquires an amount of any size if the quota is otherwise unused. */
   public boolean takeAlone(long amount) {
     return taken.compareAndSet(0, amount);
   }
 
   /**
-   * Gives back what was taken.
+   * Releases the given amount.
    *
-   * @return what is still taken
+   * @return the amount still in use
    */
   public long give(long amount) {
     return taken.addAndGet(-amount);
   }
 
-  /** The amount that is taken now. */
+  /** Returns the amount in use. */
   public long taken() {
     return taken.get();
   }
 
-  /** The whole amount. */
+  /** Returns the limit. */
   public long most() {
     return most;
   }

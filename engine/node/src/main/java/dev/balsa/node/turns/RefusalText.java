@@ -9,180 +9,192 @@ import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.RequestException.Unknown;
 import org.jspecify.annotations.Nullable;
 
-/** The texts that clients get when their request was not done or its outcome is unknown. */
+/** Creates the exceptions for requests that were not done or whose outcome is unknown. */
 public final class RefusalText {
-  /** Why a removal that would leave a single copy of the data is rejected. */
+  /** The message for a rejected removal that would leave a single copy of the data. */
   public static final String SINGLE_COPY =
       "this removal would leave a single copy of the data, because the added members are not"
           + " running or have not caught up; start them and wait, or remove them first";
 
   private RefusalText() {}
 
-  /** For a command or a read; null if it is sent again instead. */
+  /**
+   * Returns the exception for a rejected command or read, or null if the request should be retried.
+   */
   public static @Nullable NotDone ofCommandOrRead(Refusal refusal) {
     return switch (refusal) {
       case NOT_LEADER, LEADERSHIP_LOST, HANDING_OVER -> null;
       case LEASES_OFF ->
           refused(
-              "the leader gives no leases, its leaseDriftPermille is 0; read linearizably, or set"
-                  + " it on every member to the drift of its clock");
+              "leases are disabled on the leader (leaseDriftPermille is 0); use "
+                  + "linearizable reads, or set it on every member to that member's clock "
+                  + "drift");
       case OVERLOADED ->
           new NotDone(
               Reason.OVERLOADED,
-              "the leader has too much waiting already; try again a little later");
+              "the leader has too many pending requests; retry later");
       case NO_SPACE ->
           new NotDone(
               Reason.NO_SPACE,
-              "the disk of the leader or of a majority is full; free some space, reads go on");
+              "the disk of the leader or of a majority is full; free disk space (reads "
+                  + "are still served)");
       case TOO_LARGE ->
-          new NotDone(Reason.TOO_LARGE, "the leader allows only smaller commands than this one");
+          new NotDone(Reason.TOO_LARGE, "the command exceeds the leader's size limit");
       case UNREADABLE ->
           refused(
-              "the leader cannot read this command, so it runs another version than this member;"
-                  + " upgrade all members, then try again");
+              "the leader cannot decode this command, because it runs a different "
+                  + "version; upgrade all members, then retry");
       case NO_SUCH_TARGET,
           TARGET_SILENT,
           NOT_READY,
           CHANGE_IN_PROGRESS,
           NO_CHANGE,
           WOULD_LOSE_QUORUM ->
-          throw new IllegalStateException("no command and no read is refused with " + refusal);
+          throw new IllegalStateException("unexpected rejection of a command or read: " + refusal);
     };
   }
 
-  /** For a refused leadership transfer, to a certain member or to any. */
+  /** Returns the exception for a rejected leadership transfer. */
   public static NotDone ofTransfer(Refusal refusal, long to, long self, long leader) {
     return switch (refusal) {
-      case HANDING_OVER -> refused("leadership is being handed over already; wait for the outcome");
+      case HANDING_OVER -> refused("a leadership transfer is already in progress; wait for it to complete");
       case NO_SUCH_TARGET ->
           refused(
               to == HardState.NONE
-                  ? "there is not another voter that could lead"
-                  : "member " + to + " is not another voter");
+                  ? "there is no other voter to transfer leadership to"
+                  : "member " + to + " is not one of the other voters");
       case TARGET_SILENT ->
           refused(
               (to == HardState.NONE ? "every other voter" : "member " + to)
-                  + " has been silent for an election timeout; is it up and connected?");
+                  + " has been unresponsive for an election timeout; check that it is "
+                      + "running and connected");
       default -> notLeading(self, leader);
     };
   }
 
-  /** For a leadership transfer that failed. */
+  /** Returns the exception for a failed leadership transfer. */
   public static RequestException ofTransfer(Effect.Transferred effect, long self) {
     return switch (effect.outcome()) {
-      case DONE -> throw new IllegalStateException("a transfer that was done is no failure");
+      case DONE -> throw new IllegalStateException("a successful transfer has no exception");
       case ANOTHER_LEADS ->
-          refused("member " + effect.leader() + " was elected instead of the wanted one");
+          refused("member " + effect.leader() + " was elected instead of the target");
       case TIMED_OUT ->
           new Unknown(
-              "no other member was known to lead within an election timeout; "
+              "no new leader was seen within an election timeout; "
                   + (effect.leader() == self
-                      ? "member " + self + " takes proposals again"
-                      : "there is no leader known at the moment")
-                  + ", and the wanted member may still take over");
+                      ? "member " + self + " is accepting proposals again"
+                      : "no leader is currently known")
+                  + ", and the target may still become leader");
     };
   }
 
-  /** For a refused membership change. */
+  /** Returns the exception for a rejected membership change. */
   public static NotDone ofChange(Refusal refusal, long self, long leader) {
     return switch (refusal) {
       case NOT_READY ->
-          refused("the leader has not committed an entry of its term yet; try again at once");
+          refused("the leader has not yet committed an entry in its term; retry");
       case CHANGE_IN_PROGRESS ->
-          refused("another membership change is still going on; try again later");
+          refused("another membership change is in progress; retry later");
       case WOULD_LOSE_QUORUM ->
           refused(
-              "no majority of the new voters has answered within an election timeout; start the"
-                  + " silent ones first, or remove them in the same change");
-      case HANDING_OVER -> refused("leadership is being handed over; ask the next leader");
+              "no majority of the new voters has responded within an election timeout; "
+                  + "start the unresponsive members first, or remove them in the same change");
+      case HANDING_OVER -> refused("a leadership transfer is in progress; retry on the new leader");
       case NO_SPACE ->
-          refused("the disk of this member, or of a majority, is full; free some space first");
+          refused("the disk of this member or of a majority is full; free disk space first");
       case TOO_LARGE ->
           refused(
-              "the members with their addresses need more bytes than commandBytesMax allows for one"
-                  + " entry; shorten the addresses, or raise commandBytesMax on every member");
-      case OVERLOADED -> refused("too much waits to be committed already; try again later");
+              "the members and their addresses exceed commandBytesMax for one entry; "
+                  + "shorten the addresses, or raise commandBytesMax on every member");
+      case OVERLOADED -> refused("too many entries are waiting to be committed; retry later");
       default -> notLeading(self, leader);
     };
   }
 
-  /** For a command or a read that reached no leader in time. */
+  /** Returns the exception for a command or read that did not reach a leader in time. */
   public static NotDone noLeader(long timeoutMillis) {
     return new NotDone(
         Reason.NO_LEADER,
-        "no leader took the request within "
+        "no leader accepted the request within "
             + timeoutMillis
-            + " ms; is a majority of the members up and connected with this one?");
+            + " ms; check that a majority of the members is running and reachable from "
+                + "this member");
   }
 
-  /** For a command that waited on the leader for another write. */
+  /** Returns the exception for a command that timed out on the leader behind another write. */
   public static NotDone slowDisk(long timeoutMillis) {
     return new NotDone(
         Reason.OVERLOADED,
-        "the disk of the leader has not finished a write within "
+        "the leader's disk did not complete a write within "
             + timeoutMillis
-            + " ms; try again later, and look at the disk of that member");
+            + " ms; check that disk, and retry later");
   }
 
-  /** For a command that was sent to a leader, which has not answered in time. */
+  /** Returns the exception for a command to which the leader did not respond in time. */
   public static Unknown noAnswer(long timeoutMillis) {
     return new Unknown(
-        "the leader did not say whether it took the command within "
+        "the leader did not acknowledge the command within "
             + timeoutMillis
-            + " ms; read the state to learn whether it was applied");
+            + " ms; read the state to check whether it was applied");
   }
 
-  /** For a command on a follower whose disk is full. */
+  /** Returns the exception for a command on a follower whose disk is full. */
   public static NotDone ownDiskFull() {
     return new NotDone(
         Reason.NO_SPACE,
-        "the disk of this member is full, so it may never learn the answer; free some space, or ask"
-            + " another member");
+        "the disk of this member is full, so it cannot apply the command; free disk "
+            + "space, or try another member");
   }
 
-  /** For a request that only the leader can handle, on another member. */
+  /** Returns the exception for a leader-only request on a member that is not the leader. */
   public static NotDone notLeading(long self, long leader) {
     return new NotDone(
         Reason.NOT_LEADER,
         "member "
             + self
-            + " does not lead; "
+            + " is not the leader; "
             + (leader == HardState.NONE || leader == self
-                ? "no leader is known at the moment"
-                : "ask member " + leader + ", which does"));
+                ? "no leader is currently known"
+                : "send the request to member " + leader + ", the current leader"));
   }
 
-  /** For a request to a member that is in no cluster yet. */
+  /** Returns the exception for a request to a member that has not joined a cluster. */
   public static NotDone notAdded(long self) {
     return new NotDone(
         Reason.NOT_LEADER, "member " + self + " has not been added to a cluster yet");
   }
 
-  /** For a request that is not possible at present. */
+  /** Returns the exception for a request that is not currently possible. */
   public static NotDone refused(String why) {
     return new NotDone(Reason.REFUSED, why);
   }
 
-  /** For a command whose leader was lost before it answered. */
+  /** Returns the exception for a command whose leader was lost before it responded. */
   public static Unknown leaderLost(String why) {
-    return new Unknown(why + "; read the state to learn whether the command was applied");
+    return new Unknown(why + "; read the state to check whether the command was applied");
   }
 
-  /** For a command that was sent to a leader, when the node stops before the answer. */
+  /**
+   * Returns the exception for a command that was awaiting the leader's response when the node
+   * stopped.
+   */
   public static Unknown stoppedBeforeAnswer(String why) {
-    return new Unknown(why + " before the leader answered; read the state on another member");
+    return new Unknown(why + " before the leader responded; read the state on another member");
   }
 
-  /** For a command that was appended, when the node stops before it is applied here. */
+  /**
+   * Returns the exception for a command that was appended but not yet applied when the node
+   * stopped.
+   */
   public static Unknown stoppedAfterAppend(String why) {
     return new Unknown(
         why
-            + " before the command was applied here; it may be applied by the other members,"
-            + " read the state there to learn whether it was");
+            + " before it applied the command; other members may still apply it, so read "
+                + "the state there to check");
   }
 
-  /** For a request that changed nothing, when the node stops. */
+  /** Returns the exception for a request that had no effect when the node stopped. */
   public static NotDone stopped(String why) {
-    return new NotDone(Reason.STOPPED, why + "; ask another member");
+    return new NotDone(Reason.STOPPED, why + "; try another member");
   }
 }

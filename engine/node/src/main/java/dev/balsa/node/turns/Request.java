@@ -12,10 +12,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of a client, which is also the client's future. One agent at a time owns it, and only
- * that agent ends it.
+ * A client request, which also serves as the client's future. One agent owns it at a time, and only
+ * the owner completes it.
  *
- * @param <T> the answer
+ * @param <T> the result type
  */
 public abstract sealed class Request<T extends @Nullable Object> extends CompletableFuture<T>
     implements ConsensusMail, ApplierMail {
@@ -30,33 +30,33 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     this.cost = cost;
   }
 
-  /** The time at which the request ends at the latest. */
+  /** Returns the time at which the request expires. */
   public long deadlineNanos() {
     return deadlineNanos;
   }
 
-  /** Whether only a member with a state can answer it. */
+  /** Returns whether the request requires a member that has state. */
   public boolean needsState() {
     return true;
   }
 
-  /** The amount that it takes from the quota. */
+  /** Returns the amount of quota that the request holds. */
   public long cost() {
     return cost;
   }
 
-  /** Whether it has not ended yet; a client that cancels the future does not end it. */
+  /** Returns whether the request is still pending. Canceling the future does not change this. */
   boolean isOpen() {
     return open;
   }
 
-  /** Ends the request with its answer. */
+  /** Completes the request with its result. */
   public final void succeed(T answer) {
     release();
     complete(answer);
   }
 
-  /** Ends the request without an answer. A second end has no effect. */
+  /** Fails the request. Has no effect if it has already completed. */
   public void fail(Throwable cause) {
     release();
     completeExceptionally(cause);
@@ -74,7 +74,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     }
   }
 
-  /** A command on its way to being applied. */
+  /** A command that is waiting to be applied. */
   public static final class Proposal extends Request<Bytes> {
     private final Bytes command;
     private final boolean needsState;
@@ -86,9 +86,9 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     }
 
     /**
-     * Makes one.
+     * Creates a proposal.
      *
-     * @param needsState whether the client wants the answer of the state machine
+     * @param needsState whether the client needs the state machine's result
      */
     public Proposal(Bytes command, boolean needsState, long deadlineNanos, Quota quota) {
       super(deadlineNanos, quota, costBytes(command));
@@ -114,18 +114,18 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
       return command;
     }
 
-    /** The term in which it was appended; valid once it is filed. */
+    /** Returns the term in which the command was appended. Valid only after {@link #filed}. */
     public long term() {
       return term;
     }
 
-    /** The next proposal at the same index, from an earlier term. */
+    /** Returns the next proposal at the same index, from an earlier term. */
     public @Nullable Proposal next() {
       return next;
     }
 
     /**
-     * The proposal was appended in a term.
+     * Records the term in which the proposal was appended.
      *
      * @param others earlier proposals at the same index
      */
@@ -135,7 +135,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     }
   }
 
-  /** A request to transfer leadership; completes with the next leader. */
+  /** A request to transfer leadership. Completes with the new leader. */
   public static final class TransferLeadership extends Request<Long> {
     private final long to;
 
@@ -189,7 +189,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     /**
      * Creates a read.
      *
-     * @param question gets {@link ReadResult#staleMillis}
+     * @param question the query, which receives {@link ReadResult#staleMillis}
      */
     public Query(
         Consistency consistency,
@@ -207,12 +207,12 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
       return consistency;
     }
 
-    /** When the client asked. */
+    /** Returns the time at which the client made the request. */
     public long askedNanos() {
       return askedNanos;
     }
 
-    /** Runs the query, and ends with its answer or its exception. */
+    /** Runs the query and completes with its result or exception. */
     public void ask(long staleMillis) {
       release();
       try {

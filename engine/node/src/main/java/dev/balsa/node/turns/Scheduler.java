@@ -13,23 +13,24 @@ import org.jspecify.annotations.Nullable;
  * simulator. One scheduler serves one node.
  */
 public interface Scheduler {
-  /** The clock of the node. */
+  /** Returns the node's clock. */
   NanoClock clock();
 
   /**
-   * Creates a runner that turns an agent until the node has stopped, and then closes the agent.
+   * Creates a runner that runs an agent until the node stops, and then closes it.
    *
-   * @param lifecycle whether the node still runs; an exception of the agent has already ended it
+   * @param lifecycle the node's lifecycle, which an exception from the agent has already marked as
+   * failed
    */
   AgentRunner runner(Duty duty, Agent agent, Lifecycle lifecycle);
 
   /**
-   * Writes snapshots of this member's state, one after the other; null if the snapshotter writes
-   * them within a turn, without pauses.
+   * Returns the executor that writes this member's snapshots sequentially, or null if the
+   * snapshotter should write them unthrottled within a turn.
    */
   @Nullable Executor snapshotWriter();
 
-  /** The core that the node turns: the given one, or a wrapper. */
+  /** Returns the core for the node to run: the given core or a wrapper around it. */
   ConsensusCore core(NodeSettings settings, Raft raft, Transport transport);
 
   /** Returns the idle policy for the core that {@link #core} has returned. */
@@ -39,7 +40,7 @@ public interface Scheduler {
 
   /** The agents of a node. */
   enum Duty {
-    /** Turns the core. */
+    /** Runs the core. */
     CONSENSUS("consensus"),
     /** Writes the log. */
     LOG("log"),
@@ -47,7 +48,7 @@ public interface Scheduler {
     APPLIER("applier"),
     /** Writes, sends and receives snapshots. */
     SNAPSHOTS("snapshots"),
-    /** Makes the next segments of the log. */
+    /** Preallocates log segments. */
     SEGMENTS("segments");
 
     private final String word;
@@ -56,7 +57,7 @@ public interface Scheduler {
       this.word = word;
     }
 
-    /** The word in the names of threads. */
+    /** Returns the suffix used in thread names. */
     public String word() {
       return word;
     }

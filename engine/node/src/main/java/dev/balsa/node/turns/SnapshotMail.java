@@ -4,42 +4,41 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.PeerMessage;
 
-/** Mail for the snapshotter. */
+/** A message for the snapshotter. */
 public sealed interface SnapshotMail {
   /**
-   * Write a frozen state.
+   * Requests that a frozen state be written.
    *
-   * @param keptBytes bytes of the log to keep before it
+   * @param keptBytes the number of log bytes to retain before the snapshot
    */
   record Take(SnapshotMeta meta, FrozenState state, long keptBytes) implements SnapshotMail {}
 
-  /** The writing of a snapshot has ended. */
+  /** A snapshot write has finished. */
   enum Written implements SnapshotMail {
     OVER
   }
 
   /**
-   * Space is scarce: delete all of the log that the newest snapshot replaces.
+   * Requests deletion of all log entries that the latest snapshot covers, because space is low.
    *
-   * @param appliedIndex last entry applied here; a newer snapshot, which is just arriving, does not
-   *     count
+   * @param appliedIndex the last applied index; a newer snapshot that is just arriving is ignored
    */
   record Discard(long appliedIndex) implements SnapshotMail {}
 
   /**
-   * Ask another member for a snapshot.
+   * Requests that a snapshot be fetched from another member.
    *
-   * @param afterIndex last entry of this member's own snapshot
+   * @param afterIndex the last index of this member's snapshot
    */
   record Fetch(long from, long afterIndex) implements SnapshotMail {}
 
-  /** Another member asks for a snapshot. */
+  /** Another member requested a snapshot. */
   record Wanted(long from, PeerMessage.SnapshotWanted wish) implements SnapshotMail {}
 
-  /** Send the newest snapshot to a follower. */
+  /** Requests that the latest snapshot be sent to a follower. */
   record Send(long to) implements SnapshotMail {}
 
-  /** This member does not lead any more, so others send snapshots to the followers. */
+  /** This member is no longer the leader, so it must stop sending snapshots to followers. */
   enum Deposed implements SnapshotMail {
     DEPOSED
   }

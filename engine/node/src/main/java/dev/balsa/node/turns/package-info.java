@@ -1,4 +1,4 @@
-/** Agents, the threads that turn them, and the mailboxes between them. */
+/** Agents, the threads that run them, and the mailboxes between them. */
 @NullMarked
 package dev.balsa.node.turns;
 
