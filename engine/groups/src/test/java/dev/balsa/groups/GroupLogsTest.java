@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The logs of many groups in one data directory. */
+/** Tests the logs of many groups in one data directory. */
 class GroupLogsTest {
   @TempDir Path temporary;
 
@@ -59,7 +59,7 @@ class GroupLogsTest {
   }
 
   @Test
-  void eachGroupHasALogOfItsOwn() throws IOException {
+  void eachGroupHasSeparateLog() throws IOException {
     for (int group = 0; group < 5; group++) {
       write(group, 10 + group);
     }
@@ -69,7 +69,7 @@ class GroupLogsTest {
   }
 
   @Test
-  void manyAreOpenAtOnce() throws IOException {
+  void opensSeveralLogsConcurrently() throws IOException {
     try (GroupLogs data = open();
         SegmentedLog one = data.openLog(1, Workload.SETTINGS);
         SegmentedLog two = data.openLog(2, Workload.SETTINGS)) {
@@ -82,7 +82,7 @@ class GroupLogsTest {
   }
 
   @Test
-  void anOpenLogCannotBeOpenedAgain() throws IOException {
+  void rejectsOpeningLogTwice() throws IOException {
     try (GroupLogs data = open()) {
       SegmentedLog log = data.openLog(1, Workload.SETTINGS);
       assertThatThrownBy(() -> data.openLog(1, Workload.SETTINGS))
@@ -92,9 +92,9 @@ class GroupLogsTest {
     }
   }
 
-  /** Rule D4: a member that has voted never starts again with term 0, in no group. */
+  /** Rule D4: a member that has voted must never restart at term 0 in any group. */
   @Test
-  void aGroupWhoseLogIsGoneIsRefusedAndTheOthersAreNot() throws IOException {
+  void rejectsOnlyGroupWithMissingLog() throws IOException {
     write(1, 19);
     write(2, 20);
     empty(folder(1));
@@ -113,9 +113,9 @@ class GroupLogsTest {
     assertThatThrownBy(() -> term(2)).isInstanceOf(DataDirectoryException.class);
   }
 
-  /** As a power cut leaves it, which has taken what only the operating system held. */
+  /** Simulates a power failure that loses the segment's unsynced writes. */
   @Test
-  void whatOnlyTheJournalHasIsBroughtBack() throws IOException {
+  void replaysWritesFromJournal() throws IOException {
     write(1, 19);
     Path segment = folder(1).resolve(SegmentHeader.fileName(1));
     byte[] before = Files.readAllBytes(segment);
@@ -126,9 +126,9 @@ class GroupLogsTest {
     assertThat(term(1)).isEqualTo(20);
   }
 
-  /** Otherwise a group could forget a vote because its folder was moved away for one start. */
+  /** Otherwise a group could lose a vote if its directory were missing during one startup. */
   @Test
-  void aGroupThatWasAwayWhenTheJournalWasReadIsRefusedForGood() throws IOException {
+  void permanentlyRejectsGroupMissingDuringReplay() throws IOException {
     write(2, 20);
     write(1, 19);
     Files.move(folder(1), temporary.resolve("aside"));
@@ -144,7 +144,7 @@ class GroupLogsTest {
   }
 
   @Test
-  void aDirectoryWhoseJournalIsGoneIsRefused() throws IOException {
+  void rejectsDirectoryWithMissingJournal() throws IOException {
     write(1, 19);
     empty(temporary.resolve("journal"));
     assertThatThrownBy(() -> term(1))
@@ -154,7 +154,7 @@ class GroupLogsTest {
   }
 
   @Test
-  void theLogOfAnotherGroupIsRefused() throws IOException {
+  void rejectsLogOfAnotherGroup() throws IOException {
     write(1, 19);
     write(2, 20);
     Files.move(folder(1), temporary.resolve("aside"));
@@ -165,14 +165,14 @@ class GroupLogsTest {
   }
 
   @Test
-  void howMuchIsFreeIsLookedAtOnceForAll() throws IOException {
+  void cachesFreeSpaceAcrossGroups() throws IOException {
     AtomicInteger looks = new AtomicInteger();
     CachedFreeSpace volume = new CachedFreeSpace(() -> 1_000 + looks.incrementAndGet());
     assertThat(volume.freeBytes()).isEqualTo(1_001);
     for (int i = 0; i < 1_000; i++) {
       volume.freeBytes();
     }
-    // More often only if this takes seconds.
+    // The cache refreshes more often only if this test takes seconds.
     assertThat(looks.get()).isLessThan(100);
     try (GroupLogs data = open();
         SegmentedLog log = data.openLog(1, Workload.SETTINGS)) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes' worth of many groups: real threads, files and sockets. */
+/** Tests many groups on three members, with real threads, files and sockets. */
 @SystemTest
 class GroupsOverTcpTest {
   private static final int GROUPS = 30;
@@ -41,7 +41,7 @@ class GroupsOverTcpTest {
   private final Members members = new Members(3);
   private final Map<Long, Site> sites = new TreeMap<>();
 
-  /** What runs in one process. */
+  /** The groups and nodes of one member. */
   private record Site(MultiRaft groups, List<RaftNode> nodes) {}
 
   private static final class Words implements StateMachine {
@@ -62,7 +62,7 @@ class GroupsOverTcpTest {
     for (long member : List.copyOf(sites.keySet())) {
       close(member);
     }
-    Await.until("no thread is left", () -> threads() == 0);
+    Await.until("all threads have exited", () -> threads() == 0);
   }
 
   private static long threads() {
@@ -112,7 +112,7 @@ class GroupsOverTcpTest {
 
   private void close(long member) throws Exception {
     Site site = Objects.requireNonNull(sites.remove(member));
-    // As when a process is killed: the others hear nothing but the end of the connections.
+    // Simulate a killed process: the others see only the connections close.
     site.groups().transport().close();
     site.groups().close();
   }
@@ -129,12 +129,12 @@ class GroupsOverTcpTest {
 
   private void awaitSleep() {
     Await.until(
-        "all groups sleep",
+        "all groups are quiesced",
         () -> sites.values().stream().allMatch(site -> site.groups().host().asleep() == GROUPS));
   }
 
   @Test
-  void writesAndSurvivesTheEndOfAProcessAwakeAndAsleep() throws Exception {
+  void survivesMemberCrashWhileActiveOrQuiesced() throws Exception {
     openAll();
     writeToAll(1, "first");
     writeToAll(2, "second");
@@ -152,7 +152,7 @@ class GroupsOverTcpTest {
     awaitSleep();
     open(3);
     Await.until(
-        "the third has caught up",
+        "member 3 has caught up",
         () -> {
           for (int group = 0; group < GROUPS; group++) {
             if (node(3, group).status().appliedIndex() < node(1, group).status().appliedIndex()) {
@@ -166,7 +166,7 @@ class GroupsOverTcpTest {
   }
 
   @Test
-  void aGroupThatFailsLeavesTheOthers() throws Exception {
+  void failedGroupDoesNotAffectOthers() throws Exception {
     openAll();
     writeToAll(1, "first");
     CompletableFuture<Bytes> poisoned = node(2, 7).propose(POISON);
@@ -186,17 +186,18 @@ class GroupsOverTcpTest {
   }
 
   @Test
-  void aLeaderThatEndsInOneGroupAloneIsReplacedThereThoughTheGroupSleeps() throws Exception {
+  void replacesLeaderThatLeavesOneQuiescedGroup() throws Exception {
     openAll();
     writeToAll(1, "first");
     awaitSleep();
     long leader = node(1, 5).status().leader();
     long other = leader == 1 ? 2 : 1;
     long elsewhere = node(1, 6).status().term();
-    // Its process and all connections stay; nothing is handed over because it is not closed.
+    // The process and its connections stay up. The node is not closed, so it does not transfer
+    // leadership.
     site(leader).groups().transport().group(5).close();
     Await.until(
-        "another leads",
+        "another member is the leader",
         () -> {
           long now = node(other, 5).status().leader();
           return now != 0 && now != leader;

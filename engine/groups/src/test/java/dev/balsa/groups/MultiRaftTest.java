@@ -80,7 +80,7 @@ class MultiRaftTest {
   }
 
   @Test
-  void aStaleCopyOfADirectoryIsFencedByAPeerThatHasRestarted() throws Exception {
+  void restartedPeerFencesStaleDirectoryCopy() throws Exception {
     DataDirectory one = open("one", 1);
     DataDirectory two = open("two", 2);
     start(one);
@@ -122,7 +122,7 @@ class MultiRaftTest {
   }
 
   @Test
-  void aGroupCanBeRestartedButNotStartedTwice() throws Exception {
+  void groupCanBeRestartedButNotStartedTwice() throws Exception {
     MultiRaft member = start(open("one", 1));
     RaftNode node = startGroup(member, 1, 7, new ListMachine());
     assertThatThrownBy(() -> startGroup(member, 1, 7, new ListMachine()))
@@ -135,7 +135,7 @@ class MultiRaftTest {
   }
 
   @Test
-  void aGroupOverTheLimitDoesNotKeepTheDirectoryLocked() throws Exception {
+  void groupOverLimitDoesNotKeepDirectoryLocked() throws Exception {
     DataDirectory directory = open("one", 1);
     try (MultiRaft member =
         MultiRaft.start(
@@ -152,7 +152,7 @@ class MultiRaftTest {
   }
 
   @Test
-  void aFailedStartReleasesTheDirectory() throws Exception {
+  void failedStartReleasesDirectory() throws Exception {
     try (ServerSocket occupied = new ServerSocket()) {
       occupied.bind(members.address(1));
       assertThatThrownBy(() -> start(open("one", 1))).isInstanceOf(UncheckedIOException.class);

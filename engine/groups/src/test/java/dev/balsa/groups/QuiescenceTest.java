@@ -49,7 +49,7 @@ class QuiescenceTest {
     return cluster;
   }
 
-  /** How many messages are sent while so much time passes. */
+  /** Returns the number of messages sent during the given time. */
   private int sent(TurnedCluster cluster, int millis) {
     int before = messages.get();
     cluster.pass(millis);
@@ -57,17 +57,17 @@ class QuiescenceTest {
   }
 
   private void awaitSleep(TurnedCluster cluster) {
-    cluster.until("the group sleeps", () -> sent(cluster, 500) == 0);
+    cluster.until("the group is quiesced", () -> sent(cluster, 500) == 0);
   }
 
   private static void write(TurnedCluster cluster, long member, String command) {
     CompletableFuture<Bytes> answer = cluster.member(member).propose(command);
-    cluster.until(command + " is answered", answer::isDone);
+    cluster.until(command + " completes", answer::isDone);
     assertThat(answer).isCompleted();
   }
 
   @Test
-  void anIdleGroupSendsNothingAndKeepsItsLeader() {
+  void idleGroupSendsNothingAndKeepsLeader() {
     try (TurnedCluster cluster = cluster(1, DEEP)) {
       long leader = cluster.leader().id();
       long term = cluster.leader().node().status().term();
@@ -83,7 +83,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void whoeverAsksWakesItAndItSleepsAgain() {
+  void requestOnAnyMemberWakesGroupTemporarily() {
     try (TurnedCluster cluster = cluster(2, DEEP)) {
       for (long member : cluster.configuration.voters()) {
         cluster.leader();
@@ -101,7 +101,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void theDeathOfTheLeaderIsNoticedAtOnce() {
+  void detectsLeaderCrashImmediately() {
     try (TurnedCluster cluster = cluster(3, DEEP)) {
       long leader = cluster.leader().id();
       awaitSleep(cluster);
@@ -113,27 +113,27 @@ class QuiescenceTest {
   }
 
   @Test
-  void aLeaderThatNobodyCanHearAnyMoreIsNoticedWhenAClientAsks() {
+  void detectsIsolatedLeaderOnClientRequest() {
     try (TurnedCluster cluster = cluster(4, DEEP)) {
       long leader = cluster.leader().id();
       awaitSleep(cluster);
       cluster.network.isolate(leader);
       long other = leader == 1 ? 2 : 1;
       CompletableFuture<Bytes> lost = cluster.member(other).propose("perhaps lost");
-      cluster.until("the client has its answer", lost::isDone);
+      cluster.until("the request completes", lost::isDone);
       write(cluster, other, "answered by another");
       assertThat(cluster.member(other).node().status().leader()).isNotEqualTo(leader);
     }
   }
 
   @Test
-  void aLeaderThatNobodyCanHearAnyMoreIsNoticedAfterAWhile() {
+  void eventuallyDetectsIsolatedLeader() {
     try (TurnedCluster cluster = cluster(5, LIMITS)) {
       long leader = cluster.leader().id();
       awaitSleep(cluster);
       cluster.network.isolate(leader);
       cluster.until(
-          "another leads",
+          "another member is the leader",
           () ->
               cluster.members.values().stream()
                   .anyMatch(each ->
@@ -142,7 +142,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void aGroupSleepsWithoutADeadMemberAndTakesItInAgain() {
+  void quiescesWithoutDeadMemberAndLetsItRejoin() {
     try (TurnedCluster cluster = cluster(6, DEEP)) {
       long dead = cluster.follower().id();
       awaitSleep(cluster);
@@ -151,14 +151,14 @@ class QuiescenceTest {
       awaitSleep(cluster);
       cluster.start(dead);
       cluster.until(
-          "it has caught up",
+          "the member has caught up",
           () -> cluster.member(dead).machine().applied().contains("without it"));
       awaitSleep(cluster);
     }
   }
 
   @Test
-  void itDoesNotSleepWithoutAMajority() {
+  void doesNotQuiesceWithoutMajority() {
     try (TurnedCluster cluster = cluster(7, DEEP)) {
       long leader = cluster.leader().id();
       awaitSleep(cluster);
@@ -174,7 +174,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void aLostWordIsNoHarm() {
+  void toleratesLostQuiesceMessages() {
     try (TurnedCluster cluster = cluster(8, LIMITS)) {
       cluster.leader();
       cluster.network.lose(message -> message instanceof PeerMessage.Quiesce);
@@ -187,7 +187,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void nothingIsLostWhateverHappensBetweenSleeps() {
+  void keepsAcknowledgedWritesUnderRandomFaults() {
     for (long seed = 100; seed < 140; seed++) {
       Random random = new Random(seed);
       List<String> acknowledged = new ArrayList<>();
@@ -212,7 +212,7 @@ class QuiescenceTest {
               if (member != dead) {
                 String command = "move " + move;
                 CompletableFuture<Bytes> answer = cluster.member(member).propose(command);
-                cluster.until("an answer", answer::isDone);
+                cluster.until("the request completes", answer::isDone);
                 if (!answer.isCompletedExceptionally()) {
                   acknowledged.add(command);
                 }
@@ -237,7 +237,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void aGroupWithLeasesNeverSleepsNorDoesOneThatIsAlone() {
+  void neverQuiescesWithLeasesOrWithoutHost() {
     Configuration voters = new Configuration(List.of(1L, 2L, 3L));
     NodeSettings usual = NodeSettings.of(1, voters, 1);
     NodeSettings leases = usual.withConsensus(Settings.STANDARD.withLeases(10));
@@ -250,7 +250,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void whoDoesNotSleepTakesNoNoticeOfTheWord() {
+  void nodeWithoutQuiescenceIgnoresQuiesceMessage() {
     try (TurnedCluster cluster = new TurnedCluster(directory, 3, 9)) {
       long leader = cluster.leader().id();
       NodeStatus status = cluster.leader().node().status();

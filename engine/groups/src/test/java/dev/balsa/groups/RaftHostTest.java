@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members of many groups: threads and files are real, the network is in memory. */
+/** Tests many groups on three members, with real threads and files and an in-memory network. */
 @SystemTest
 class RaftHostTest {
   private static final int GROUPS = 20;
@@ -62,7 +62,7 @@ class RaftHostTest {
     nodes.values().forEach(group -> group.values().forEach(RaftNode::shutdown));
     hosts.values().forEach(RaftHost::close);
     assertThat(hosts.values()).allSatisfy(host -> assertThat(host.groups()).isZero());
-    Await.until("all threads have ended", () -> threads() == 0);
+    Await.until("all threads have exited", () -> threads() == 0);
   }
 
   private static long threads() {
@@ -116,7 +116,7 @@ class RaftHostTest {
   }
 
   @Test
-  void manyGroupsShareFewThreadsAndEachHasItsOwnState() throws Exception {
+  void groupsShareThreadsAndKeepSeparateState() throws Exception {
     startGroups(GROUPS);
     List<CompletableFuture<Bytes>> answers = new ArrayList<>();
     for (int group = 1; group <= GROUPS; group++) {
@@ -135,13 +135,13 @@ class RaftHostTest {
         assertThat(applied(number, member)).hasSize(3).allMatch(text -> text.startsWith(own));
       }
     }
-    // One for consensus, appliers, snapshots and new segments each, four for logs.
+    // One thread each for consensus, appliers, snapshots and segments, and four for logs.
     assertThat(threads()).isEqualTo(3 * 8);
     assertThat(host(1).groups()).isEqualTo(GROUPS);
   }
 
   @Test
-  void aGroupThatFailsStopsAloneAndTheOthersGoOn() throws Exception {
+  void failedGroupDoesNotStopOthers() throws Exception {
     startGroups(3);
     Await.result(write(node(2, 1), "before"));
     CompletableFuture<Bytes> poisoned = node(2, 1).propose(ListMachine.POISON);
@@ -158,7 +158,7 @@ class RaftHostTest {
   }
 
   @Test
-  void groupsComeAndGoWhileOthersRun() throws Exception {
+  void restartsGroupWhileOthersRun() throws Exception {
     startGroups(2);
     Await.result(write(node(1, 2), "one"));
     node(1, 2).close();
@@ -170,7 +170,7 @@ class RaftHostTest {
   }
 
   @Test
-  void survivesTheEndOfAMember() throws Exception {
+  void survivesMemberShutdown() throws Exception {
     startGroups(GROUPS);
     for (int group = 1; group <= GROUPS; group++) {
       Await.result(write(node(group, 1), "first"));
@@ -186,9 +186,9 @@ class RaftHostTest {
     }
   }
 
-  /** Waiting requests end in time although nothing else happens in the group. */
+  /** Pending requests must time out even if the group is otherwise idle. */
   @Test
-  void aWriteThatCannotCommitHasItsAnswerInTime() throws Exception {
+  void uncommittableWriteTimesOut() throws Exception {
     limits = limits.withTimeouts(500, RealTimers.TIMEOUT_MILLIS);
     startGroups(1);
     long leader = node(1, 1).status().leader();
@@ -197,7 +197,7 @@ class RaftHostTest {
   }
 
   @Test
-  void runsNoMoreThanGroupsMax() throws Exception {
+  void enforcesGroupsMax() throws Exception {
     RaftHost old = host(1);
     old.close();
     hosts.put(1L, RaftHost.start(HostLimits.STANDARD.withGroupsMax(2), "test-1"));
@@ -208,7 +208,7 @@ class RaftHostTest {
       NodeSettings settings = NodeSettings.of(1, VOTERS, 1);
       assertThatThrownBy(() -> host(1).start(settings, log, transport, new ListMachine()))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("runs 2 groups, and groupsMax is 2");
+          .hasMessageContaining("runs 2 groups (groupsMax is 2)");
       assertThatThrownBy(() -> old.start(settings, log, transport, new ListMachine()))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining("closed");
@@ -218,7 +218,7 @@ class RaftHostTest {
   }
 
   @Test
-  void aGroupWhoseStateMachineHangsDoesNotKeepTheHostOpen() throws Exception {
+  void hungStateMachineDoesNotBlockHostClose() throws Exception {
     CountDownLatch hangs = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     NodeLimits hasty = RealTimers.LIMITS.withTimeouts(RealTimers.TIMEOUT_MILLIS, 50);
@@ -253,7 +253,7 @@ class RaftHostTest {
   }
 
   @Test
-  void limitsAreChecked() {
+  void validatesLimits() {
     assertThatThrownBy(() -> HostLimits.STANDARD.withGroupsMax(0))
         .hasMessage("groupsMax is 0; it must be from 1 to 100000");
     assertThatThrownBy(() -> HostLimits.STANDARD.withThreads(0, 1))

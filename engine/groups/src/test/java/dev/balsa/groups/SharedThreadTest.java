@@ -25,7 +25,7 @@ class SharedThreadTest {
   private final SharedThread thread = new SharedThread("test-shared", clock, GRID_NANOS);
   private final List<Seated> all = new ArrayList<>();
 
-  /** An agent with a node of its own around it, and what became of it. */
+  /** A test agent with its own lifecycle and mailbox. */
   private class Seated implements Agent {
     final Lifecycle lifecycle = new Lifecycle(1, Observers.of());
     final Mailbox<Runnable> mailbox = new Mailbox<>();
@@ -51,7 +51,7 @@ class SharedThreadTest {
       return mail.size();
     }
 
-    /** Returns when the agent has been turned for a new piece of mail. */
+    /** Sends a message and waits until the agent has processed it. */
     void call() throws InterruptedException {
       CountDownLatch turned = new CountDownLatch(1);
       mailbox.add(turned::countDown);
@@ -88,7 +88,7 @@ class SharedThreadTest {
   }
 
   @Test
-  void whoHasNothingToDoIsNotTurned() throws Exception {
+  void doesNotRunIdleAgents() throws Exception {
     thread.start();
     List<Seated> idle = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
@@ -100,13 +100,13 @@ class SharedThreadTest {
       busy.call();
     }
     int after = idle.stream().mapToInt(each -> each.turns.get()).sum();
-    // The second turn after the last call, which finds nothing, may come late.
+    // The empty turn after the last call may run late.
     assertThat(after - before).isLessThanOrEqualTo(1);
     assertThat(busy.turns).hasValueGreaterThanOrEqualTo(1_000);
   }
 
   @Test
-  void aDeadlineTurnsItsAgentAndNoOther() throws Exception {
+  void deadlineRunsOnlyItsAgent() throws Exception {
     thread.start();
     Seated other = started();
     other.call();
@@ -122,14 +122,14 @@ class SharedThreadTest {
           }
         };
     reached.await();
-    // The turn after the call, which finds nothing, may come late.
+    // The empty turn after the call may run late.
     assertThat(other.turns.get() - before).isLessThanOrEqualTo(1);
     due.lifecycle.stop();
     due.ended.await();
   }
 
   @Test
-  void aDeadlineThatMovesAwayIsNotReached() throws Exception {
+  void postponedDeadlineDoesNotFire() throws Exception {
     thread.start();
     Seated moving = new Seated();
     for (int i = 0; i < 20; i++) {
@@ -140,7 +140,7 @@ class SharedThreadTest {
   }
 
   @Test
-  void aDeadlineThatComesNearerIsKept() throws Exception {
+  void advancedDeadlineFires() throws Exception {
     thread.start();
     CountDownLatch reached = new CountDownLatch(1);
     Seated nearer =
@@ -162,7 +162,7 @@ class SharedThreadTest {
   }
 
   @Test
-  void whoAlwaysHasMoreToDoHoldsNobodyUp() throws Exception {
+  void busyAgentDoesNotStarveOthers() throws Exception {
     thread.start();
     Seated greedy =
         new Seated() {
@@ -176,12 +176,12 @@ class SharedThreadTest {
     for (int i = 0; i < 10; i++) {
       modest.call();
     }
-    Await.until("both are turned", () -> greedy.turns.get() > 1_000);
+    Await.until("both agents run", () -> greedy.turns.get() > 1_000);
     modest.call();
   }
 
   @Test
-  void whatOneAgentThrowsEndsItsNodeAndNoOther() throws Exception {
+  void exceptionStopsOnlyItsNode() throws Exception {
     thread.start();
     Seated good = started();
     Seated bad = started();
@@ -198,7 +198,7 @@ class SharedThreadTest {
   }
 
   @Test
-  void itsAgentsRunOnItsThread() throws Exception {
+  void runsAgentsOnSharedThread() throws Exception {
     thread.start();
     Seated one = started();
     assertThat(one.turner.isCurrent()).isFalse();
@@ -212,7 +212,7 @@ class SharedThreadTest {
   }
 
   @Test
-  void anInterruptFlagIsNotHandedOn() throws Exception {
+  void clearsInterruptBetweenAgents() throws Exception {
     thread.start();
     Seated one = started();
     Seated other = started();

@@ -39,7 +39,7 @@ class SharedTransportTest {
   private final Members members = new Members(3);
   private final List<Machine> all = new ArrayList<>();
 
-  /** One machine and what its groups hear. */
+  /** One member's transport and groups. */
   private static final class Machine implements NetListener {
     final long member;
     final SharedTransport shared;
@@ -65,7 +65,9 @@ class SharedTransportTest {
       return group;
     }
 
-    /** Waits for a connection to a member, and for so many in all. */
+    /**
+     * Waits for a connection to the given member and for the given total number of connections.
+     */
     void awaitConnected(long to, int all) {
       Await.until(
           "member " + to + " is connected",
@@ -82,7 +84,7 @@ class SharedTransportTest {
     }
   }
 
-  /** A group in one machine. */
+  /** Records what one group receives on one member. */
   private static final class Group implements Transport.Receiver {
     final Transport transport;
     final LinkedBlockingQueue<PeerMessage> received = new LinkedBlockingQueue<>();
@@ -173,7 +175,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void longMessagesOfManyGroupsArriveWhole() throws Exception {
+  void deliversLargeMessagesOfManyGroups() throws Exception {
     Machine one = connected(2).get(0);
     for (long id = 0; id < 5; id++) {
       one.serve(id);
@@ -188,7 +190,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void aMessageForAGroupThatIsNotServedThereIsAnsweredAndTheConnectionStays() throws Exception {
+  void messageForUnservedGroupNotifiesSenderAndKeepsConnection() throws Exception {
     Machine one = connected(2).get(0);
     Group seven = one.serve(7);
     Group eight = one.serve(8);
@@ -206,7 +208,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void theEndOfAGroupIsToldToItsOtherMembersAtOnce() throws Exception {
+  void closingGroupNotifiesPeersImmediately() throws Exception {
     Machine one = connected(2).get(0);
     Group sevenAtOne = one.serve(7);
     Group eightAtOne = one.serve(8);
@@ -221,7 +223,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void allGroupsHearOfALostConnection() throws Exception {
+  void notifiesAllGroupsOfLostConnection() throws Exception {
     Machine one = connected(2).get(0);
     Group seven = one.serve(7);
     Group eight = one.serve(8);
@@ -231,13 +233,13 @@ class SharedTransportTest {
   }
 
   @Test
-  void whoIsCutOffIsNotHeardInAnyGroup() throws Exception {
+  void dropsMessagesFromIsolatedMember() throws Exception {
     Machine one = connected(2).get(0);
     Group seven = one.serve(7);
     Group sevenAtTwo = all.get(1).serve(7);
     all.get(1).shared.cutOff(Set.of(1L));
     seven.transport.send(2, Members.heartbeat(1, 2, 1));
-    // On the same connection, and after it.
+    // This message follows the first on the same connection.
     one.serve(9).transport.send(2, Members.heartbeat(1, 2, 2));
     assertThat(one.group(9).nextLost()).isEqualTo(2);
     assertThat(sevenAtTwo.received).isEmpty();
@@ -247,7 +249,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void theFloodOfOneGroupLeavesRoomForTheOthers() throws Exception {
+  void floodingGroupDoesNotStarveOthers() throws Exception {
     NetLimits limits =
         new NetLimits(
             new NetLimits.Sizes(64 << 10, 1 << 20, 16 << 20, 64 << 10),
@@ -280,7 +282,7 @@ class SharedTransportTest {
     }
   }
 
-  /** Reads until the messages of a group have come. */
+  /** Reads until the group's messages have arrived. */
   private static void awaitRounds(RawPeer two, long group, long... rounds) throws IOException {
     FragmentAssembler assembler = new FragmentAssembler(8 << 20);
     List<Long> found = new ArrayList<>();
@@ -304,7 +306,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void servesEachGroupOnceAndNotTooMany() {
+  void rejectsDuplicateAndExcessGroups() {
     Machine one = machine(members.settings(1), new GroupLimits(2, 25));
     Group first = one.serve(1);
     assertThatThrownBy(() -> one.serve(1))
@@ -324,7 +326,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void theWordThatAGroupIsNotServedHasItsPlace() throws Exception {
+  void validatesNoGroupFrames() throws Exception {
     Machine one = machine(1);
     Group seven = one.serve(7);
     try (RawPeer two = RawPeer.connect(one.shared.boundAddress(), Members.identity(2, 1), 1)) {
@@ -344,7 +346,7 @@ class SharedTransportTest {
   }
 
   @Test
-  void limitsAreChecked() {
+  void validatesLimits() {
     assertThatThrownBy(() -> new GroupLimits(0, 25))
         .hasMessage("groupsMax is 0; it must be from 1 to 100000");
     assertThatThrownBy(() -> new GroupLimits(1, 101))

@@ -9,17 +9,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A disk with syncs and reads that fail or hang when the test says so. */
+/** A disk whose operations fail or hang on demand. */
 public final class FaultyDisk implements Disk {
   private final Disk disk;
   public volatile @Nullable String syncError;
   public volatile @Nullable CountDownLatch syncHeld;
   public volatile long freeBytes = Long.MAX_VALUE;
 
-  /** Whether there is no room for new files and longer ones. */
+  /** If true, creating or extending a file fails for lack of space. */
   public volatile boolean full;
 
-  /** How many syncs of files have begun. */
+  /** The number of file syncs started. */
   public final AtomicInteger syncs = new AtomicInteger();
 
   public FaultyDisk(Disk disk) {

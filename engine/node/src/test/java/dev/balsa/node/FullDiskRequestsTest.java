@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What clients are told while disks are full. */
+/** Tests the errors that clients receive while disks are full. */
 class FullDiskRequestsTest {
   private static final long LATER_NANOS = 5_000_000_000L;
 
@@ -50,7 +50,7 @@ class FullDiskRequestsTest {
   }
 
   @Test
-  void aLeaderWithoutSpaceIsReported() {
+  void reportsLeaderWithoutSpace() {
     requests.changed(0, new Effect.LeaderChanged(5, 2));
     Proposal proposal = propose("a");
     requests.dispatch(1, events);
@@ -59,7 +59,7 @@ class FullDiskRequestsTest {
   }
 
   @Test
-  void aFollowerWithAFullDiskPassesNoWritesOnBecauseItMayNeverLearnTheirAnswers() {
+  void followerWithFullDiskDoesNotForwardWrites() {
     requests.changed(0, new Effect.LeaderChanged(5, 2));
     requests.told(new Event.DiskFull(1000));
     requests.told(new Event.Persisted(1));
@@ -76,7 +76,7 @@ class FullDiskRequestsTest {
   }
 
   @Test
-  void aLeaderWithAFullDiskAsksItsCore() {
+  void leaderWithFullDiskPassesWritesToCore() {
     requests.changed(0, new Effect.RoleChanged(RoleName.LEADER, 5));
     requests.told(new Event.DiskFull(0));
     Proposal asked = propose("a");

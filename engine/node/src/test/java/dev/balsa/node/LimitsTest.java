@@ -16,7 +16,7 @@ class LimitsTest {
   private static final Configuration ALONE = new Configuration(List.of(1L));
 
   @Test
-  void theStandardLimitsAreTheDocumentedOnes() {
+  void defaultsMatchDocumentation() {
     assertThat(STANDARD)
         .isEqualTo(
             new NodeLimits(
@@ -26,7 +26,7 @@ class LimitsTest {
   }
 
   @Test
-  void everyLimitNamesItselfItsValueAndItsRange() {
+  void errorsIncludeNameValueAndRange() {
     assertThatThrownBy(() -> new Queues(65_535, 1, 16, 1 << 20))
         .hasMessage("proposalBytesMax is 65535; it must be from 65536 to 17179869184");
     assertThatThrownBy(() -> new Queues(1 << 20, 0, 16, 1 << 20))
@@ -48,7 +48,7 @@ class LimitsTest {
   }
 
   @Test
-  void aLimitThatIsChangedLeavesTheOthersAsTheyAre() {
+  void changingOneLimitKeepsOthers() {
     NodeLimits changed =
         new NodeLimits(
             STANDARD.queues(), STANDARD.applyBytesMax(), new Timeouts(10, 60_000, 50, 20, 0));
@@ -57,7 +57,7 @@ class LimitsTest {
   }
 
   @Test
-  void aMemberMustBeAVoter() {
+  void memberMustBeVoter() {
     Configuration configuration = new Configuration(List.of(1L, 2L, 3L));
     assertThatThrownBy(() -> NodeSettings.of(4, configuration, 7))
         .isInstanceOf(IllegalArgumentException.class)
@@ -77,7 +77,7 @@ class LimitsTest {
   }
 
   @Test
-  void statesAreComparedAtADistanceThatHasALimit() {
+  void validatesEntriesBetweenHashes() {
     assertThat(NodeSettings.of(1, ALONE, 7).entriesBetweenHashes()).isEqualTo(1024);
     assertThat(comparing(1 << 20).entriesBetweenHashes()).isEqualTo(1 << 20);
     for (int wrong : new int[] {0, (1 << 20) + 1}) {
@@ -93,7 +93,7 @@ class LimitsTest {
   }
 
   @Test
-  void theLargestCommandMustFit() {
+  void largestCommandMustFit() {
     NodeSettings settings = NodeSettings.of(1, ALONE, 7);
     long needed = Settings.STANDARD.commandBytesMax() + 128L;
     assertThat(settings.withLimits(proposing(needed)).limits().queues().proposalBytesMax())
@@ -104,7 +104,7 @@ class LimitsTest {
   }
 
   @Test
-  void aQuotaIsTakenAndGivenBack() {
+  void acquiresAndReleasesQuota() {
     Quota quota = new Quota(10);
     assertThat(quota.take(7)).isTrue();
     assertThat(quota.take(4)).isFalse();

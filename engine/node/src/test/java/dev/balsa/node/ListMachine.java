@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine that keeps the commands applied; its answer is how many there are. Commands may
- * be orders to the test.
+ * A state machine that records the applied commands and returns their count. Special commands
+ * trigger failures.
  */
 public class ListMachine implements StateMachine {
   /** Makes {@link #apply} throw. */
@@ -65,7 +65,7 @@ public class ListMachine implements StateMachine {
     }
   }
 
-  /** The commands applied so far. */
+  /** Returns the commands applied so far. */
   public List<String> applied() {
     synchronized (applied) {
       return List.copyOf(applied);

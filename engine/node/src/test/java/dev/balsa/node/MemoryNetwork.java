@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Connects nodes of one process: a message is received while it is sent. Links can be cut, in one
- * direction or both, and kinds of messages can be lost. Safe for use by many threads.
+ * An in-process network that delivers messages synchronously. It can partition links in either
+ * direction and drop selected messages. Thread-safe.
  */
 public final class MemoryNetwork {
   private record Link(long from, long to) {}
@@ -20,18 +20,18 @@ public final class MemoryNetwork {
 
   private volatile Consumer<PeerMessage> watcher = message -> {};
 
-  /** A new transport for a member; it replaces the one the member had. */
+  /** Returns a new transport for a member, replacing its previous one. */
   public Transport transport(long member) {
     return new Endpoint(member);
   }
 
-  /** Loses every message from one member to another from now on. */
+  /** Drops all further messages from one member to another. */
   public void cut(long from, long to) {
     cut.add(new Link(from, to));
   }
 
   /**
-   * Loses every message to and from a member from now on, while all connections seem to stay open.
+   * Drops all further messages to and from a member, while its connections appear to stay open.
    */
   public void isolate(long member) {
     for (long other : endpoints.keySet()) {
@@ -40,17 +40,17 @@ public final class MemoryNetwork {
     }
   }
 
-  /** Loses every message of some kind from now on. */
+  /** Drops all further messages that match the predicate. */
   public void lose(Predicate<PeerMessage> kind) {
     losing.add(kind);
   }
 
-  /** Passes every message from now on to a watcher, before it is received or lost. */
+  /** Passes all further messages to a watcher before they are delivered or dropped. */
   public void watch(Consumer<PeerMessage> newWatcher) {
     watcher = newWatcher;
   }
 
-  /** Connects everybody again, and loses nothing any more. */
+  /** Removes all partitions and drop rules. */
   public void heal() {
     cut.clear();
     losing.clear();

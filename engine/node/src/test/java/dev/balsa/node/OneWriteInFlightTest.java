@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What waits at a leader, member 1 of 1, 2, 3, while one of its writes is in flight. */
+/** Tests which requests wait on a leader (member 1 of 3) while it has a write in flight. */
 @SuppressWarnings("FutureReturnValueIgnored")
 class OneWriteInFlightTest {
   private static final long MILLIS = 1_000_000;
@@ -47,7 +47,7 @@ class OneWriteInFlightTest {
   }
 
   @Test
-  void commandsWaitWhileTheLeaderWritesAndReadsDoNot() {
+  void commandsWaitForWriteButReadsDoNot() {
     lead(requests);
     requests.add(proposal("own", 5000 * MILLIS), events);
     requests.add(2, new ForwardedProposal(77, commands("passed on")), events);
@@ -63,7 +63,7 @@ class OneWriteInFlightTest {
   }
 
   @Test
-  void aLeaderWhoseDiskHangsSaysSoInTime() {
+  void commandTimesOutWhenLeaderDiskHangs() {
     lead(requests);
     Proposal waits = proposal("a", 100 * MILLIS);
     requests.add(waits, events);
@@ -73,18 +73,18 @@ class OneWriteInFlightTest {
     assertThat(toApplier).singleElement().isInstanceOf(Ended.class);
     Ended ended = (Ended) toApplier.getFirst();
     assertThat(ended.requests()).isEqualTo(List.of(waits));
-    assertThat(ended.cause()).hasMessageContaining("the disk of the leader has not finished");
+    assertThat(ended.cause()).hasMessageContaining("the leader's disk did not complete a write");
   }
 
   @Test
-  void soManyBytesOfOthersWaitForADiskThatHangs() {
+  void limitsForwardedBytesWhileDiskHangs() {
     Settings small = new Settings(400, 80, 4000, 1024, 4096, 65536, 4096, 10);
     requests = Requests.table(settings.withConsensus(small), transport, toApplier);
     lead(requests);
     for (int i = 0; i < 100; i++) {
       requests.add(2, new ForwardedProposal(i, commands("x".repeat(1000))), events);
     }
-    // The core decides about the others, and refuses those beyond its limits.
+    // The rest go to the core, which rejects those beyond its limits.
     assertThat(events).hasSizeBetween(30, 50);
   }
 }

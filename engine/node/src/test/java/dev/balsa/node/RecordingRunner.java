@@ -2,7 +2,7 @@ package dev.balsa.node;
 
 import dev.balsa.node.turns.AgentRunner;
 
-/** Turns no agent, but tells a test when it is woken. */
+/** A runner that runs no agent and only reports wake-ups. */
 public record RecordingRunner(Runnable woken) implements AgentRunner {
   @Override
   public void start() {}

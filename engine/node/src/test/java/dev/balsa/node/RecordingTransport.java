@@ -22,12 +22,12 @@ public final class RecordingTransport implements Transport {
     this(new ArrayList<>());
   }
 
-  /** A consensus message, sent. */
+  /** Returns the record of a sent consensus message. */
   public static Sent sent(Message message) {
     return new Sent(message.to(), new PeerMessage.Consensus(message));
   }
 
-  /** The messages since the last call. */
+  /** Returns the messages sent since the last call. */
   public List<Object> taken() {
     List<Object> all = List.copyOf(record);
     record.clear();

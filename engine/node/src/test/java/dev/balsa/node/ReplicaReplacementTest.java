@@ -25,16 +25,16 @@ class ReplicaReplacementTest {
   }
 
   @Test
-  void aSuccessorHasThePlaceOfTheMemberWithItsNumber() {
+  void successorReplacesMemberWithSameNumber() {
     assertThat(ReplicaReplacement.former(new Configuration(List.of(1L, 2L, 3L)), first))
         .hasValue(3);
     assertThat(ReplicaReplacement.former(new Configuration(List.of(1L, 2L, 4L)), first)).isEmpty();
     assertThat(ReplicaReplacement.former(Configuration.NONE, first)).isEmpty();
   }
 
-  /** Its change never comes to its end, and only another one can take the place of it. */
+  /** The first replacement's change can never complete, so another change must supersede it. */
   @Test
-  void whoLosesItsPastAgainWhileItCatchesUpGivesItsPlaceToTheNextOne() {
+  void replacesReplacementThatFailsWhileCatchingUp() {
     Configuration now = staging(List.of(1L, 2L, 3L), List.of(1L, 2L, first));
     assertThat(ReplicaReplacement.former(now, second)).hasValue(first);
     assertThat(MembershipTarget.from(now).replacing(first, second, "").voters())
@@ -42,13 +42,13 @@ class ReplicaReplacementTest {
   }
 
   @Test
-  void whoIsCatchingUpNeedNotBeLetInAgain() {
+  void doesNotReadmitCatchingUpReplacement() {
     Configuration now = staging(List.of(1L, 2L, 3L), List.of(1L, 2L, first));
     assertThat(ReplicaReplacement.former(now, first)).hasValue(first);
   }
 
   @Test
-  void aLearnerHasItsPlaceAsWell() {
+  void replacesLearner() {
     Configuration now =
         new Configuration(List.of(1L, 2L), List.of(), List.of(3L), List.of(), List.of());
     assertThat(ReplicaReplacement.former(now, first)).hasValue(3);
@@ -114,7 +114,7 @@ class ReplicaReplacementTest {
   }
 
   @Test
-  void whoKnocksWhileAnotherOneCatchesUpComesAlong() {
+  void mergesJoinRequestIntoStagingChange() {
     long two = MemberId.successor(2, () -> 1L << 20);
     knock(first);
     pass(SILENT_MILLIS);
@@ -131,7 +131,7 @@ class ReplicaReplacementTest {
   }
 
   @Test
-  void noChangeIsAskedForWhileTwoMajoritiesDecide() {
+  void requestsNoChangeDuringJointConsensus() {
     knock(first);
     pass(SILENT_MILLIS);
     Configuration staging = staging(List.of(1L, 2L, 3L), List.of(1L, 2L, 3L, 4L));
@@ -148,9 +148,9 @@ class ReplicaReplacementTest {
     assertThat(changes).hasSize(1);
   }
 
-  /** It was let in a moment ago, and could not say a word yet. */
+  /** The first replacement was just admitted and has not had time to respond. */
   @Test
-  void whoWasJustLetInIsNotPushedAsideByTheNextOneWithItsNumber() {
+  void doesNotImmediatelyReplaceNewlyAdmittedMember() {
     knock(first);
     pass(SILENT_MILLIS);
     members = new MembershipView(staging(List.of(1L, 2L, 3L), List.of(1L, 2L, first)), 2, true);
@@ -167,7 +167,7 @@ class ReplicaReplacementTest {
   }
 
   @Test
-  void whoIsHeardKeepsItsPlace() {
+  void keepsResponsiveMember() {
     knock(first);
     pass(2 * SILENT_MILLIS);
     followersMillis = Map.of(3L, SILENT_MILLIS - 1);
@@ -179,7 +179,7 @@ class ReplicaReplacementTest {
   }
 
   @Test
-  void whoIsNotBackYetMayAskAgain() {
+  void retriesJoinAfterFailure() {
     knock(first);
     pass(SILENT_MILLIS);
     knock(first);

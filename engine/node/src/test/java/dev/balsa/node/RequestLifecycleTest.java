@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RequestLifecycleTest {
-  /** A write and what its client was told, when the port and the node do what they do in turn. */
+  /**
+   * A write and the outcomes reported to its client as the server and the node take their steps.
+   */
   private static final class Write {
     final RequestLifecycle lifecycle = new RequestLifecycle();
     final List<Outcome> told = new ArrayList<>();
@@ -24,7 +26,7 @@ class RequestLifecycleTest {
     boolean lost;
     boolean beganTooLate;
 
-    /** A worker has come to the request. */
+    /** Simulates a worker picking up the request. */
     void propose() {
       boolean answered = !lifecycle.isOpen();
       proposed = lifecycle.propose();
@@ -59,7 +61,7 @@ class RequestLifecycleTest {
       }
     }
 
-    /** Time is over, the port refuses, or the client leaves. */
+    /** Simulates a timeout, a rejection by the server, or a client disconnect. */
     void giveUp() {
       tell(lifecycle.giveUp());
     }
@@ -72,7 +74,7 @@ class RequestLifecycleTest {
   }
 
   @Test
-  void whateverTheOrderAClientIsToldOnceAndTheTruth() {
+  void reportsOneCorrectOutcomeInAnyInterleaving() {
     List<Consumer<Write>> port = List.of(Write::giveUp, Write::giveUp);
     Set<Outcome> told = EnumSet.noneOf(Outcome.class);
     int orders = 0;
@@ -120,7 +122,7 @@ class RequestLifecycleTest {
   }
 
   @Test
-  void aRequestIsProposedOnce() {
+  void proposesOnlyOnce() {
     RequestLifecycle lifecycle = new RequestLifecycle();
     assertThat(lifecycle.propose()).isTrue();
     assertThat(lifecycle.propose()).isFalse();
@@ -128,13 +130,13 @@ class RequestLifecycleTest {
   }
 
   @Test
-  void aReadThatFailsChangedNothingWhateverTheNodeKnows() {
+  void failedReadIsAlwaysNotDone() {
     assertThat(new RequestLifecycle().fail(new RequestException.Unknown("late")))
         .isEqualTo(Outcome.NOT_DONE);
   }
 
   @Test
-  void threadsThatMeetAgree() throws Exception {
+  void racingThreadsAgreeOnOutcome() throws Exception {
     int rounds = 20_000;
     RequestLifecycle[] requests = new RequestLifecycle[rounds];
     for (int i = 0; i < rounds; i++) {
@@ -161,7 +163,7 @@ class RequestLifecycleTest {
     }
   }
 
-  /** Now and then is enough: between two meetings both run through the same requests. */
+  /** Synchronizes only occasionally; in between, both threads race through the same requests. */
   private static void meet(CyclicBarrier together, int round) {
     if (round % 100 == 0) {
       try {

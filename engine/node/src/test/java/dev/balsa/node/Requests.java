@@ -16,13 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Requests for tests, and what became of them. */
+/** Factories and assertions for requests. */
 public final class Requests {
   private static final Quota PLENTY = new Quota(Long.MAX_VALUE);
 
   private Requests() {}
 
-  /** An empty table of requests with ids from 1. */
+  /** Returns an empty request table whose IDs start at 1. */
   public static OpenRequests table(
       NodeSettings settings, Transport transport, List<ApplierMail> toApplier) {
     return new OpenRequests(
@@ -34,22 +34,22 @@ public final class Requests {
         toApplier);
   }
 
-  /** A proposal that ends at a moment at the latest. */
+  /** Returns a proposal with the given deadline. */
   public static Proposal proposal(String command, long deadlineNanos) {
     return new Proposal(Bytes.utf8(command), deadlineNanos, PLENTY);
   }
 
-  /** A proposal that may wait for ever. */
+  /** Returns a proposal without a deadline. */
   public static Proposal proposal(String command) {
     return proposal(command, Long.MAX_VALUE);
   }
 
-  /** A read with this text as its answer. */
+  /** Returns a read whose result is the given text. */
   public static Query<String> query(String answer, long deadlineNanos) {
     return query(Consistency.LINEARIZABLE, () -> answer, deadlineNanos);
   }
 
-  /** A read that asks something. */
+  /** Returns a read that runs the given query. */
   public static <T> Query<T> query(Consistency consistency, Supplier<T> question) {
     return query(consistency, question, Long.MAX_VALUE);
   }
@@ -59,12 +59,12 @@ public final class Requests {
     return new Query<>(consistency, stale -> question.get(), 0, deadlineNanos, PLENTY);
   }
 
-  /** A read that may wait for ever. */
+  /** Returns a read without a deadline. */
   public static Query<String> query(String answer) {
     return query(answer, Long.MAX_VALUE);
   }
 
-  /** Returns the result of a request without blocking, which would hang a hand-driven test. */
+  /** Returns the result of a request without blocking, which would hang a single-threaded test. */
   public static <T> T resultOf(CompletableFuture<T> request) {
     assertThat(request).isDone();
     return request.join();

@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** A core that does what the test says, and remembers what it was told. */
+/** A core that returns scripted effects and records its inputs. */
 public final class ScriptedCore implements ConsensusCore {
   final Deque<List<Effect>> script = new ArrayDeque<>();
   public final List<List<Event>> turns = new ArrayList<>();
   public long pauseNanos = 50_000_000;
 
-  /** When the last turn was, as it was told. */
+  /** The time passed to the last turn. */
   public long turnNanos;
 
   private long deadlineNanos = Long.MIN_VALUE;
@@ -27,12 +27,12 @@ public final class ScriptedCore implements ConsensusCore {
   private long lastIndex;
   private long commitIndex;
 
-  /** What the next turn is to yield. */
+  /** Sets the effects of the next turn. */
   public void next(Effect... effects) {
     script.add(List.of(effects));
   }
 
-  /** The events of the last turn. */
+  /** Returns the events of the last turn. */
   public List<Event> lastTurn() {
     return turns.getLast();
   }
@@ -52,7 +52,7 @@ public final class ScriptedCore implements ConsensusCore {
     return deadlineNanos;
   }
 
-  /** As the script says: what it does is true of this core. */
+  /** Returns a status that is consistent with the scripted effects so far. */
   @Override
   public CoreStatus status() {
     return new CoreStatus(

@@ -9,7 +9,7 @@ class SnapshotLimitsTest {
   private static final SnapshotLimits STANDARD = SnapshotLimits.STANDARD;
 
   @Test
-  void theStandardLimitsAreTheDocumentedOnes() {
+  void defaultsMatchDocumentation() {
     assertThat(STANDARD)
         .isEqualTo(
             new SnapshotLimits(
@@ -21,7 +21,7 @@ class SnapshotLimitsTest {
   }
 
   @Test
-  void everyLimitNamesItselfItsValueAndItsRange() {
+  void errorsIncludeNameValueAndRange() {
     assertThatThrownBy(() -> STANDARD.withLog(1023, 0))
         .hasMessage("everyBytes is 1023; it must be from 1024 to 1099511627776");
     assertThatThrownBy(() -> STANDARD.withLog(1024, -1))
@@ -45,7 +45,7 @@ class SnapshotLimitsTest {
   }
 
   @Test
-  void theRateLetsSeveralChunksThroughBeforeATransferCountsAsStalled() {
+  void minimumRateSendsSeveralChunksPerStallTimeout() {
     long least = 8L * (256 << 10) / 5;
     assertThat(STANDARD.withSendBytesPerSecond(least).sending().sendBytesPerSecond())
         .isEqualTo(least);

@@ -2,7 +2,7 @@ package dev.balsa.node;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that stands still until the test moves it. */
+/** A clock that the test advances manually. */
 public final class TestClock implements NanoClock {
   private final AtomicLong now = new AtomicLong(1_000_000_000);
 
@@ -11,7 +11,6 @@ public final class TestClock implements NanoClock {
     return now.get();
   }
 
-  /** Moves it on. */
   public void advanceMillis(long millis) {
     now.addAndGet(millis * 1_000_000);
   }

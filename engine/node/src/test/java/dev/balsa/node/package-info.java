@@ -1,6 +1,6 @@
 /**
- * Tests of the node: each agent turned by hand with a clock of the test, whole clusters turned by
- * hand, and whole clusters with threads and real files.
+ * Tests of the node: single agents and whole clusters stepped manually, and clusters with real
+ * threads and files.
  */
 @NullMarked
 package dev.balsa.node;

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** As {@link CrashPointsTest}, of two groups that share a journal. */
+/** Like {@link CrashPointsTest}, but for two groups that share a journal. */
 @QuickTest
 @FaultsTest
 class JournalCrashPointsTest {
@@ -29,7 +29,7 @@ class JournalCrashPointsTest {
   private List<Workload> workloads = List.of();
   private int crashPoints;
 
-  /** Several rounds of the journal, so that it is shortened meanwhile. */
+  /** Runs a workload that is long enough to compact the journal several times. */
   private void run(long seed, int syncs, boolean snapshots) throws IOException {
     workloads = List.of(Workload.on(seed, snapshots), Workload.on(seed + 100, snapshots));
     MemoryDisk disk = new MemoryDisk();
@@ -57,12 +57,12 @@ class JournalCrashPointsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, -1, -2, -3})
-  void aPowerCutAtEveryOperation(long seed) throws IOException {
+  void recoversFromPowerFailureAtEveryOperation(long seed) throws IOException {
     run(seed, 60, seed < 0);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i <= operations.size(); i++) {
-      recovers(disk.powerCut(fate(i)), i, "power cut before operation " + i);
-      recovers(disk.powerCut(Fate.random(1000 * seed + i)), i, "power cut before operation " + i);
+      recovers(disk.powerCut(fate(i)), i, "power failure before operation " + i);
+      recovers(disk.powerCut(Fate.random(1000 * seed + i)), i, "power failure before operation " + i);
       if (i < operations.size()) {
         disk.redo(operations.get(i));
       }
@@ -71,7 +71,7 @@ class JournalCrashPointsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aKillAtEveryOperation(boolean snapshots) throws IOException {
+  void recoversFromKillAtEveryOperation(boolean snapshots) throws IOException {
     run(11, 60, snapshots);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < operations.size(); i++) {
@@ -88,7 +88,7 @@ class JournalCrashPointsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aPowerCutDuringRecoveryAtEveryOperation(boolean snapshots) throws IOException {
+  void recoversFromPowerFailureDuringRecovery(boolean snapshots) throws IOException {
     run(21, 60, snapshots);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < operations.size(); i++) {
@@ -103,8 +103,8 @@ class JournalCrashPointsTest {
         });
         Journaled.open(first).close();
         for (int j = 0; j < starting.size(); j++) {
-          recovers(second.powerCut(Fate.random(j)), i, "power cut in recovery, " + j);
-          recovers(second.powerCut(Fate.ALL_LOST), i, "power cut in recovery, " + j);
+          recovers(second.powerCut(Fate.random(j)), i, "power failure during recovery, " + j);
+          recovers(second.powerCut(Fate.ALL_LOST), i, "power failure during recovery, " + j);
           second.redo(starting.get(j));
         }
       }

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The journal that the logs of many groups share. */
+/** Tests the journal that the logs of many groups share. */
 class JournalTest {
   private final MemoryDisk disk = new MemoryDisk();
   private final List<Operation> operations = new ArrayList<>();
@@ -42,7 +42,7 @@ class JournalTest {
   }
 
   @Test
-  void whoeverComesWhileASyncIsUnderWaySharesTheNextOne() throws Exception {
+  void writersDuringSyncShareNextSync() throws Exception {
     try (Journaled all = Journaled.open(disk)) {
       SegmentedLog one = all.logs.get(0);
       SegmentedLog two = all.logs.get(1);
@@ -95,7 +95,7 @@ class JournalTest {
         });
   }
 
-  /** Until they wait for the sync under way. */
+  /** Waits until the threads are blocked on the sync in progress. */
   private static void awaitAll(CountDownLatch begun, List<Thread> threads) {
     try {
       begun.await();
@@ -108,7 +108,7 @@ class JournalTest {
   }
 
   @Test
-  void oneSyncIsEnoughForWhatALogAppends() throws IOException {
+  void appendNeedsOneSync() throws IOException {
     try (Journaled all = Journaled.open(disk)) {
       record();
       append(all.logs.get(0), 10);
@@ -118,7 +118,7 @@ class JournalTest {
   }
 
   @Test
-  void itIsShortenedAgainAndAgain() throws IOException {
+  void compactsRepeatedly() throws IOException {
     try (Journaled all = Journaled.open(disk)) {
       for (int i = 0; i < 200; i++) {
         append(all.logs.get(i % 2), 1000);
@@ -134,7 +134,7 @@ class JournalTest {
 
   /** An incomplete set of writes in the journal, left by a crash, must not replace later writes. */
   @Test
-  void whatWasCutOffInTheMiddleIsNeverRedone() throws IOException {
+  void neverReplaysTornWrites() throws IOException {
     for (int sectors = 0; sectors <= 6; sectors++) {
       MemoryDisk cut = tornAfter(sectors);
       try (Journaled all = Journaled.open(cut)) {
@@ -150,8 +150,8 @@ class JournalTest {
   }
 
   /**
-   * Two entries are synced; of two more, in a part each, only some sectors of the first part have
-   * come to the journal's file, and none to the log's.
+   * Syncs two entries, then writes two more as separate parts. Only some sectors of the first part
+   * reach the journal's file, and none reach the log's.
    */
   private static MemoryDisk tornAfter(int sectorsKept) throws IOException {
     MemoryDisk disk = new MemoryDisk();
@@ -163,13 +163,13 @@ class JournalTest {
     append(log, 900);
     disk.listen(operation -> {
       if (operation instanceof Operation.Sync) {
-        throw new IOException("the power goes");
+        throw new IOException("power failure");
       }
     });
-    assertThatThrownBy(log::sync).hasMessage("the power goes");
+    assertThatThrownBy(log::sync).hasMessage("power failure");
     return disk.powerCut(
         new Fate() {
-          // The first write that the log's file has not synced is that of the two entries.
+          // The first unsynced write to the log's file contains the two entries.
           @Override
           public boolean keeps(int write, int sector, int sectors) {
             return write == 0 && sector < sectorsKept;
@@ -183,18 +183,18 @@ class JournalTest {
   }
 
   @Test
-  void aFullDiskSyncsTheFilesThemselvesAndHeals() throws IOException {
+  void syncsFilesDirectlyWhileDiskIsFull() throws IOException {
     AtomicBoolean full = new AtomicBoolean();
     try (Journaled all = Journaled.open(disk)) {
       SegmentedLog log = all.logs.get(0);
       disk.listen(operation -> {
         operations.add(operation);
         if (full.get() && operation instanceof Operation.Create) {
-          throw new DiskFullException("no room");
+          throw new DiskFullException("no space");
         }
       });
       full.set(true);
-      // More than the journal has room for, in few segments of the log.
+      // Write more than fits in the journal, using few log segments.
       int appended = 0;
       for (; !log.isFull() || log.roomBytes() > 1024; appended++) {
         append(log, 10);
@@ -218,11 +218,9 @@ class JournalTest {
     }
   }
 
-  /**
-   * Rule D5: writes without a successful sync stay in the journal, however often the sync is tried.
-   */
+  /** Rule D5: writes without a successful sync stay in the journal, regardless of retries. */
   @Test
-  void aFailedSyncOfAFileEndsIt() throws IOException {
+  void failedFileSyncFailsJournal() throws IOException {
     int[] synced = {0};
     int[] segment = {0};
     disk.listen(operation -> {

@@ -32,17 +32,16 @@ public final class Journaled implements AutoCloseable {
     return opened;
   }
 
-  /** The log of a group, once more. */
+  /** Opens or reopens the log of a group. */
   public SegmentedLog openLog(int group) throws IOException {
     return journal.openLog(group, files(disk, group), Workload.SETTINGS);
   }
 
-  /** The files of a group. */
   static Disk files(Disk disk, int group) {
     return PrefixDisk.of(disk, group + ".");
   }
 
-  /** How many segments the journal has. */
+  /** Returns the number of journal segments. */
   public static long segments(Disk disk) throws IOException {
     return PrefixDisk.of(disk, JOURNAL).list().stream()
         .filter(name -> SegmentHeader.idOf(name) > 0)
@@ -58,7 +57,7 @@ public final class Journaled implements AutoCloseable {
 
       @Override
       public void refuses(int group, DamagedLogException why) {
-        throw new AssertionError("group " + group + " is whole", why);
+        throw new AssertionError("group " + group + " must not be rejected", why);
       }
     };
   }

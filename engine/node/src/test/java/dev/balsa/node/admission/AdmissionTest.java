@@ -16,7 +16,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * The verdicts that need no connection; the others are in IdentityTest and HandshakeTest of net.
+ * Tests the verdicts that need no connection. For the others, see IdentityTest and HandshakeTest in
+ * the net module.
  */
 class AdmissionTest {
   private static final Map<Long, InetSocketAddress> MEMBERS =
@@ -47,9 +48,12 @@ class AdmissionTest {
             Verdict.Refuse.class, refuse -> assertThat(refuse.reason()).isEqualTo(reason));
   }
 
-  /** Members 2 and 3 were started with a list that names a lone member 1, which runs already. */
+  /**
+   * Members 2 and 3 were started with a list that includes member 1, which already runs as a
+   * single-member cluster.
+   */
   @Test
-  void clustersThatBeganDifferentlyRefuseEachOther() {
+  void differentlyBootstrappedClustersRejectEachOther() {
     Admission alone = member(1, 11);
     Admission second = member(2, 123);
     assertRefused(judge(alone, second.hello(1)), OTHER_BEGINNING);
@@ -59,27 +63,27 @@ class AdmissionTest {
   }
 
   @Test
-  void aMemberThatJoinsTakesOverTheBeginningOfTheClusterThatNamesIt() {
+  void joiningMemberAdoptsBootstrapId() {
     Admission joins = member(2, 0);
     assertThat(judge(joins, hello(identity(1, 1, 11), 2, false))).isInstanceOf(Verdict.Admit.class);
-    assertThat(joins.bootstrapId()).as("it is not let in yet").isZero();
+    assertThat(joins.bootstrapId()).as("not added yet").isZero();
     assertThat(judge(joins, hello(identity(1, 1, 11), 2, true))).isInstanceOf(Verdict.Admit.class);
     assertThat(joins.bootstrapId()).isEqualTo(11);
     assertThat(joins.hello(3).identity().bootstrapId()).isEqualTo(11);
     assertRefused(judge(joins, hello(identity(3, 1, 12), 2, true)), OTHER_BEGINNING);
   }
 
-  /** Else a member that was emptied and started with a newer list would never come back. */
+  /** Otherwise an emptied member that starts with a newer member list could never rejoin. */
   @Test
-  void anotherDirectoryIsRecognisedBeforeAnotherBeginning() {
+  void checksDirectoryBeforeBootstrapId() {
     Admission judge = member(1, 11);
     judge(judge, hello(identity(2, 1, 11), 1, true));
     assertRefused(judge(judge, hello(identity(2, 2, 12), 1, true)), DIRECTORY_CHANGED);
   }
 
-  /** Member 2 is met once, then member 3 is replaced more often than there are places. */
+  /** Member 2 connects once, and then member 3 is replaced more often than there are slots. */
   @Test
-  void aVoterIsStillKnownAfterManyComebacksOfAnother() {
+  void retainsVoterAfterManyReplacementsOfAnother() {
     Admission judge = member(1, 11);
     judge.configured(0, new Configuration(List.of(1L, 2L, 3L)));
     judge(judge, hello(identity(2, 1, 11), 1, true));
@@ -93,7 +97,7 @@ class AdmissionTest {
   }
 
   @Test
-  void theFormerProcessIsAskedBeforeALaterOneIsLetIn() {
+  void probesEarlierIncarnationBeforeAdmittingLaterOne() {
     Admission judge = member(1, 11);
     judge(judge, hello(identity(2, 1, 11), 1, true));
     Identity later = new Identity(7, 2, 102, 2, List.of(6L, 5L), 11);

@@ -10,7 +10,7 @@ class ConfiguredPeersTest {
   private final ConfiguredPeers peers = new ConfiguredPeers(1);
 
   @Test
-  void areNamedTogetherWithThisMember() {
+  void includesOnlyPeersConfiguredWithThisMember() {
     assertThat(peers.include(2)).isFalse();
     peers.configured(0, new Configuration(List.of(1L, 2L)));
     assertThat(peers.include(2)).isTrue();
@@ -18,11 +18,11 @@ class ConfiguredPeersTest {
     peers.configured(0, new Configuration(List.of(1L, 3L)));
     assertThat(peers.include(2)).isFalse();
     peers.configured(0, new Configuration(List.of(2L, 3L)));
-    assertThat(peers.include(3)).as("by one that leaves this member out").isFalse();
+    assertThat(peers.include(3)).as("the configuration excludes this member").isFalse();
   }
 
   @Test
-  void mayOnlyCatchUpOrListen() {
+  void includesStagingVotersAndLearners() {
     peers.configured(
         0, new Configuration(List.of(4L), List.of(), List.of(3L), List.of(1L, 2L, 4L), List.of()));
     assertThat(peers.include(2)).isTrue();
@@ -32,7 +32,7 @@ class ConfiguredPeersTest {
   }
 
   @Test
-  void areThoseOfAnyGroupAsLongAsItIsServed() {
+  void includesPeersOfAllServedGroups() {
     peers.configured(7, new Configuration(List.of(1L, 2L)));
     peers.configured(8, new Configuration(List.of(1L, 3L)));
     assertThat(peers.include(2)).isTrue();
@@ -42,7 +42,7 @@ class ConfiguredPeersTest {
   }
 
   @Test
-  void areToldWhereThisMemberIsByAConfigurationThatNamesThem() {
+  void returnsOwnAddressFromSharedConfiguration() {
     Configuration.Address own = new Configuration.Address(1, "a:1");
     Configuration.Address other = new Configuration.Address(2, "b:2");
     peers.configured(
@@ -50,7 +50,7 @@ class ConfiguredPeersTest {
         new Configuration(List.of(1L, 2L), List.of(), List.of(), List.of(), List.of(own, other)));
     peers.configured(8, new Configuration(List.of(1L, 3L)));
     assertThat(peers.address(2)).isEqualTo("a:1");
-    assertThat(peers.address(3)).as("it does not say").isEmpty();
-    assertThat(peers.address(4)).as("it is not named").isEmpty();
+    assertThat(peers.address(3)).as("the configuration has no address").isEmpty();
+    assertThat(peers.address(4)).as("the peer is not configured").isEmpty();
   }
 }

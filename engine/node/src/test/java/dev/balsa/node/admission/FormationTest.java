@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Members that were restored separately from one backup, with identical flags. */
+/** Tests members that were restored separately from one backup with identical flags. */
 class FormationTest {
   private static final int RUNS = 300;
 
@@ -75,7 +75,7 @@ class FormationTest {
   }
 
   @Test
-  void anyMajorityAgreesOnOneIdInAnyOrderAndTwoRestoresNeverShareIt() {
+  void majorityAgreesOnIdUniqueToRestore() {
     for (int run = 0; run < RUNS; run++) {
       int size = 2 + run % 4;
       List<Member> first = restore(size);
@@ -88,7 +88,7 @@ class FormationTest {
   }
 
   @Test
-  void aLeftoverMemberNeverGivesItsIdToAMajorityOfASecondRestore() {
+  void leftoverMemberNeverGivesIdToMajorityOfSecondRestore() {
     for (int run = 0; run < RUNS; run++) {
       int size = 3 + 2 * (run % 2);
       List<Member> first = restore(size);
@@ -104,14 +104,14 @@ class FormationTest {
   }
 
   @Test
-  void aMinorityAndMembersWithOtherDataDoNotForm() {
+  void doesNotFormFromMinorityOrDifferentData() {
     List<Member> members = List.of(restored(1, 5, 1), restored(2, 5, 1), restored(3, 5, 2));
     meetAtRandom(members);
     assertThat(members).allMatch(each -> Bootstrap.isUnformed(each.bootstrapId()));
   }
 
   @Test
-  void aVoteForAMemberThatHasStoppedExpires() {
+  void voteForStoppedMemberExpires() {
     List<Member> members = List.of(restored(2, 3, 1), restored(3, 3, 1));
     accepts(members.getFirst(), restored(1, 3, 1));
     meetAtRandom(members);

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A voter is never forgotten. */
+/** Tests that voters are never evicted. */
 class KnownPeersTest {
   private static final int PLACES = 20;
 
@@ -35,7 +35,7 @@ class KnownPeersTest {
   }
 
   @Test
-  void theEarliestThatDoesNotVoteMakesRoom() {
+  void evictsOldestNonVoter() {
     peers.configured(0, voting(1, 3));
     meet(1, PLACES + 1);
     assertThat(kept()).hasSize(PLACES).startsWith(1L, 3L, 4L);
@@ -43,9 +43,9 @@ class KnownPeersTest {
     assertThat(peers.kept()).endsWith(new KnownPeer(3, 30, 2, 6));
   }
 
-  /** Member 3 loses its data and is replaced, again and again; each time it has another id. */
+  /** Member 3 repeatedly loses its data and is replaced, each time with a new ID. */
   @Test
-  void aVoterIsRememberedHoweverOftenAnotherOneComesBack() {
+  void retainsVoterAfterManyReplacementsOfAnother() {
     peers.configured(0, voting(1, 2, 3));
     peers.remember(identity(2));
     long third = 3;
@@ -60,7 +60,7 @@ class KnownPeersTest {
   }
 
   @Test
-  void aMemberThatBeginsToVoteIsKeptAgainAndThoseThatVotedUntilThenStay() {
+  void retainsNewAndPreviousVoters() {
     meet(1, 2 * Configuration.VOTERS_MAX + PLACES);
     long[] first = LongStream.rangeClosed(1, Configuration.VOTERS_MAX).toArray();
     long[] then = LongStream.rangeClosed(10, 9 + Configuration.VOTERS_MAX).toArray();
@@ -72,7 +72,7 @@ class KnownPeersTest {
   }
 
   @Test
-  void theVotersOfEachGroupStayAsLongAsItIsServed() {
+  void retainsVotersOfAllServedGroups() {
     peers.configured(7, voting(1, 50));
     peers.configured(8, voting(2, 50));
     meet(1, PLACES + 2);
@@ -82,7 +82,7 @@ class KnownPeersTest {
   }
 
   @Test
-  void whatIsKnownHasALimit() {
+  void limitsPeersInMemory() {
     meet(1, KnownPeers.MET_MAX);
     peers.configured(0, voting(1));
     assertThat(kept()).contains(1L);

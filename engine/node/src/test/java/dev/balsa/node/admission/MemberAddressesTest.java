@@ -19,20 +19,20 @@ class MemberAddressesTest {
   }
 
   @Test
-  void whatTheLogSaysComesBeforeWhatWasKnown() {
+  void configurationOverridesKnownAddress() {
     assertThat(MemberAddresses.merged(KNOWN, voting(List.of(1L, 2L), new Address(2, "[::1]:7"))))
         .isEqualTo(Map.of(1L, createUnresolved("a", 1), 2L, createUnresolved("::1", 7)));
   }
 
   @Test
-  void whoWasRemovedKeepsItsAddressUntilAnotherHasIt() {
+  void removedMemberKeepsAddressUntilReused() {
     assertThat(MemberAddresses.merged(KNOWN, voting(List.of(1L)))).isEqualTo(KNOWN);
     assertThat(MemberAddresses.merged(KNOWN, voting(List.of(1L, 3L), new Address(3, "b:1"))))
         .isEqualTo(Map.of(1L, createUnresolved("a", 1), 3L, createUnresolved("b", 1)));
   }
 
   @Test
-  void whoReplacesADeadMemberHasItsAddressWhileThatOneStillVotes() {
+  void replacementTakesAddressWhileOldMemberStillVotes() {
     Configuration staging =
         new Configuration(
             List.of(1L, 2L),
@@ -45,7 +45,7 @@ class MemberAddressesTest {
   }
 
   @Test
-  void whatIsNoAddressLeavesWhatWasKnown() {
+  void ignoresMalformedAddress() {
     for (String text : List.of("b", "b:x", "b:70000", ":")) {
       assertThat(MemberAddresses.merged(KNOWN, voting(List.of(1L, 2L), new Address(2, text))))
           .isEqualTo(KNOWN);

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** State machines that do not do the same everywhere, in a cluster that is turned by hand. */
+/** Tests nondeterministic state machines in a manually stepped cluster. */
 public class DivergenceClusterTest {
   private static final int BETWEEN = 8;
   private static final SnapshotLimits OFTEN = new SnapshotLimits(2048, 0, 1024, 2, 100, 1000);
@@ -27,7 +27,7 @@ public class DivergenceClusterTest {
 
   private final Map<Long, Long> bentAt = new HashMap<>();
 
-  /** Answers the next command otherwise than it should, once, when it is told to. */
+  /** A state machine that returns one wrong result on demand. */
   private final class Bent extends ListMachine {
     private final long id;
 
@@ -51,7 +51,7 @@ public class DivergenceClusterTest {
 
   private static void write(TurnedCluster cluster, String what) {
     CompletableFuture<Bytes> answer = cluster.leader().propose(what + " " + "x".repeat(60));
-    cluster.until("an answer", answer::isDone);
+    cluster.until("the request completes", answer::isDone);
     resultOf(answer);
   }
 
@@ -61,7 +61,7 @@ public class DivergenceClusterTest {
     }
   }
 
-  /** The next command is applied otherwise by a member. */
+  /** Makes a member return a wrong result for the next command. */
   private void bend(TurnedCluster cluster, long id) {
     bentAt.put(id, 0L);
     write(cluster, "bent");
@@ -71,7 +71,7 @@ public class DivergenceClusterTest {
   private Divergence found(TurnedCluster cluster, Member odd) {
     while (odd.failure() == null) {
       CompletableFuture<Bytes> any = cluster.leader().propose("go on " + "x".repeat(60));
-      cluster.until("it is found or goes on", () -> any.isDone() || odd.failure() != null);
+      cluster.until("the write completes or the divergence is detected", () -> any.isDone() || odd.failure() != null);
       cluster.pass(50);
     }
     assertThat(odd.failure()).isInstanceOf(DivergedException.class);
@@ -87,7 +87,7 @@ public class DivergenceClusterTest {
   }
 
   @Test
-  void aFollowerIsNamedAtTheFirstMultipleAndStopsAndComesBack() {
+  void divergedFollowerStopsAndRecoversOnRestart() {
     try (TurnedCluster cluster = cluster(3, 11, SnapshotLimits.STANDARD)) {
       writes(cluster, 2 * BETWEEN);
       Member odd = cluster.follower();
@@ -103,7 +103,7 @@ public class DivergenceClusterTest {
   }
 
   @Test
-  void aLeaderThatIsTheOddOneStopsAndTheOthersGoOn() {
+  void divergedLeaderStopsAndOthersContinue() {
     try (TurnedCluster cluster = cluster(3, 12, SnapshotLimits.STANDARD)) {
       writes(cluster, 2 * BETWEEN);
       Member odd = cluster.leader();
@@ -116,7 +116,7 @@ public class DivergenceClusterTest {
   }
 
   @Test
-  void aDifferenceSurvivesSnapshotsAndRestarts() {
+  void divergenceSurvivesSnapshotsAndRestarts() {
     try (TurnedCluster cluster = cluster(3, 13, OFTEN)) {
       writes(cluster, 2 * BETWEEN);
       Member odd = cluster.follower();
@@ -143,7 +143,7 @@ public class DivergenceClusterTest {
   }
 
   @Test
-  void withoutAMajorityNobodyStops() {
+  void noMemberStopsWithoutMajority() {
     try (TurnedCluster cluster = cluster(3, 14, SnapshotLimits.STANDARD)) {
       writes(cluster, 2 * BETWEEN);
       bentAt.put(1L, 0L);

@@ -77,7 +77,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void aFollowerTellsItsLeaderOnceInAnElectionTimeout() {
+  void followerReportsHashesOncePerElectionTimeout() {
     watch.turned(0);
     follows();
     watch.turned(1);
@@ -97,7 +97,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void equalStatesAreNoNews() {
+  void reportsNothingForEqualStates() {
     leads();
     has(10, 7, 20, 8);
     watch.take(2, hashes(10, 7));
@@ -107,7 +107,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void whileNoMajorityAgreesEveryoneIsToldAndNobodyStops() {
+  void notifiesAllAndStopsNoneWithoutMajority() {
     leads();
     has(10, 7, 20, 8, 30, 9);
     watch.take(3, hashes(10, 7, 20, 66, 30, 67));
@@ -119,13 +119,13 @@ class DivergenceWatchTest {
     assertThat(transport.taken()).containsExactly(tells(2, all), tells(3, all));
     assertThat(said).containsExactly(open, all);
     watch.take(2, hashes(10, 7, 20, 77));
-    assertThat(said).as("once for any two").hasSize(2);
+    assertThat(said).as("once per pair").hasSize(2);
     assertThat(open.oddOnes()).isEmpty();
     assertThat(lifecycle.isRunning()).isTrue();
   }
 
   @Test
-  void theOddOneIsNamedAsSoonAsAMajorityAgrees() {
+  void identifiesDivergedMemberOnceMajorityAgrees() {
     leads();
     has(10, 7, 20, 8, 30, 9);
     watch.take(2, hashes(10, 7, 20, 8));
@@ -138,7 +138,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void whatIsSaidAgainIsANewDifferenceOnly() {
+  void reportsOnlyNewDivergences() {
     leads();
     has(20, 8);
     watch.take(3, hashes(20, 66));
@@ -152,7 +152,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void aSecondDifferenceIsFoundBehindOneThatIsNotDecided() {
+  void findsSecondDivergenceAfterUndecidedOne() {
     leads();
     has(10, 7, 20, 8);
     watch.take(2, hashes(10, 66, 20, 67));
@@ -167,7 +167,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void aMajorityMayBeKnownOnlyBehindTheFirstDifference() {
+  void findsMajorityAfterFirstDifference() {
     leads();
     has(10, 7, 20, 8);
     watch.take(3, hashes(10, 66, 20, 67));
@@ -178,7 +178,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void aLeaderThatIsTheOddOneSaysSoAndStops() {
+  void divergedLeaderNotifiesOthersAndStops() {
     leads();
     has(10, 66);
     watch.take(2, hashes(10, 7));
@@ -193,7 +193,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void onlyVotersMakeAMajorityAndTheyMayChange() {
+  void countsOnlyCurrentVoters() {
     leads();
     has(10, 7);
     watch.take(2, hashes(10, 66));
@@ -229,7 +229,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void whoIsToldStopsOnlyIfThatIsStillItsState() {
+  void notifiedMemberStopsOnlyIfHashStillMatches() {
     has(10, 66);
     follows();
     watch.take(3, new StateDiffers(divergence(0, 10, 7L, 1, 66, 2, 7, 3, 7)));
@@ -243,13 +243,13 @@ class DivergenceWatchTest {
     watch.take(2, new StateDiffers(divergence(5, 10, 7L, 1, 66, 2, 7, 3, 7)));
     assertThat(lifecycle.failure())
         .isInstanceOf(DivergedException.class)
-        .hasMessageContaining("member 1 has another state than a majority")
-        .hasMessageContaining("the first difference lies in entries 6 to 10")
+        .hasMessageContaining("member 1 has diverged from the majority")
+        .hasMessageContaining("the first difference is in entries 6 to 10")
         .hasMessageContaining("0000000000000042 on member 1, 0000000000000007 on member 2");
   }
 
   @Test
-  void whoCannotBeReachedOrWasHeardByAnEarlierLeadershipDoesNotCount() {
+  void ignoresHashesFromDisconnectedMembersAndEarlierTerms() {
     leads();
     has(10, 7);
     watch.take(2, hashes(10, 66));
@@ -264,7 +264,7 @@ class DivergenceWatchTest {
   }
 
   @Test
-  void nonsenseIsRefused() {
+  void rejectsInvalidDivergence() {
     assertThatThrownBy(() -> divergence(10, 10, null, 1, 7))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new Divergence(0, 1, new TreeMap<>(Map.of()), null))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class HashedMachineTest {
   private static final int EVERY = 10;
 
-  /** Answers with what it is told to; its state is nothing but that. */
+  /** A stateless state machine that computes its results with the given function. */
   private record Answering(UnaryOperator<Bytes> answer) implements StateMachine {
     @Override
     public Bytes apply(Entry entry) {
@@ -55,15 +55,15 @@ class HashedMachineTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // A program without a nullness checker can return null.
-  void aNullResultIsEmpty() {
+  @SuppressWarnings("NullAway") // An application without a nullness checker can return null.
+  void nullResultIsEmpty() {
     HashedMachine machine = new HashedMachine(entry -> null, EVERY, new StateHashes());
     assertThat(machine.apply(new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("a"))))
         .isEqualTo(Bytes.EMPTY);
   }
 
   @Test
-  void aHashIsKeptForEachMultipleOnceTheNextCommandComes() {
+  void storesHashForEachMultipleOnNextCommand() {
     apply(machine, 1, 10);
     assertThat(hashes.all()).isEmpty();
     apply(machine, 11, 35);
@@ -74,14 +74,14 @@ class HashedMachineTest {
   }
 
   @Test
-  void onlyTheNewestAreKept() {
+  void keepsOnlyLatestHashes() {
     apply(machine, 1, EVERY * (StateHashes.KEPT + 3) + 1);
     assertThat(hashes.all()).hasSize(StateHashes.KEPT);
     assertThat(hashes.all().getFirst().index()).isEqualTo(4 * EVERY);
   }
 
   @Test
-  void theSameCommandsAndAnswersGiveTheSameHashes() {
+  void sameCommandsAndResultsGiveSameHashes() {
     StateHashes others = new StateHashes();
     HashedMachine other = machine(command -> Bytes.copyOf(command.toArray()), others);
     apply(machine, 1, 50);
@@ -90,7 +90,7 @@ class HashedMachineTest {
   }
 
   @Test
-  void oneOtherAnswerChangesAllHashesFromThereOn() {
+  void differentResultChangesAllLaterHashes() {
     StateHashes others = new StateHashes();
     HashedMachine other =
         machine(
@@ -103,7 +103,7 @@ class HashedMachineTest {
   }
 
   @Test
-  void entriesThatAreNoCommandsMakeNoDifferenceToWhatIsCompared() {
+  void nonCommandEntriesDoNotAffectComparedIndexes() {
     apply(machine, 1, 9);
     apply(machine, 12, 12);
     assertThat(hashes.all()).extracting(StateHash::index).containsExactly(10L);
@@ -112,7 +112,7 @@ class HashedMachineTest {
   }
 
   @Test
-  void theChainSurvivesASnapshot() throws IOException {
+  void chainSurvivesSnapshot() throws IOException {
     apply(machine, 1, 25);
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     FrozenState frozen = Objects.requireNonNull(machine.freeze());
@@ -128,14 +128,14 @@ class HashedMachineTest {
   }
 
   @Test
-  void aSnapshotWithoutAHashIsRefused() {
+  void rejectsSnapshotWithoutHash() {
     assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(new byte[100])))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("does not begin with a state hash");
   }
 
   @Test
-  void aMachineWithoutSnapshotsTakesNone() {
+  void freezeReturnsNullWithoutSnapshotSupport() {
     assertThat(new HashedMachine(Entry::payload, EVERY, hashes).freeze()).isNull();
   }
 }

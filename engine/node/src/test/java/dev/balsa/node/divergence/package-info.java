@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of divergence detection. */
 @NullMarked
 package dev.balsa.node.divergence;
 

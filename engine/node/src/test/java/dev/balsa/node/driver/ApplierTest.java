@@ -112,7 +112,7 @@ class ApplierTest {
   }
 
   @Test
-  void appliesUpToTheWatermarkAndNoFurther() throws IOException {
+  void appliesOnlyUpToCommitIndex() throws IOException {
     append(1, 1, "", "a", "b", "c");
     hand(new Committed(3));
     turnUntilIdle();
@@ -125,7 +125,7 @@ class ApplierTest {
   }
 
   @Test
-  void aLowerWatermarkMeansNothing() throws IOException {
+  void ignoresLowerCommitIndex() throws IOException {
     append(1, 1, "a", "b");
     hand(new Committed(2), new Committed(1));
     turnUntilIdle();
@@ -144,7 +144,7 @@ class ApplierTest {
   }
 
   @Test
-  void proposalsAreAnsweredWithTheResultOfTheirCommand() throws IOException {
+  void completesProposalsWithCommandResult() throws IOException {
     append(1, 1, "", "a", "b");
     Proposal a = proposal("a");
     Proposal b = proposal("b");
@@ -158,7 +158,7 @@ class ApplierTest {
   }
 
   @Test
-  void aProposalWhoseIndexAnotherTermTookIsLost() throws IOException {
+  void proposalOverwrittenByAnotherTermIsLost() throws IOException {
     append(2, 1, "other");
     Proposal proposal = proposal("mine");
     hand(new Filed(1, 1, List.of(proposal)), new Committed(1));
@@ -167,7 +167,7 @@ class ApplierTest {
   }
 
   @Test
-  void aLinearizableReadWaitsForItsIndex() throws IOException {
+  void linearizableReadWaitsForIndex() throws IOException {
     append(1, 1, "a", "b");
     Query<List<String>> early = Requests.query(Consistency.LINEARIZABLE, machine::applied);
     hand(new Ready(2, List.of(early)), new Committed(1));
@@ -183,7 +183,7 @@ class ApplierTest {
   }
 
   @Test
-  void aLocalReadIsAnsweredAtOnce() {
+  void localReadCompletesImmediately() {
     Query<String> query = Requests.query(Consistency.LOCAL, () -> "now");
     hand(query);
     assertThat(applier.doWork()).isEqualTo(1);
@@ -191,22 +191,22 @@ class ApplierTest {
   }
 
   @Test
-  void anExceptionInAQuestionIsItsAnswerAndHurtsNobody() throws IOException {
+  void queryExceptionFailsOnlyThatRead() throws IOException {
     append(1, 1, "a");
     Query<String> bad =
         Requests.query(
             Consistency.LOCAL,
             () -> {
-              throw new IllegalArgumentException("bad question");
+              throw new IllegalArgumentException("bad query");
             });
     hand(bad, new Committed(1));
     turnUntilIdle();
-    assertThat(Await.failure(bad)).hasMessage("bad question");
+    assertThat(Await.failure(bad)).hasMessage("bad query");
     assertThat(machine.applied()).containsExactly("a");
   }
 
   @Test
-  void b51AnExceptionInApplyIsThrownAndTheCommandIsNotAcknowledged() throws IOException {
+  void b51ApplyExceptionPropagatesWithoutAcknowledgment() throws IOException {
     append(1, 1, "a", "poison", "b");
     Proposal poison = proposal("poison");
     hand(new Filed(2, 1, List.of(poison)), new Committed(3));
@@ -223,7 +223,7 @@ class ApplierTest {
   }
 
   @Test
-  void b29RequestsEndWhenTheirTimeIsOver() throws IOException {
+  void b29RequestsTimeOut() throws IOException {
     append(1, 1, "a");
     Proposal proposal = proposal("a", clock.nanos() + 1_000_000_000);
     Query<String> read = query("r", clock.nanos() + 1_000_000_000);
@@ -240,7 +240,7 @@ class ApplierTest {
   }
 
   @Test
-  void requestsThatEndedBeforeAreAnsweredHere() {
+  void completesRequestsThatFailedEarlier() {
     Proposal proposal = proposal("a");
     hand(new Ended(List.of(proposal), new NotDone(Reason.NO_LEADER, "there is no leader")));
     turnUntilIdle();
@@ -248,15 +248,15 @@ class ApplierTest {
   }
 
   @Test
-  void aCommittedEntryThatIsNotInTheLogIsAnError() {
+  void failsOnCommittedEntryMissingFromLog() {
     hand(new Committed(1));
     assertThatThrownBy(applier::doWork)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("entry 1 is committed, but not in the log");
+        .hasMessage("entry 1 is committed but missing from the log");
   }
 
   @Test
-  void atTheEndEveryoneIsAnswered() {
+  void closeCompletesAllRequests() {
     Proposal filed = proposal("filed");
     Query<String> waiting = query("waiting");
     hand(new Filed(1, 1, List.of(filed)), new Ready(1, List.of(waiting)));

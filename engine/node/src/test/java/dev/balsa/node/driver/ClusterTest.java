@@ -13,7 +13,7 @@ class ClusterTest {
   @TempDir Path directory;
 
   @Test
-  void oneMemberServesItself() throws Exception {
+  void singleMemberServesRequests() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 1)) {
       assertThat(cluster.member(1).write("a")).isEqualTo("1");
       assertThat(cluster.member(1).write("b")).isEqualTo("2");
@@ -22,7 +22,7 @@ class ClusterTest {
   }
 
   @Test
-  void everyMemberTakesWritesAndReadsThem() throws Exception {
+  void everyMemberServesWritesAndReads() throws Exception {
     try (ThreadCluster cluster =
         new ThreadCluster(directory, 3, RealTimers.FAILOVER, RealTimers.LIMITS)) {
       // The first write waits for the first election.
@@ -38,7 +38,7 @@ class ClusterTest {
   }
 
   @Test
-  void aWriteIsReadAtOnceWhereItWasMade() throws Exception {
+  void localReadSeesOwnWrite() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
       ThreadCluster.Member follower = cluster.follower();
       for (int i = 1; i <= 50; i++) {
@@ -49,7 +49,7 @@ class ClusterTest {
   }
 
   @Test
-  void aMemberThatComesBackCatchesUp() throws Exception {
+  void restartedMemberCatchesUp() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
       long gone = cluster.follower().id();
       cluster.leader().write("a");
@@ -63,7 +63,7 @@ class ClusterTest {
   }
 
   @Test
-  void aNewLeaderTakesOverWhatTheOldOneAcknowledged() throws Exception {
+  void newLeaderKeepsAcknowledgedWrites() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       cluster.leader().write("a");
       long first = cluster.leader().id();

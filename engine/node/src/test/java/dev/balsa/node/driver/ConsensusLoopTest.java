@@ -49,7 +49,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The loop of member 1 around a core that follows a script. */
+/** Tests the loop of member 1 with a scripted core. */
 class ConsensusLoopTest {
   private static final Message VOTE = new Message.RequestVoteResponse(1, 2, 5, true);
   private static final Effect.Persist WRITE =
@@ -99,7 +99,7 @@ class ConsensusLoopTest {
               observers,
               lifecycle));
 
-  /** The first turn is due at once; it is over when a test begins. */
+  /** Runs the first turn, which is due immediately. */
   @BeforeEach
   void firstTurn() {
     loop.doWork();
@@ -133,7 +133,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void nothingHappensBeforeTheDeadlineWithoutMail() {
+  void idlesUntilDeadlineWithoutMessages() {
     assertThat(loop.deadlineNanos()).isEqualTo(clock.nanos() + 50_000_000);
     clock.advanceMillis(49);
     assertThat(loop.doWork()).isZero();
@@ -144,7 +144,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void oneTurnTakesInAllMail() {
+  void oneTurnProcessesAllMessages() {
     Message grant = new Message.RequestVoteResponse(2, 1, 5, true);
     arrive(2, new PeerMessage.Consensus(grant));
     mailboxes.consensus().add(new ConsensusMail.Done(new Event.Persisted(3)));
@@ -165,7 +165,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void aProposalIsFiledBeforeTheCommitThatMayCoverIt() {
+  void passesProposalsAndCommitsToApplierInOrder() {
     lead();
     Proposal proposal = proposal("a");
     client(proposal);
@@ -179,7 +179,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void aCommitWakesTheApplierWhateverIsHandedOverWithIt() {
+  void commitAlwaysWakesApplier() {
     lead();
     client(proposal("a"));
     AtomicInteger woken = new AtomicInteger();
@@ -188,9 +188,9 @@ class ConsensusLoopTest {
     assertThat(woken).hasPositiveValue();
   }
 
-  /** A lease may be over when this thread runs again, and only the clock can tell. */
+  /** A lease may expire while this thread is stalled, so a read must not use an earlier time. */
   @Test
-  void whatComesAfterTheClockWasReadIsNotOfTheTimeBefore() {
+  void neverBackdatesMessageThatArrivesAfterClockRead() {
     lead();
     clock.advanceMillis(50);
     long[] askedNanos = {0};
@@ -222,7 +222,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void commandsOfAnotherMemberAreProposedAndAnsweredToIt() {
+  void proposesForwardedCommandsAndResponds() {
     arrive(3, new ForwardedProposal(77, List.of(Bytes.utf8("a"), Bytes.utf8("b"))));
     turn(new Effect.Proposed(1, 20, 2, 5));
     assertThat(core.lastTurn())
@@ -232,9 +232,9 @@ class ConsensusLoopTest {
     assertThat(drained(mailboxes.applier())).isEmpty();
   }
 
-  /** During an upgrade the newer version forwards what the older one cannot read. */
+  /** During an upgrade, a newer member may forward commands that an older one cannot decode. */
   @Test
-  void commandsThatThisMemberCannotApplyAreRefusedBeforeTheyAreInTheLog() {
+  void rejectsUndecodableCommandsBeforeAppending() {
     arrive(3, new ForwardedProposal(77, List.of(Bytes.utf8("a"), ListMachine.UNREADABLE)));
     turn();
     assertThat(core.lastTurn()).isEmpty();
@@ -244,7 +244,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void aRefusalIsPassedOnWithWhoLeads() {
+  void rejectionIncludesLeaderHint() {
     arrive(3, new ForwardedProposal(77, List.of(Bytes.utf8("a"))));
     arrive(3, new ForwardedRead(78));
     turn(
@@ -256,7 +256,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void aReadOfAnotherMemberIsAnsweredToIt() {
+  void respondsToForwardedRead() {
     arrive(3, new ForwardedRead(78));
     turn();
     assertThat(core.lastTurn()).containsExactly(new Event.Read(1));
@@ -267,7 +267,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void aForwardedBatchWithoutCommandsIsNothing() {
+  void ignoresEmptyForwardedBatch() {
     arrive(3, new ForwardedProposal(77, List.of()));
     turn();
     assertThat(core.lastTurn()).isEmpty();
@@ -275,7 +275,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void heldRequestsGoOutInTheTurnAfterALeaderIsKnown() {
+  void forwardsHeldRequestsOnceLeaderIsKnown() {
     client(proposal("a"));
     turn();
     clock.advanceMillis(50);
@@ -287,7 +287,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void statusIsPublishedBeforeTheApplierHears() {
+  void publishesStatusBeforeNotifyingApplier() {
     clock.advanceMillis(50);
     turn(WRITE, new Effect.Commit(9));
     assertThat(loop.status().commitIndex()).isEqualTo(9);
@@ -295,16 +295,16 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void aCoreWhoseDeadlineIsPastIsBroken() {
+  void failsIfCoreDeadlineIsInPast() {
     core.pauseNanos = 0;
     clock.advanceMillis(50);
     assertThatThrownBy(loop::doWork)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("deadline lies in the future");
+        .hasMessageContaining("deadline must be in the future");
   }
 
   @Test
-  void atTheEndRequestsAreGivenToTheApplierToEnd() {
+  void closePassesRequestsToApplierToFail() {
     Proposal held = proposal("held");
     client(held);
     turn();
@@ -320,7 +320,7 @@ class ConsensusLoopTest {
   }
 
   @Test
-  void ifTheApplierIsOverTheLoopEndsThemItself() {
+  void failsRequestsDirectlyIfApplierIsClosed() {
     lead();
     mailboxes.applier().close();
     Proposal appended = proposal("appended");

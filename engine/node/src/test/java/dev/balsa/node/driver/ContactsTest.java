@@ -26,7 +26,7 @@ class ContactsTest {
   }
 
   @Test
-  void contactIsWhatTheLeaderOfThisTermSent() {
+  void tracksOnlyCurrentTermLeader() {
     assertThat(contacts.leaderMillis(5 * MILLI)).isEqualTo(-1);
     hear(1, 4, heartbeat(2, 4));
     assertThat(contacts.leaderMillis(5 * MILLI)).isEqualTo(4);
@@ -35,7 +35,7 @@ class ContactsTest {
   }
 
   @Test
-  void aLeaderKnowsWhenEachFollowerAnsweredInItsTerm() {
+  void tracksFollowerResponsesPerTerm() {
     hear(5, 4, answer(2, 4));
     hear(6, 4, answer(3, 4));
     hear(9, 4, answer(2, 4));

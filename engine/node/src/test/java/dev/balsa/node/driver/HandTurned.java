@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Leaves the agents of a node to the test, which turns them one at a time. */
+/** A scheduler that lets the test step each agent manually. */
 final class HandTurned implements Scheduler, AgentRunner {
   private final NanoClock clock;
   private final CoreFactory cores;
@@ -80,7 +80,7 @@ final class HandTurned implements Scheduler, AgentRunner {
   @Override
   public void wake() {}
 
-  /** The thread of the test turns all agents. */
+  /** The test thread runs all agents. */
   @Override
   public boolean isCurrent() {
     return true;

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Handing leadership over, and reads chosen per call. */
+/** Tests leadership transfer and read consistency levels. */
 class LeadershipTest {
   @TempDir Path directory;
 
@@ -40,13 +40,13 @@ class LeadershipTest {
   }
 
   @Test
-  void leadershipGoesToTheMemberThatWasNamed() {
+  void transfersLeadershipToTarget() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       long next = cluster.follower().id();
       CompletableFuture<Long> over = leader.node().transferLeadership(next);
       CompletableFuture<Bytes> held = leader.propose("held");
-      cluster.until("both ended", () -> over.isDone() && held.isDone());
+      cluster.until("both requests complete", () -> over.isDone() && held.isDone());
       assertThat(over).isCompletedWithValue(next);
       assertAnswer(held, "1");
       assertThat(cluster.leader().id()).isEqualTo(next);
@@ -54,7 +54,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aTransferThatIsRefusedSaysWhy() {
+  void rejectedTransferReportsReason() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
@@ -62,29 +62,29 @@ class LeadershipTest {
       CompletableFuture<Long> unknown = leader.node().transferLeadership(9);
       cluster.settle();
       assertNotDone(elsewhere, Reason.NOT_LEADER);
-      assertThat(Await.failure(elsewhere)).hasMessageContaining("ask member " + leader.id());
+      assertThat(Await.failure(elsewhere)).hasMessageContaining("send the request to member " + leader.id());
       assertNotDone(unknown, Reason.REFUSED);
-      assertThat(Await.failure(unknown)).hasMessage("member 9 is not another voter");
+      assertThat(Await.failure(unknown)).hasMessage("member 9 is not one of the other voters");
     }
   }
 
   @Test
-  void aTransferThatFailsIsUnknownAndTheLeaderGoesOn() {
+  void failedTransferIsUnknownAndLeaderContinues() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
       cluster.kill(follower.id());
       CompletableFuture<Long> over = leader.node().transferLeadership(follower.id());
       CompletableFuture<Bytes> held = leader.propose("held");
-      cluster.until("both ended", () -> over.isDone() && held.isDone());
+      cluster.until("both requests complete", () -> over.isDone() && held.isDone());
       assertUnknown(over);
-      assertThat(Await.failure(over)).hasMessageContaining("takes proposals again");
+      assertThat(Await.failure(over)).hasMessageContaining("is accepting proposals again");
       assertAnswer(held, "1");
     }
   }
 
   @Test
-  void aNodeThatStopsEndsItsTransfers() {
+  void stoppingNodeFailsTransfers() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
@@ -107,19 +107,19 @@ class LeadershipTest {
 
   @Test
   @SystemTest
-  void aLeaderThatIsClosedHandsOverFirst() {
+  void closingLeaderTransfersLeadership() {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
       ThreadCluster.Member leader = cluster.leader();
       cluster.stop(leader.id());
       assertThat(cluster.members.values())
-          .as("it does not return before another leads")
+          .as("close returns only after another member is the leader")
           .anyMatch(member -> member.node().status().role() == RoleName.LEADER);
     }
   }
 
   @Test
   @SystemTest
-  void whetherAClosedLeaderHandsOverIsALimit() {
+  void transferOnCloseCanBeDisabled() {
     NodeLimits never = RealTimers.LIMITS.withHandOver(0);
     try (ThreadCluster cluster = ThreadCluster.of(directory, 3, RealTimers.STABLE_LEADER, never)) {
       AtomicInteger words = new AtomicInteger();
@@ -131,7 +131,7 @@ class LeadershipTest {
 
   @Test
   @SystemTest
-  void theLastOneHasNobodyToWaitFor() {
+  void singleMemberClosesWithoutTransfer() {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 1)) {
       RaftNode only = cluster.leader().node();
       assertThat(only.handOver()).isCompleted();
@@ -139,16 +139,16 @@ class LeadershipTest {
     }
   }
 
-  /** Voters 1 to 3 and learner 4; one follower does nothing at all. */
+  /** Uses voters 1 to 3 and learner 4, with one follower stalled. */
   @Test
-  void aFollowerThatStandsStillSlowsNobodysReads() {
+  void stalledFollowerDoesNotDelayReads() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       cluster.join(4);
       CompletableFuture<MembershipView> added =
           leader.node().changeMembers(now -> now.withLearner(4, "d:1"));
-      cluster.until("the learner is there", added::isDone);
-      cluster.until("the learner knows the leader", () -> cluster.agreed() == leader.id());
+      cluster.until("the learner is added", added::isDone);
+      cluster.until("the learner follows the leader", () -> cluster.agreed() == leader.id());
       Member still = cluster.member(leader.id() % 3 + 1);
       cluster.still.add(still.id());
       long before = cluster.clock.nanos();
@@ -165,7 +165,7 @@ class LeadershipTest {
   }
 
   @Test
-  void leasesAreRefusedUnlessSwitchedOn() {
+  void rejectsLeaseReadsByDefault() {
     try (TurnedCluster cluster = cluster(3)) {
       CompletableFuture<?> atLeader = read(cluster.leader(), Consistency.LEASE);
       CompletableFuture<?> atFollower = read(cluster.follower(), Consistency.LEASE);
@@ -177,7 +177,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aLinearizableReadIsNotStale() {
+  void linearizableReadIsNotStale() {
     try (TurnedCluster cluster = cluster(3)) {
       var read = read(cluster.follower(), Consistency.LINEARIZABLE);
       cluster.until("answered", read::isDone);
@@ -186,7 +186,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aLocalReadSaysHowStaleItIsAsFarAsKnown() {
+  void localReadReportsKnownStaleness() {
     try (TurnedCluster cluster = cluster(3)) {
       Member follower = cluster.follower();
       var early = read(follower, Consistency.LOCAL);
@@ -202,7 +202,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aBoundedReadIsAnsweredAloneWithinItsBoundAndConfirmedBeyondIt() {
+  void boundedReadIsLocalWithinBoundAndConfirmedBeyondIt() {
     try (TurnedCluster cluster = cluster(3)) {
       Member follower = cluster.follower();
       var first = read(follower, Consistency.bounded(100));
@@ -220,7 +220,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aBoundIsChecked() {
+  void validatesStalenessBound() {
     assertThatThrownBy(() -> Consistency.bounded(0))
         .hasMessage("maxStalenessMillis is 0; it must be from 1 to 3600000");
   }

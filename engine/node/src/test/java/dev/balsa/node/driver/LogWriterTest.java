@@ -102,7 +102,7 @@ class LogWriterTest {
   }
 
   @Test
-  void withoutWorkItDoesNothing() {
+  void doesNothingWithoutWork() {
     int syncs = disk.syncs.get();
     assertThat(writer.doWork()).isZero();
     assertThat(disk.syncs).hasValue(syncs);
@@ -110,7 +110,7 @@ class LogWriterTest {
   }
 
   @Test
-  void aGroupIsOneSyncAndOneCompletionAndSendsInOrder() throws IOException {
+  void batchUsesOneSyncAndSendsInOrder() throws IOException {
     mailboxes.logWriter().addAll(List.of(write(1, 1), write(2, 2, 3), write(3, 4)), true);
     int syncs = disk.syncs.get();
     assertThat(writer.doWork()).isEqualTo(3);
@@ -129,7 +129,7 @@ class LogWriterTest {
   }
 
   @Test
-  void whatWasWrittenIsThereAfterARestart() throws IOException {
+  void writesSurviveRestart() throws IOException {
     mailboxes.logWriter().addAll(List.of(write(1, 1, 2), write(2, 3)), true);
     writer.doWork();
     log.close();
@@ -139,7 +139,7 @@ class LogWriterTest {
   }
 
   @Test
-  void aWriteThatCutsAndAppendsIsOneOfTheGroup() throws IOException {
+  void batchCanTruncateAndAppend() throws IOException {
     Effect.Persist cut =
         new Effect.Persist(2, new HardState(2, 0), List.of(entry(2, 2)), List.of());
     mailboxes.logWriter().addAll(List.of(write(1, 1, 2, 3), cut), true);
@@ -148,7 +148,7 @@ class LogWriterTest {
   }
 
   @Test
-  void oldEntriesAreReadInOrderAfterTheWritesOfTheGroup() {
+  void readsEntriesAfterBatchWrites() {
     mailboxes.logWriter().addAll(List.of(write(1, 1, 2, 3)), true);
     writer.doWork();
     done();
@@ -192,7 +192,7 @@ class LogWriterTest {
     assertThat(done()).isEmpty();
   }
 
-  /** Writes until the disk, which is full, has no room for what comes next. */
+  /** Marks the disk as full and writes until the writer reports it. */
   private long fillDisk() {
     disk.full = true;
     long index = 0;
@@ -205,7 +205,7 @@ class LogWriterTest {
   }
 
   @Test
-  void aFullDiskIsToldWhileThereIsStillRoom() {
+  void reportsFullDiskWhileSpaceRemains() {
     long last = fillDisk();
     assertThat(log.durableIndex()).isEqualTo(last);
     ConsensusMail told = done().getLast();
@@ -217,7 +217,7 @@ class LogWriterTest {
   }
 
   @Test
-  void whatDoesNotFitIsNotAcknowledgedAndIsWrittenWhenThereIsRoom() throws IOException {
+  void defersWritesUntilSpaceIsAvailable() throws IOException {
     long last = fillDisk();
     do {
       last++;
@@ -253,7 +253,7 @@ class LogWriterTest {
   }
 
   @Test
-  void aLogThatOpensOnAFullDiskIsToldAtOnce() throws IOException {
+  void reportsFullDiskOnOpen() throws IOException {
     long last = fillDisk();
     log.close();
     log = SegmentedLog.open(disk, SETTINGS);
@@ -266,7 +266,7 @@ class LogWriterTest {
   }
 
   @Test
-  void aClosedWriterTakesNoMore() {
+  void closedWriterRejectsWrites() {
     writer.close();
     assertThat(mailboxes.logWriter().add(write(1, 1))).isFalse();
   }

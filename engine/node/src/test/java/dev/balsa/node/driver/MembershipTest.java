@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes of the members (dissertation chapter 4), from the client's side. */
+/** Tests membership changes (dissertation chapter 4) from the client's perspective. */
 class MembershipTest {
   @TempDir Path directory;
 
@@ -35,13 +35,13 @@ class MembershipTest {
   private static MembershipView changed(
       TurnedCluster cluster, UnaryOperator<MembershipTarget> change) {
     CompletableFuture<MembershipView> done = leading(cluster).node().changeMembers(change);
-    cluster.until("the change is over", done::isDone);
+    cluster.until("the change completes", done::isDone);
     return resultOf(done);
   }
 
-  /** The leader; a new member need not know it. */
+  /** Returns the leader, which a new member may not have discovered yet. */
   private static Member leading(TurnedCluster cluster) {
-    cluster.until("a member leads", () -> leader(cluster).isPresent());
+    cluster.until("a leader is elected", () -> leader(cluster).isPresent());
     return leader(cluster).orElseThrow();
   }
 
@@ -56,7 +56,7 @@ class MembershipTest {
   }
 
   @Test
-  void aNewMemberGetsTheLogAndThenVotes() {
+  void newMemberCatchesUpAndBecomesVoter() {
     try (TurnedCluster cluster = cluster(3)) {
       CompletableFuture<Bytes> before = cluster.leader().propose("before");
       cluster.until("written", before::isDone);
@@ -65,7 +65,7 @@ class MembershipTest {
       assertThat(members.configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
       assertThat(members.configuration().address(4)).isEqualTo("d:1");
       assertThat(members.isChanging()).isFalse();
-      cluster.until("the new member knows", () -> voters(fourth).size() == 4);
+      cluster.until("the new member has the configuration", () -> voters(fourth).size() == 4);
       cluster.until("it has the log", () -> fourth.machine().applied().contains("before"));
       cluster.kill(cluster.follower().id() == 4 ? 1 : cluster.follower().id());
       CompletableFuture<Bytes> after = cluster.leader().propose("after");
@@ -75,7 +75,7 @@ class MembershipTest {
   }
 
   @Test
-  void aLearnerGetsTheLogAndIsPromoted() {
+  void learnerCatchesUpAndIsPromoted() {
     try (TurnedCluster cluster = cluster(1)) {
       Member learner = cluster.join(2);
       assertThat(changed(cluster, now -> now.withLearner(2, "b:1")).configuration().learners())
@@ -89,7 +89,7 @@ class MembershipTest {
   }
 
   @Test
-  void aDeadMemberIsReplacedInOneCall() {
+  void replacesDeadMemberInOneCall() {
     try (TurnedCluster cluster = cluster(3)) {
       long dead = cluster.follower().id();
       cluster.kill(dead);
@@ -100,7 +100,7 @@ class MembershipTest {
   }
 
   @Test
-  void whoIsRemovedIsToldAndStops() {
+  void removedMemberStops() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leaving = cluster.follower();
       changed(cluster, now -> now.without(leaving.id()));
@@ -115,7 +115,7 @@ class MembershipTest {
   }
 
   @Test
-  void aLeaderCanRemoveItself() {
+  void leaderCanRemoveItself() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> done =
@@ -126,37 +126,37 @@ class MembershipTest {
       assertThat(resultOf(done).configuration().voters()).hasSize(2);
       cluster.kill(leader.id());
       CompletableFuture<Bytes> write = cluster.leader().propose("after");
-      cluster.until("the others go on", write::isDone);
+      cluster.until("the others continue", write::isDone);
       assertAnswer(write, "1");
     }
   }
 
   @Test
-  void onlyTheLeaderTakesAChange() {
+  void onlyLeaderAcceptsChange() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> elsewhere =
           cluster.follower().node().changeMembers(now -> now.withLearner(4, ""));
       cluster.settle();
       assertNotDone(elsewhere, Reason.NOT_LEADER);
-      assertThat(Await.failure(elsewhere)).hasMessageContaining("ask member " + leader.id());
+      assertThat(Await.failure(elsewhere)).hasMessageContaining("send the request to member " + leader.id());
     }
   }
 
   @Test
-  void whoDoesNotLeadDoesNotJudgeAChangeByWhatItKnows() {
+  void followerDoesNotValidateChange() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> wrong =
           cluster.follower().node().changeMembers(now -> now.withVoter(2, ""));
       cluster.settle();
       assertNotDone(wrong, Reason.NOT_LEADER);
-      assertThat(Await.failure(wrong)).hasMessageContaining("ask member " + leader.id());
+      assertThat(Await.failure(wrong)).hasMessageContaining("send the request to member " + leader.id());
     }
   }
 
   @Test
-  void aChangeThatCannotBeSaysWhy() {
+  void invalidChangeReportsReason() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<Bytes> own = leader.propose("own");
@@ -165,14 +165,14 @@ class MembershipTest {
       assertRefused(
           cluster,
           now -> now.withVoter(4, "a:1").withVoter(5, "a:1"),
-          "members 4 and 5 would share a:1");
+          "members 4 and 5 would have the same address a:1");
       long dead = cluster.follower().id();
       cluster.kill(dead);
       cluster.pass(1000);
       assertRefused(
           cluster,
           now -> new MembershipTarget(pair(leader.id(), dead), List.of(), List.of()),
-          "no majority of the new voters has answered");
+          "no majority of the new voters has responded");
     }
   }
 
@@ -189,7 +189,7 @@ class MembershipTest {
   }
 
   @Test
-  void whatIsThereAlreadyIsDone() {
+  void noOpChangeSucceeds() {
     try (TurnedCluster cluster = cluster(3)) {
       CompletableFuture<Bytes> own = cluster.leader().propose("own");
       cluster.until("the leader is ready", own::isDone);
@@ -198,7 +198,7 @@ class MembershipTest {
   }
 
   @Test
-  void aNewcomerThatNeverComesMakesRoomForAnotherChange() {
+  void supersedesChangeWhoseMemberNeverStarts() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> first =
@@ -208,12 +208,12 @@ class MembershipTest {
       assertThat(changed(cluster, now -> now.without(4)).configuration().voters())
           .containsExactly(1L, 2L, 3L);
       assertNotDone(first, Reason.REFUSED);
-      assertThat(Await.failure(first)).hasMessageContaining("replaced this one");
+      assertThat(Await.failure(first)).hasMessageContaining("superseded by another membership change");
     }
   }
 
   @Test
-  void whoWishesForMoreMeanwhileTakesOverWhatIsGoingOn() {
+  void laterChangeIncludesChangeInProgress() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> first =
@@ -232,35 +232,35 @@ class MembershipTest {
   }
 
   @Test
-  void aChangeThatTakesTooLongIsUnknownAndGoesOn() {
+  void timedOutChangeIsUnknownAndContinues() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> slow =
           leader.node().changeMembers(now -> now.withVoter(4, "late:1"));
       cluster.pass(TurnedCluster.LIMITS.timeouts().changeTimeoutMillis() + 100);
       assertUnknown(slow);
-      assertThat(Await.failure(slow)).hasMessageContaining("it goes on");
+      assertThat(Await.failure(slow)).hasMessageContaining("it is still in progress");
       cluster.join(4);
-      cluster.until("the newcomer votes", () -> voters(leader).contains(4L));
+      cluster.until("the new member is a voter", () -> voters(leader).contains(4L));
     }
   }
 
   @Test
-  void whoLosesLeadershipCannotTell() {
+  void changeIsUnknownAfterLeadershipLoss() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> open =
           leader.node().changeMembers(now -> now.withVoter(4, "nowhere:1"));
       cluster.settle();
       CompletableFuture<Long> over = leader.node().transferLeadership(cluster.follower().id());
-      cluster.until("both are over", () -> over.isDone() && open.isDone());
+      cluster.until("both requests complete", () -> over.isDone() && open.isDone());
       assertUnknown(open);
       assertThat(Await.failure(open)).hasMessageContaining("leadership was lost");
     }
   }
 
   @Test
-  void aNodeThatStopsEndsItsChanges() {
+  void stoppingNodeFailsChanges() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> open =

@@ -11,21 +11,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How many messages a cluster of three needs for a write, when one follows the other. */
+/** Tests the number of messages per sequential write in a three-member cluster. */
 class MessagesPerWriteTest {
   private static final int WRITES = 100;
 
   @TempDir Path directory;
 
   @Test
-  void aWriteAtTheLeaderTakesFour() {
+  void leaderWriteUsesFourMessages() {
     try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711)) {
       assertThat(messages(cluster, cluster.leader())).isEqualTo(4 * WRITES);
     }
   }
 
   @Test
-  void aWriteAtAFollowerTakesEightAtMost() {
+  void followerWriteUsesAtMostEightMessages() {
     try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711)) {
       assertThat(messages(cluster, cluster.follower())).isLessThanOrEqualTo(8 * WRITES);
     }

@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ends of nodes with threads: closing, failing, and what never comes back. */
+/** Tests how nodes on real threads terminate: by closing, by failing, or with a stuck thread. */
 @SystemTest
 class RaftNodeTest {
   private static final NodeLimits SHORT_CLOSE =
@@ -45,7 +45,7 @@ class RaftNodeTest {
 
   @TempDir Path directory;
 
-  /** A state machine that waits before it applies the command "wait". */
+  /** A state machine that blocks before it applies the command "wait". */
   private static final class WaitingMachine extends ListMachine {
     final CountDownLatch arrived = new CountDownLatch(1);
     final CountDownLatch released = new CountDownLatch(1);
@@ -79,7 +79,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void nobodySeesMoreAppliedThanCommitted() throws Exception {
+  void appliedIndexNeverExceedsCommitIndex() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 3)) {
       RaftNode leader = cluster.leader().node();
       List<CompletableFuture<?>> writes = new ArrayList<>();
@@ -94,7 +94,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void closingEndsEveryRequestAndTheThreads() throws Exception {
+  void closeCompletesRequestsAndStopsThreads() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
@@ -109,12 +109,12 @@ class RaftNodeTest {
       assertNotDone(leader.node().read(() -> "late"), Reason.STOPPED);
       assertNotDone(leader.node().readLocal(() -> "late"), Reason.STOPPED);
       cluster.members.remove(leader.id());
-      Await.until("the follower's requests end", () -> allDone(atFollower));
+      Await.until("the follower's requests complete", () -> allDone(atFollower));
     }
   }
 
   @Test
-  void closingIsPossibleFromWhatIsChainedToARequest() throws Exception {
+  void canCloseFromDependentAction() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 1)) {
       RaftNode node = cluster.member(1).node();
       CompletableFuture<Void> chained = node.propose(Bytes.utf8("a")).thenRun(node::close);
@@ -124,7 +124,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void closingFromManyThreadsEndsOnce() throws Exception {
+  void canCloseConcurrently() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 1)) {
       RaftNode node = cluster.member(1).node();
       List<CompletableFuture<Void>> closers = new ArrayList<>();
@@ -140,15 +140,16 @@ class RaftNodeTest {
   }
 
   @Test
-  void b51AnExceptionInApplyStopsEveryMemberThatLearnsOfTheCommitLoudly() throws Exception {
+  void b51ApplyExceptionFailsEveryMemberThatCommits() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       Member leader = cluster.leader();
       leader.write("good");
       CompletableFuture<Bytes> poison = leader.node().propose(ListMachine.POISON);
       List<CompletableFuture<?>> later = requests(leader, 100);
-      // Each leader commits it and stops; without a majority the last member never learns of that.
+      // Each leader commits the command and stops. Without a majority, the last member never learns
+      // of the commit.
       Await.until("two members have stopped", () -> stopped(cluster).size() >= 2);
-      // Both followers may be faster than the leader, which holds the request.
+      // Both followers may stop before the leader, which holds the request.
       Await.until("the leader has stopped", () -> stopped(cluster).contains(leader));
       for (Member member : stopped(cluster)) {
         assertThat(Await.failure(member.node().terminated()))
@@ -158,8 +159,8 @@ class RaftNodeTest {
         assertThat(member.node().status().phase()).isEqualTo(NodeStatus.Phase.FAILED);
       }
       assertUnknown(poison);
-      // Other threads end them than the one that ends the poisoned command.
-      Await.until("all later requests have ended", () -> allDone(later));
+      // These requests are completed by other threads than the poisoned command.
+      Await.until("all later requests have completed", () -> allDone(later));
     }
   }
 
@@ -170,7 +171,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aDiskThatFailsStopsTheNodeAndTheOthersGoOn() throws Exception {
+  void diskFailureStopsOnlyThatNode() throws Exception {
     try (ThreadCluster cluster =
         new ThreadCluster(directory, 3, RealTimers.FAILOVER, RealTimers.LIMITS)) {
       Map<Long, FaultyDisk> disks = new ConcurrentHashMap<>();
@@ -196,7 +197,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void consensusNeverWaitsForTheStateMachine() throws Exception {
+  void consensusNeverWaitsForStateMachine() throws Exception {
     try (ThreadCluster cluster =
         new ThreadCluster(directory, 3, RealTimers.STABLE_LEADER, RealTimers.LIMITS)) {
       WaitingMachine slow = new WaitingMachine();
@@ -206,14 +207,14 @@ class RaftNodeTest {
       cluster.elect(1);
       CompletableFuture<Bytes> waiting = cluster.member(1).node().propose(Bytes.utf8("wait"));
       slow.arrived.await();
-      // Member 1 does not apply any more; it still votes, leads and acknowledges.
+      // Member 1 has stopped applying, but still votes, leads and acknowledges.
       for (int i = 0; i < 20; i++) {
         cluster.member(2).write("w" + i);
       }
       NodeStatus status = cluster.member(1).node().status();
       assertThat(status.phase()).isEqualTo(NodeStatus.Phase.RUNNING);
       Await.until(
-          "member 1 commits what it cannot apply yet",
+          "member 1 commits ahead of its applier",
           () -> {
             NodeStatus now = cluster.member(1).node().status();
             return now.commitIndex() > now.appliedIndex() + 20;
@@ -225,7 +226,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aStateMachineThatNeverReturnsIsLeftBehind() throws Exception {
+  void closeAbandonsStuckStateMachine() throws Exception {
     try (ThreadCluster cluster =
         new ThreadCluster(directory, 1, RealTimers.STABLE_LEADER, SHORT_CLOSE)) {
       WaitingMachine stuck = new WaitingMachine();
@@ -235,7 +236,7 @@ class RaftNodeTest {
       List<CompletableFuture<?>> others = requests(cluster.member(1), 100);
       node.close();
       assertUnknown(waiting);
-      Await.until("everyone is answered", () -> allDone(others));
+      Await.until("all requests complete", () -> allDone(others));
       assertThat(Await.failure(node.terminated()))
           .hasMessageContaining("member 1 did not stop within 300 ms: ")
           .hasMessageContaining("balsa-1-applier is in ")
@@ -245,7 +246,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aDiskThatNeverReturnsIsLeftBehind() throws Exception {
+  void closeAbandonsStuckDisk() throws Exception {
     try (ThreadCluster cluster =
         new ThreadCluster(directory, 1, RealTimers.STABLE_LEADER, SHORT_CLOSE)) {
       AtomicReference<FaultyDisk> faulty = new AtomicReference<>();
@@ -266,7 +267,7 @@ class RaftNodeTest {
       List<CompletableFuture<?>> all = requests(cluster.member(1), 100);
       Await.until("the disk hangs", () -> faulty.get().syncs.get() > syncs);
       node.close();
-      Await.until("everyone is answered", () -> allDone(all));
+      Await.until("all requests complete", () -> allDone(all));
       assertThat(Await.failure(node.terminated()))
           .hasMessageContaining("balsa-1-log is in ")
           .hasMessageContaining("FaultyDisk");
@@ -275,7 +276,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aTransportThatCannotStartLeavesNothingBehind() throws IOException {
+  void failedTransportStartClosesResources() throws IOException {
     SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), LogSettings.STANDARD);
     CountDownLatch transportClosed = new CountDownLatch(1);
     Transport busy =
@@ -302,7 +303,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void theLeaderIsClosedUnderLoadAndNothingAcknowledgedIsLost() throws Exception {
+  void closingLeaderUnderLoadKeepsAcknowledgedWrites() throws Exception {
     try (ThreadCluster cluster = ThreadCluster.withFailover(directory, 3)) {
       List<String> commands = new ArrayList<>();
       List<CompletableFuture<Bytes>> writes = new ArrayList<>();
@@ -314,9 +315,9 @@ class RaftNodeTest {
           commands.add(command);
           writes.add(member.node().propose(Bytes.utf8(command)));
         }
-        Await.until("some are answered", () -> writes.getLast().isDone() || someDone(writes));
+        Await.until("some requests complete", () -> writes.getLast().isDone() || someDone(writes));
         cluster.stop(leader);
-        Await.until("every request ends", () -> allDone(writes));
+        Await.until("all requests complete", () -> allDone(writes));
         cluster.start(leader);
       }
       List<String> applied = cluster.leader().read();

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rot in the files of a running member, in data that only the scrub reads. */
+/** Tests corruption in a running member's files, in data that only the scrubber reads. */
 class ScrubTest {
   private static final String FIRST_SEGMENT = "0000000001.segment";
 
@@ -46,16 +46,16 @@ class ScrubTest {
   }
 
   @Test
-  void aFlippedByteIsFoundNamedAndRefusedAtTheNextStart() throws IOException {
+  void detectsFlippedBitAndRejectsRestart() throws IOException {
     try (TurnedCluster cluster = new TurnedCluster(directory, 3, 21)) {
       write(cluster, 100);
       cluster.pass(3000);
       Member rotten = cluster.follower();
       assertThat(rotten.failure()).as("nothing is wrong yet").isNull();
       flip(directory.resolve("member-" + rotten.id()).resolve(FIRST_SEGMENT), 20_000);
-      cluster.until("it is found", () -> rotten.failure() != null);
+      cluster.until("the corruption is detected", () -> rotten.failure() != null);
       assertThat(rotten.failure())
-          .hasMessageStartingWith("the check of durable data found damage: The log is damaged")
+          .hasMessageStartingWith("scrubbing found corrupt data: The log is damaged")
           .hasMessageContaining(FIRST_SEGMENT)
           .cause()
           .isInstanceOfSatisfying(
@@ -70,7 +70,7 @@ class ScrubTest {
   }
 
   @Test
-  void theLimitsAreTheDocumentedOnesAndNameThemselves() {
+  void validatesLimitsAndMatchesDocumentedDefaults() {
     NodeSettings settings = NodeSettings.of(1, new Configuration(List.of(1L)), 7);
     assertThat(settings.scrub()).isEqualTo(new ScrubLimits(1 << 20, 3_600_000));
     assertThat(settings.withScrub(ScrubLimits.NEVER).scrub().bytesPerSecond()).isZero();
@@ -81,7 +81,7 @@ class ScrubTest {
   }
 
   @Test
-  void noMoreIsReadInASecondThanAllowedAndNoRoundBeginsTooSoon() throws IOException {
+  void respectsReadRateAndRoundInterval() throws IOException {
     try (TurnedCluster cluster = new TurnedCluster(directory, 1, 22)) {
       write(cluster, 100);
       long start = cluster.clock.nanos();
@@ -91,7 +91,7 @@ class ScrubTest {
       long first = start + 60_000_000_000L;
       assertThat(scrubber.deadlineNanos()).isEqualTo(first);
       assertThat(scrubber.goOn(first)).isPositive();
-      // A piece of 64 KiB at 4 KiB/s.
+      // One 64 KiB chunk at 4 KiB/s.
       assertThat(scrubber.deadlineNanos()).isEqualTo(first + 16_000_000_000L);
       assertThat(scrubber.goOn(scrubber.deadlineNanos() - 1)).isZero();
       long last = first;

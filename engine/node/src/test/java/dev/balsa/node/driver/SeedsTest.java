@@ -23,9 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Kills, cuts, losses and requests at random members, all drawn from a seed. What each client was
- * told must be true: "done" is there once, "not done" never is, "unknown" at most once; a read sees
- * every write that was answered before it was asked.
+ * Runs seeded random kills, partitions, message losses and requests, and checks every reported
+ * outcome. A "done" write must be applied exactly once, a "not done" write never, and an "unknown"
+ * write at most once. A read must see every write that completed before it began.
  */
 class SeedsTest {
   private static final int STEPS = 600;
@@ -43,7 +43,7 @@ class SeedsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void whatClientsAreToldIsTrue(long seed) {
+  void reportedOutcomesAreCorrect(long seed) {
     SnapshotLimits snapshots =
         seed % 3 == 0 ? SnapshotLimits.STANDARD : new SnapshotLimits(1024, 0, 1024, 2, 100, 1000);
     try (TurnedCluster cluster =
@@ -54,7 +54,7 @@ class SeedsTest {
       }
       heal(cluster);
       cluster.until(
-          "every request ends",
+          "all requests complete",
           () ->
               writes.stream().allMatch(write -> write.future().isDone())
                   && reads.stream().allMatch(read -> read.future().isDone()));
@@ -118,8 +118,8 @@ class SeedsTest {
   }
 
   /**
-   * Kills a member as long as a majority stays, or starts one again. Clients of the killed one get
-   * no answer.
+   * Kills a member if a majority remains, or else restarts one. Requests on the killed member are
+   * abandoned.
    */
   private void killOrStart(TurnedCluster cluster) {
     int size = cluster.configuration.voters().size();

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The order in which the parts of a node start, and the state after one of them could not. */
+/** Tests the startup order of a node's parts, and cleanup after a failed start. */
 @SystemTest
 class StartTest {
   private static final NodeSettings SETTINGS =
@@ -29,9 +29,11 @@ class StartTest {
 
   @TempDir private Path folder;
 
-  /** The core may send in its first turn, and a transport need not take what it cannot carry. */
+  /**
+   * The core may send in its first turn, and a transport need not accept messages before it starts.
+   */
   @Test
-  void nothingRunsBeforeTheTransportDoes() throws IOException {
+  void startsTransportBeforeThreads() throws IOException {
     List<String> early = new ArrayList<>();
     Transport transport = transport(() -> early.addAll(threads()));
     try (RaftNode node = start(transport)) {
@@ -39,17 +41,17 @@ class StartTest {
       assertThat(threads()).hasSize(5);
       assertThat(node.status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
     }
-    Await.until("the threads end", () -> threads().isEmpty());
+    Await.until("the threads exit", () -> threads().isEmpty());
   }
 
   @Test
-  void nothingIsLeftRunningIfTheTransportCannotStart() {
+  void leavesNoThreadsIfTransportFailsToStart() {
     Transport transport =
         transport(() -> {
           throw new UncheckedIOException(new IOException("busy"));
         });
     assertThatThrownBy(() -> start(transport)).hasMessageContaining("busy");
-    Await.until("the threads end", () -> threads().isEmpty());
+    Await.until("the threads exit", () -> threads().isEmpty());
   }
 
   private RaftNode start(Transport transport) throws IOException {

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
-/** A cluster with real threads, real files and a network in memory. */
+/** A cluster with real threads, real files and an in-memory network. */
 final class ThreadCluster implements AutoCloseable {
   private static final LogSettings LOG = LogSettings.STANDARD.withSizes(1 << 20, 1 << 18);
 
@@ -41,7 +41,7 @@ final class ThreadCluster implements AutoCloseable {
   private final NodeLimits limits;
   private final AtomicLong seed = new AtomicLong(1);
 
-  /** One member while it runs. */
+  /** A running member. */
   public record Member(long id, RaftNode node, ListMachine machine) {
     String write(String command) throws Exception {
       return Await.result(node.propose(Bytes.utf8(command))).utf8();
@@ -112,14 +112,14 @@ final class ThreadCluster implements AutoCloseable {
     return Objects.requireNonNull(members.get(id));
   }
 
-  /** The member that leads, once there is one that the others agree on. */
+  /** Waits until all members agree on a leader, and returns it. */
   Member leader() {
     AtomicLong leader = new AtomicLong();
-    Await.until("everybody knows the leader", () -> leader.updateAndGet(previous -> agreed()) != 0);
+    Await.until("all members agree on the leader", () -> leader.updateAndGet(previous -> agreed()) != 0);
     return member(leader.get());
   }
 
-  /** Some member that follows. */
+  /** Returns any follower. */
   Member follower() {
     long leader = leader().id();
     return members.values().stream().filter(m -> m.id() != leader).findFirst().orElseThrow();
@@ -138,7 +138,7 @@ final class ThreadCluster implements AutoCloseable {
     return leader != null && leader.role() == RoleName.LEADER ? leader.member() : 0;
   }
 
-  /** Ends a member; its files stay. */
+  /** Stops a member and keeps its files. */
   void stop(long id) {
     Member member = members.remove(id);
     if (member != null) {

@@ -42,8 +42,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster without threads: the test turns the agents, in an order drawn from a seed, and moves
- * the clock.
+ * A single-threaded cluster. The test steps the agents in a seeded random order and advances the
+ * clock.
  */
 public final class TurnedCluster implements AutoCloseable {
   static final NodeLimits LIMITS =
@@ -55,7 +55,7 @@ public final class TurnedCluster implements AutoCloseable {
   private static final Settings TIMES =
       new Settings(400, 80, 4096, 8192, 65536, 65536, 65536, 1000);
 
-  /** Often, so that whatever a test does, it goes on beside it. */
+  /** Scrubs frequently, so that scrubbing overlaps with every test. */
   private static final ScrubLimits SCRUB = new ScrubLimits(1 << 20, 1000);
 
   public final TestClock clock = new TestClock();
@@ -64,10 +64,10 @@ public final class TurnedCluster implements AutoCloseable {
   public final Map<Long, Member> members = new TreeMap<>();
   public final Configuration configuration;
 
-  /** Those that keep no state from their next start on. */
+  /** The members that run as witnesses from their next start. */
   final Set<Long> witnesses = new HashSet<>();
 
-  /** Those that are not turned, as if their machines stood still. */
+  /** The stalled members, which are not stepped. */
   final Set<Long> still = new HashSet<>();
 
   private final Path directory;
@@ -81,7 +81,7 @@ public final class TurnedCluster implements AutoCloseable {
     ConsensusCore create(NodeSettings settings, Raft raft, Transport transport);
   }
 
-  /** One member while it runs. */
+  /** A running member. */
   public record Member(
       long id,
       RaftNode node,
@@ -106,18 +106,18 @@ public final class TurnedCluster implements AutoCloseable {
       return turned.agent(Scheduler.Duty.APPLIER);
     }
 
-    /** Why the node failed, or null. */
+    /** Returns the cause of the node's failure, or null. */
     public @Nullable Throwable failure() {
       return turned.failure();
     }
 
-    /** Stops the node, which answers every client that waits. */
+    /** Stops the node, which completes all pending requests. */
     void stop() {
       node.close();
       agents().forEach(Agent::close);
     }
 
-    /** Answers every client that waits, as when a thread of the node does not come back. */
+    /** Completes all pending requests, as if one of the node's threads were stuck. */
     public void abandon() {
       node.awaitEnd(0);
     }
@@ -191,12 +191,12 @@ public final class TurnedCluster implements AutoCloseable {
     configuration.voters().forEach(this::start);
   }
 
-  /** Starts one of those the cluster began with. */
+  /** Starts one of the initial members. */
   public Member start(long id) {
     return start(id, configuration);
   }
 
-  /** Starts one that waits to be made a member. */
+  /** Starts a member that waits to be added. */
   Member join(long id) {
     return start(id, Configuration.NONE);
   }
@@ -234,7 +234,7 @@ public final class TurnedCluster implements AutoCloseable {
     return Objects.requireNonNull(members.get(id));
   }
 
-  /** Ends a process as a kill does: clients get no answer, and unsynced writes are lost. */
+  /** Simulates a killed process: clients get no response, and unsynced writes are lost. */
   public void kill(long id) {
     Member member = Objects.requireNonNull(members.remove(id));
     member.transport().close();
@@ -245,7 +245,7 @@ public final class TurnedCluster implements AutoCloseable {
     }
   }
 
-  /** Turns each agent once, in an order drawn from the seed. Returns whether any did some work. */
+  /** Steps each agent once, in a seeded random order. Returns whether any did work. */
   public boolean turn() {
     List<Agent> agents = new ArrayList<>();
     for (Member member : members.values()) {
@@ -261,12 +261,12 @@ public final class TurnedCluster implements AutoCloseable {
     return worked;
   }
 
-  /** Turns the agents until none has any work at this moment. */
+  /** Steps the agents until all are idle. */
   public void settle() {
     while (turn()) {}
   }
 
-  /** Lets time pass until something holds. */
+  /** Advances time until the condition holds. */
   public void until(String what, BooleanSupplier condition) {
     for (int step = 0; step < 6000; step++) {
       settle();
@@ -275,22 +275,22 @@ public final class TurnedCluster implements AutoCloseable {
       }
       clock.advanceMillis(10);
     }
-    throw new AssertionError("not within a minute: " + what);
+    throw new AssertionError("timed out after one minute: " + what);
   }
 
-  /** Lets time pass. */
+  /** Advances time by the given amount. */
   public void pass(long millis) {
     long end = clock.nanos() + millis * 1_000_000;
     until("time passes", () -> clock.nanos() >= end);
   }
 
-  /** The member that leads and that all the others follow. */
+  /** Waits until all members agree on a leader, and returns it. */
   public Member leader() {
-    until("everybody knows the leader", () -> agreed() != 0);
+    until("all members agree on the leader", () -> agreed() != 0);
     return member(agreed());
   }
 
-  /** Some member that follows. */
+  /** Returns any follower. */
   public Member follower() {
     long leader = leader().id();
     return members.values().stream().filter(m -> m.id() != leader).findFirst().orElseThrow();

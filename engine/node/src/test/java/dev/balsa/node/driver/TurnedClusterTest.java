@@ -24,7 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters turned by hand: tests about time take none. */
+/** Tests manually stepped clusters in simulated time. */
 class TurnedClusterTest {
   @TempDir Path directory;
 
@@ -33,7 +33,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void aWriteAtTheLeaderIsAnsweredWithoutTimePassing() {
+  void leaderWriteCompletesWithoutDelay() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<Bytes> write = leader.propose("a");
@@ -43,7 +43,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void aCommandThatCannotBeAppliedIsRefusedAndEndsNoMember() {
+  void rejectsUndecodableCommandWithoutStoppingMembers() {
     try (TurnedCluster cluster = cluster(3)) {
       assertNotDone(cluster.leader().node().propose(ListMachine.UNREADABLE), Reason.REFUSED);
       Member follower = cluster.follower();
@@ -58,7 +58,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void aWriteAtAFollowerIsAppliedThereWhenItIsAnswered() {
+  void followerAppliesWriteBeforeResponding() {
     try (TurnedCluster cluster = cluster(3)) {
       Member follower = cluster.follower();
       CompletableFuture<List<String>> seen =
@@ -69,7 +69,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void b06AClusterOfOneLeadsAtOnceAlsoAfterARestart() {
+  void b06SingleMemberLeadsImmediatelyAfterRestart() {
     try (TurnedCluster cluster = cluster(1)) {
       CompletableFuture<Bytes> first = cluster.leader().propose("a");
       cluster.settle();
@@ -83,7 +83,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void b23ALoneVoterAcknowledgesNothingBeforeItsDiskHasIt() {
+  void b23SingleVoterAcknowledgesOnlyDurableWrites() {
     try (TurnedCluster cluster = cluster(1)) {
       Member lone = cluster.leader();
       cluster.settle();
@@ -100,13 +100,13 @@ class TurnedClusterTest {
   }
 
   @Test
-  void withoutAMajorityAWriteEndsUnknownAndAReadNotDone() {
+  void withoutMajorityWriteIsUnknownAndReadIsNotDone() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       cluster.network.isolate(leader.id());
       CompletableFuture<Bytes> write = leader.propose("a");
       CompletableFuture<List<String>> read = leader.read();
-      cluster.until("both ended", () -> write.isDone() && read.isDone());
+      cluster.until("both requests complete", () -> write.isDone() && read.isDone());
       assertThat(cluster.clock.nanos() / 1_000_000).isLessThan(1000 + 6000);
       assertUnknown(write);
       assertNotDone(read, Reason.NO_LEADER);
@@ -114,7 +114,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void withoutALeaderAWriteWaitsAndEndsNotDone() {
+  void withoutLeaderWriteTimesOutAsNotDone() {
     try (TurnedCluster cluster = cluster(3)) {
       cluster.kill(2);
       cluster.kill(3);
@@ -127,7 +127,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void aWriteMadeBeforeTheElectionIsDoneAfterIt() {
+  void writeBeforeElectionCompletesAfterIt() {
     try (TurnedCluster cluster = cluster(3)) {
       CompletableFuture<Bytes> write = cluster.member(2).propose("early");
       cluster.until("answered", write::isDone);
@@ -136,7 +136,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void aFollowersWriteInFlightIsUnknownAsSoonAsTheLeaderIsKilled() {
+  void forwardedWriteIsUnknownWhenLeaderIsKilled() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
@@ -151,13 +151,13 @@ class TurnedClusterTest {
       assertUnknown(alsoSent);
       cluster.network.heal();
       CompletableFuture<Bytes> later = follower.propose("c");
-      cluster.until("answered by the next leader", later::isDone);
+      cluster.until("the new leader responds", later::isDone);
       assertAnswer(later, "1");
     }
   }
 
   @Test
-  void b54ALeadersWritesThatItsSuccessorReplacesAreLost() {
+  void b54OverwrittenWritesOfOldLeaderAreLost() {
     try (TurnedCluster cluster = cluster(3)) {
       Member old = cluster.leader();
       cluster.settle();
@@ -172,7 +172,7 @@ class TurnedClusterTest {
               cluster.members.values().stream()
                   .anyMatch(m -> m.id() != old.id() && m.node().status().leader() == m.id()));
       cluster.network.heal();
-      cluster.until("all ended", () -> writes.stream().allMatch(CompletableFuture::isDone));
+      cluster.until("all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
       writes.forEach(write -> assertNotDone(write, Reason.LOST));
       CompletableFuture<List<String>> read = old.read();
       cluster.until("read", read::isDone);
@@ -181,7 +181,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void anAnswerThatGetsLostIsUnknownInTimeAlthoughItWasApplied() {
+  void appliedWriteWithLostResponseIsUnknown() {
     try (TurnedCluster cluster = cluster(3)) {
       Member follower = cluster.follower();
       cluster.network.lose(ForwardedProposalResponse.class::isInstance);
@@ -193,13 +193,13 @@ class TurnedClusterTest {
   }
 
   @Test
-  void b50ASlowStateMachineCausesNoElection() {
+  void b50SlowStateMachineCausesNoElection() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       cluster.settle();
       long term = leader.node().status().term();
       List<CompletableFuture<Bytes>> writes = new ArrayList<>();
-      // For ten seconds no member turns its applier; everything else goes on.
+      // Step everything except the appliers for ten seconds.
       for (int i = 0; i < 1000; i++) {
         if (i % 100 == 0) {
           writes.add(leader.propose("w" + i));
@@ -224,13 +224,13 @@ class TurnedClusterTest {
   }
 
   @Test
-  void b48HeartbeatsGoOnWhileTheLeadersDiskIsSlow() {
+  void b48HeartbeatsContinueWhileLeaderDiskIsSlow() {
     try (TurnedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       cluster.settle();
       long term = leader.node().status().term();
       CompletableFuture<Bytes> write = leader.propose("a");
-      // A write of the leader takes 700 ms; the followers have it long before.
+      // The leader's write takes 700 ms, much longer than the followers' writes.
       for (int i = 0; i < 70; i++) {
         for (int round = 0; round < 10; round++) {
           for (Member member : cluster.members.values()) {
@@ -252,7 +252,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void b51AnExceptionInApplyStopsTheNodeAndIsTold() {
+  void b51ApplyExceptionStopsNodeAndIsReported() {
     try (TurnedCluster cluster = cluster(1)) {
       Member lone = cluster.leader();
       CompletableFuture<Bytes> good = lone.propose("good");
@@ -271,7 +271,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void aFailingSyncStopsTheNodeAndTheOthersGoOn() {
+  void failedSyncStopsOnlyThatNode() {
     try (TurnedCluster cluster = cluster(3)) {
       Member old = cluster.leader();
       cluster.settle();
@@ -284,13 +284,13 @@ class TurnedClusterTest {
       assertThat(write).isDone();
       cluster.kill(old.id());
       CompletableFuture<List<String>> read = cluster.follower().read();
-      cluster.until("the others answer", read::isDone);
+      cluster.until("the others respond", read::isDone);
       assertThat(resultOf(read)).isIn(List.of(), List.of("a"));
     }
   }
 
   @Test
-  void limitsOfWhatMayWaitAreTold() {
+  void rejectsRequestsBeyondQueueLimits() {
     try (TurnedCluster cluster = cluster(1)) {
       RaftNode node = cluster.member(1).node();
       assertNotDone(node.propose(Bytes.wrap(new byte[4097])), Reason.TOO_LARGE);
@@ -301,12 +301,12 @@ class TurnedClusterTest {
       CompletableFuture<Bytes> tooMuch = node.propose(Bytes.wrap(new byte[4096]));
       assertNotDone(tooMuch, Reason.OVERLOADED);
       assertThat(Await.failure(tooMuch))
-          .hasMessageContaining("bytes wait already, and proposalBytesMax is 1048576");
+          .hasMessageContaining("bytes are pending, and proposalBytesMax is 1048576");
       for (int i = 0; i < 1000; i++) {
         assertThat(node.readLocal(() -> "r")).isNotDone();
       }
       assertNotDone(node.read(() -> "r"), Reason.OVERLOADED);
-      cluster.until("all ended", () -> writes.stream().allMatch(CompletableFuture::isDone));
+      cluster.until("all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
       assertThat(node.propose(Bytes.wrap(new byte[4096]))).isNotDone();
       assertThat(node.read(() -> "r")).isNotDone();
     }
@@ -328,7 +328,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void closingAnswersEveryone() {
+  void closeCompletesAllRequests() {
     TurnedCluster cluster = cluster(3);
     Member leader = cluster.leader();
     Member follower = cluster.follower();
@@ -347,7 +347,7 @@ class TurnedClusterTest {
   }
 
   @Test
-  void closingFromACallbackIsPossible() {
+  void canCloseFromCallback() {
     try (TurnedCluster cluster = cluster(1)) {
       Member lone = cluster.leader();
       CountDownLatch closed = new CountDownLatch(1);

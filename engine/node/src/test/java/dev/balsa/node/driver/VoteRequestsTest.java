@@ -19,7 +19,7 @@ class VoteRequestsTest {
   private final VoteRequests requests = new VoteRequests();
 
   @Test
-  void onlyAResponseOrALeaderEndsTheWait() {
+  void onlyResponseOrLeaderClearsPendingVote() {
     requests.turned(MILLI, false, List.of(), PRE_VOTES);
     List<Event> received =
         List.of(

@@ -25,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members with a state, and the third one a witness. */
+/** Tests a cluster of two full members and a witness. */
 class WitnessTest {
   private static final long WITNESS = 3;
 
-  /** One after each 4 KiB of commands, and nothing kept for followers. */
+  /** Takes a snapshot every 4 KiB and retains no log. */
   private static final SnapshotLimits OFTEN = new SnapshotLimits(4096, 0, 1024, 2, 100, 1000);
 
   private static final String FILLER = "x".repeat(200);
@@ -45,10 +45,10 @@ class WitnessTest {
     return cluster;
   }
 
-  /** A member with a state that leads, since the witness would hand it on. */
+  /** Waits for a full member to become leader, since the witness only leads temporarily. */
   private static Member leader(TurnedCluster cluster) {
     cluster.until(
-        "one with a state leads", () -> cluster.agreed() != 0 && cluster.agreed() != WITNESS);
+        "a full member is the leader", () -> cluster.agreed() != 0 && cluster.agreed() != WITNESS);
     return cluster.leader();
   }
 
@@ -65,7 +65,7 @@ class WitnessTest {
   }
 
   @Test
-  void aMajorityWithAWitnessCommits() {
+  void majorityWithWitnessCommits() {
     try (TurnedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       cluster.kill(other(leader));
@@ -73,14 +73,14 @@ class WitnessTest {
       assertThat(leader.machine().applied()).hasSize(10);
       Member witness = cluster.member(WITNESS);
       cluster.until(
-          "the witness has it all",
+          "the witness has caught up",
           () -> witness.node().status().durableIndex() == leader.node().status().lastIndex());
       assertThat(witness.machine().applied()).isEmpty();
     }
   }
 
   @Test
-  void whatItAloneHasIsGivenToTheOtherOneWhichLeadsThen() {
+  void witnessReplicatesItsEntriesAndTransfersLeadership() {
     try (TurnedCluster cluster = cluster()) {
       Member first = leader(cluster);
       long second = other(first);
@@ -98,7 +98,7 @@ class WitnessTest {
   }
 
   @Test
-  void clientsOfTheOtherOneAreServedWhileItLeads() {
+  void fullMemberServesClientsWhileWitnessLeads() {
     try (TurnedCluster cluster = cluster()) {
       Member first = leader(cluster);
       long second = other(first);
@@ -115,7 +115,7 @@ class WitnessTest {
   }
 
   @Test
-  void itAnswersNoClients() {
+  void witnessRejectsClientRequests() {
     try (TurnedCluster cluster = cluster()) {
       leader(cluster);
       RaftNode witness = cluster.member(WITNESS).node();
@@ -129,7 +129,7 @@ class WitnessTest {
       }
       assertThat(refusal(witness.takeSnapshot())).isEqualTo(NotDone.Reason.REFUSED);
       assertThatThrownBy(witness.propose(Bytes.utf8("a"))::join)
-          .hasMessageContaining("member 3 is a witness, which keeps the log and no state");
+          .hasMessageContaining("member 3 is a witness and has no state");
     }
   }
 
@@ -139,27 +139,27 @@ class WitnessTest {
   }
 
   @Test
-  void itPassesOnWhatNeedsNoState() {
+  void witnessHandlesRequestsThatNeedNoState() {
     try (TurnedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       CompletableFuture<Long> handed = leader.node().transferLeadership(HardState.NONE);
-      cluster.until("handed over", handed::isDone);
+      cluster.until("leadership is transferred", handed::isDone);
       assertThat(resultOf(handed)).isEqualTo(other(leader));
       CompletableFuture<MembershipView> change =
           cluster.member(WITNESS).node().changeMembers(now -> now.without(2));
-      cluster.until("refused, since it does not lead", change::isDone);
+      cluster.until("the change is rejected", change::isDone);
       assertThat(refusal(change)).isEqualTo(NotDone.Reason.NOT_LEADER);
     }
   }
 
   @Test
-  void itsLogStaysShortBecauseOthersGiveItSnapshots() throws IOException {
+  void witnessCompactsLogWithFetchedSnapshots() throws IOException {
     try (TurnedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       write(cluster, leader, 400);
       Member witness = cluster.member(WITNESS);
       cluster.until(
-          "the log of the witness has forgotten its first half",
+          "the witness has compacted half of its log",
           () -> witness.log().start().index() > 200);
       assertThat(witness.log().snapshots().newest()).isNotNull();
       assertThat(witness.log().read(1, 1)).isEmpty();
@@ -169,22 +169,22 @@ class WitnessTest {
   }
 
   @Test
-  void itAsksAnotherOneIfTheFirstHasNone() {
+  void witnessTriesNextMemberForSnapshot() {
     try (TurnedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       cluster.kill(other(leader));
       write(cluster, leader, 100);
       Member witness = cluster.member(WITNESS);
-      cluster.until("it has got one", () -> witness.log().start().index() > 0);
+      cluster.until("the witness has a snapshot", () -> witness.log().start().index() > 0);
     }
   }
 
   @Test
-  void nothingIsSentToAWitnessThatHasIt() {
+  void sendsNoSnapshotToUpToDateWitness() {
     try (TurnedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       write(cluster, leader, 40);
-      cluster.until("there is one", () -> leader.log().snapshots().newest() != null);
+      cluster.until("the leader has a snapshot", () -> leader.log().snapshots().newest() != null);
       cluster.settle();
       long newest = leader.node().status().snapshotIndex();
       List<PeerMessage> sent = new ArrayList<>();
@@ -202,11 +202,11 @@ class WitnessTest {
   }
 
   @Test
-  void itsDirectoryIsThatOfAnyMember() {
+  void witnessCanRestartAsFullMember() {
     try (TurnedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       write(cluster, leader, 400);
-      cluster.until("snapshots have come", () -> cluster.member(WITNESS).log().start().index() > 0);
+      cluster.until("the witness has a snapshot", () -> cluster.member(WITNESS).log().start().index() > 0);
       cluster.kill(WITNESS);
       cluster.witnesses.clear();
       Member full = cluster.start(WITNESS);
@@ -219,7 +219,7 @@ class WitnessTest {
   }
 
   @Test
-  void whatItHasNotIsNotComparedWithTheStatesOfOthers() {
+  void witnessIsExcludedFromDivergenceChecks() {
     try (TurnedCluster cluster = cluster()) {
       write(cluster, leader(cluster), 100);
       cluster.pass(5000);
@@ -229,7 +229,7 @@ class WitnessTest {
   }
 
   @Test
-  void aWitnessMustNotBeAskedToLeadLikeOthers() {
+  void rejectsWitnessWithNonzeroPriority() {
     NodeSettings eager = NodeSettings.of(1, new Configuration(List.of(1L)), 7);
     assertThatThrownBy(() -> Witness.check(eager, new Witness()))
         .isInstanceOf(IllegalArgumentException.class)

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Members 1 and 2 vote, and member 3 has been added. */
+/** Tests changes in a cluster where members 1 and 2 vote and member 3 has been added. */
 class OpenChangesTest {
   private static final List<Long> VOTERS = List.of(1L, 2L);
   private static final Configuration STAGED =
@@ -33,7 +33,7 @@ class OpenChangesTest {
   }
 
   @Test
-  void aRemovalMustNotLeaveASingleCopyBesideMembersThatHaveNotStarted() {
+  void rejectsRemovalThatLeavesSingleCopy() {
     assertThat(rejection(STAGED, now -> now.without(2))).hasMessageContaining("single copy");
     assertThat(rejection(LEARNER, now -> now.without(2))).isNull();
     transport.unreachable.add(3L);

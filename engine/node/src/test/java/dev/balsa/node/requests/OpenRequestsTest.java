@@ -37,9 +37,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Member 1 of 1, 2, 3; times are in milliseconds.
+ * Tests the request table of member 1 in a three-member cluster. Times are in milliseconds.
  *
- * <p>One idea: each way in which a request ends.
+ * <p>One idea: each way in which a request can complete.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 class OpenRequestsTest {
@@ -89,7 +89,7 @@ class OpenRequestsTest {
     return new Sent(to, new ForwardedProposal(id, commands(commands)));
   }
 
-  /** Why the requests ended, after a check that no others did. */
+  /** Asserts that exactly these requests failed, and returns the cause. */
   private RequestException ended(Request<?>... requests) {
     assertThat(toApplier).singleElement().isInstanceOf(Ended.class);
     Ended ended = (Ended) toApplier.removeFirst();
@@ -108,7 +108,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void theLeaderGivesAllProposalsOfATurnToItsCoreAsOne() {
+  void leaderBatchesProposalsOfOneTurn() {
     role(0, RoleName.LEADER);
     Proposal a = propose("a");
     Proposal b = propose("b");
@@ -119,7 +119,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void allReadsOfATurnShareOneEvent() {
+  void readsOfOneTurnShareEvent() {
     role(0, RoleName.LEADER);
     Query<String> a = read("a", 5000);
     Query<String> b = read("b", 5000);
@@ -130,7 +130,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aBatchIsBoundedLikeAnAppendEntries() {
+  void limitsBatchLikeAppendEntries() {
     Settings small = new Settings(400, 80, 4000, 1024, 4096, 65536, 4096, 10);
     requests = Requests.table(settings.withConsensus(small), transport, toApplier);
     role(0, RoleName.LEADER);
@@ -149,7 +149,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aFollowerPassesOnToTheLeaderAndFilesByItsAnswer() {
+  void followerForwardsProposalsAndUsesReturnedIndex() {
     leader(0, 2);
     Proposal a = propose("a");
     Proposal b = propose("b");
@@ -161,19 +161,19 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aFollowerPassesOnReads() {
+  void followerForwardsReads() {
     leader(0, 2);
     Query<String> a = read("a", 5000);
     dispatch(1);
     assertThat(transport.taken()).containsExactly(new Sent(2, new ForwardedRead(1)));
     requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
-    assertThat(toApplier).as("after an answer to something else").isEmpty();
+    assertThat(toApplier).as("after a response of another kind").isEmpty();
     requests.answered(2 * MILLIS, new ForwardedReadResponse(1, null, 10, 0));
     assertThat(toApplier).containsExactly(new Ready(10, List.of(a)));
   }
 
   @Test
-  void anAnswerCountsOnce() {
+  void ignoresDuplicateAndUnknownResponses() {
     leader(0, 2);
     propose("a");
     dispatch(1);
@@ -186,7 +186,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void withoutALeaderRequestsWaitForOne() {
+  void requestsWaitForLeader() {
     propose("a");
     read("r", 5000);
     dispatch(1);
@@ -198,7 +198,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void withoutALeaderTheyEndInTime() {
+  void requestsTimeOutWithoutLeader() {
     Proposal a = propose("a", 100);
     Proposal b = propose("b", 200);
     dispatch(99);
@@ -213,7 +213,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aReadThatNobodyConfirmsWasNotDone() {
+  void unconfirmedReadIsNotDone() {
     leader(0, 2);
     Query<String> read = read("r", 100);
     dispatch(1);
@@ -222,7 +222,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aProposalThatIsNotAnsweredIsUnknownAndTheOthersOfItsBatchLiveOn() {
+  void expiredProposalIsUnknownAndRestOfBatchContinues() {
     Proposal early = propose("early", 100);
     Proposal late = propose("late", 200);
     leader(0, 2);
@@ -234,7 +234,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void whoHasNoConnectionToTheLeaderWaitsForOne() {
+  void requestsWaitForConnectionToLeader() {
     transport.unreachable.add(2L);
     leader(0, 2);
     propose("a");
@@ -246,7 +246,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aLostConnectionMakesProposalsUnknownAndReadsWait() {
+  void lostConnectionMakesProposalsUnknownAndRetriesReads() {
     leader(0, 2);
     Proposal a = propose("a");
     read("r", 5000);
@@ -265,7 +265,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aLostConnectionToSomebodyElseMeansNothing() {
+  void ignoresLostConnectionToNonLeader() {
     leader(0, 2);
     propose("a");
     dispatch(1);
@@ -274,7 +274,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void anotherLeaderMakesProposalsUnknownAndTakesTheReads() {
+  void leaderChangeMakesProposalsUnknownAndRetriesReads() {
     leader(0, 2);
     Proposal a = propose("a");
     read("r", 5000);
@@ -289,7 +289,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void whoBecomesTheLeaderTakesTheReadsItself() {
+  void newLeaderServesItsOwnPendingReads() {
     leader(0, 2);
     Proposal a = propose("a");
     read("r", 5000);
@@ -302,7 +302,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void whatTheLeaderRefusesForNotLeadingIsOfferedAgainAfterAPause() {
+  void retriesAfterDelayWhenRejectedByNonLeader() {
     leader(0, 2);
     propose("a");
     dispatch(1);
@@ -319,7 +319,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aNewLeaderEndsThePause() {
+  void leaderChangeCancelsRetryDelay() {
     leader(0, 2);
     propose("a");
     dispatch(1);
@@ -331,7 +331,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void theRefusedGoBeforeTheOnesThatCameLater() {
+  void retriedRequestsPrecedeLaterOnes() {
     leader(0, 2);
     propose("a");
     dispatch(1);
@@ -344,7 +344,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void anOverloadedLeaderIsReported() {
+  void reportsOverloadedLeader() {
     leader(0, 2);
     Proposal a = propose("a");
     dispatch(1);
@@ -353,7 +353,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void aLeaderWithASmallerLimitIsReported() {
+  void reportsCommandTooLargeForLeader() {
     leader(0, 2);
     Proposal a = propose("a");
     dispatch(1);
@@ -362,7 +362,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void theOwnCoreRefusesBecauseItHasJustLostLeadership() {
+  void forwardsRequestsAfterLosingLeadership() {
     role(0, RoleName.LEADER);
     propose("a");
     read("r", 5000);
@@ -378,7 +378,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void anIdThatIsNotInTheTableAnswersNobody() {
+  void ignoresUnknownId() {
     requests.proposed(77, 1, 1);
     requests.ready(77, 1);
     requests.refused(0, 77, Refusal.NOT_LEADER, 0);
@@ -388,7 +388,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void whenTheNodeEndsEachClientIsToldWhatIsKnown() {
+  void closeReportsKnownOutcomes() {
     leader(0, 2);
     Proposal sent = propose("sent");
     Query<String> asked = read("asked", 5000);

@@ -34,7 +34,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void aBatchIsAnsweredIndexByIndex() {
+  void completesBatchIndexByIndex() {
     Proposal a = proposal("a");
     Proposal b = proposal("b");
     pending.file(5, 2, List.of(a, b));
@@ -47,7 +47,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void aGapInABatchIsWhereARequestEndedEarly() {
+  void skipsExpiredSlotsInBatch() {
     Proposal c = proposal("c");
     pending.file(5, 2, Arrays.asList(null, null, c));
     applied(5, 2);
@@ -58,14 +58,14 @@ class PendingProposalsTest {
   }
 
   @Test
-  void anotherTermAtItsIndexMeansLost() {
+  void differentTermAtSameIndexMeansLost() {
     Proposal proposal = file(5, 4);
     applied(5, 3);
     assertNotDone(proposal, Reason.LOST);
   }
 
   @Test
-  void aNewerTermAtALowerIndexMeansLostToo() {
+  void newerTermAtLowerIndexMeansLost() {
     Proposal near = file(6, 2);
     Proposal far = file(900, 2);
     Proposal newer = file(901, 3);
@@ -77,7 +77,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void anOlderTermAtALowerIndexMeansNothing() {
+  void olderTermAtLowerIndexHasNoEffect() {
     Proposal proposal = file(6, 4);
     applied(5, 3);
     assertThat(proposal).isNotDone();
@@ -86,13 +86,13 @@ class PendingProposalsTest {
   }
 
   @Test
-  void filedUnderATermThatIsPastAlreadyMeansLost() {
+  void proposalFromPastTermIsLost() {
     applied(5, 3);
     assertNotDone(file(8, 2), Reason.LOST);
   }
 
   @Test
-  void proposalsOfTwoTermsAtOneIndexAreKeptApart() {
+  void separatesTermsAtSameIndex() {
     Proposal older = file(5, 2);
     Proposal newer = file(5, 4);
     applied(4, 2);
@@ -102,7 +102,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void theOlderOfTwoMayBeTheOneThatCommits() {
+  void olderProposalAtSameIndexMayCommit() {
     Proposal older = file(5, 2);
     Proposal newer = file(5, 4);
     applied(5, 2);
@@ -111,7 +111,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void anAnswerOvertakenByTheEntryIsStillGiven() {
+  void completesProposalAppliedBeforeResponse() {
     applied(5, 2);
     applied(6, 3);
     assertAnswer(file(5, 2), "r5");
@@ -119,7 +119,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void whatIsNoLongerRememberedIsUnknown() {
+  void evictedResultIsUnknown() {
     for (long i = 1; i <= RecentResults.ENTRIES_MAX + 1; i++) {
       applied(i, 1);
     }
@@ -128,7 +128,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void aLargeResultIsNotRememberedButItsTermIs() {
+  void cachesTermButNotLargeResult() {
     pending.applied(1, 1, Bytes.wrap(new byte[RecentResults.RESULT_BYTES_MAX + 1]));
     pending.applied(2, 1, Bytes.wrap(new byte[RecentResults.RESULT_BYTES_MAX]));
     assertUnknown(file(1, 1));
@@ -137,7 +137,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void whatWaitsTooLongIsUnknown() {
+  void expiredProposalIsUnknown() {
     Proposal early = file(5, 2, 100);
     Proposal late = file(6, 2, 101);
     pending.expire(99);
@@ -151,7 +151,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void expiryLeavesTheOthersOfTheSameIndex() {
+  void expiryKeepsOtherProposalsAtSameIndex() {
     Proposal early = file(5, 2, 100);
     Proposal late = file(5, 3, 200);
     Proposal later = file(5, 4, 300);
@@ -177,7 +177,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void filingBelowTheOthersIsPossible() {
+  void acceptsProposalBelowExistingOnes() {
     Proposal high = file(5000, 2);
     Proposal low = file(4000, 2);
     applied(4000, 2);
@@ -187,7 +187,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void indexesTooFarApartAreNotFiled() {
+  void indexBeyondSpanIsUnknown() {
     Proposal near = file(10, 2);
     Proposal edge = file(10 + PendingProposals.SPAN_MAX - 1, 2);
     assertUnknown(file(10 + PendingProposals.SPAN_MAX, 2));
@@ -196,7 +196,7 @@ class PendingProposalsTest {
   }
 
   @Test
-  void everyoneIsAnsweredWhenTheNodeEnds() {
+  void failAllCompletesEveryProposal() {
     List<Proposal> all = List.of(file(5, 2), file(5, 3), file(6, 3), file(4000, 3));
     pending.failAll(new Unknown("the node was stopped"));
     all.forEach(Requests::assertUnknown);

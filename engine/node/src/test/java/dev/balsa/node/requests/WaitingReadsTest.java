@@ -14,7 +14,7 @@ class WaitingReadsTest {
   private final WaitingReads reads = new WaitingReads();
 
   @Test
-  void readsAreReadyFromTheirIndexOn() {
+  void readsAreReadyOnceIndexIsApplied() {
     Query<String> at7 = query("7");
     Query<String> at5 = query("5");
     Query<String> alsoAt5 = query("5");
@@ -28,7 +28,7 @@ class WaitingReadsTest {
   }
 
   @Test
-  void readsEndWhenTheirTimeIsOver() {
+  void readsTimeOut() {
     Query<String> early = query("early", 100);
     Query<String> late = query("late", 200);
     reads.add(5, List.of(early, late));

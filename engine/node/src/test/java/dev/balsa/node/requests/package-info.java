@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of request tracking. */
 @NullMarked
 package dev.balsa.node.requests;
 

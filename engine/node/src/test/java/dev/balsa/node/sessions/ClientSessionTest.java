@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A client's session against a node that answers, or fails, when the test says so. */
+/** Tests a client session against a node whose responses and failures the test controls. */
 class ClientSessionTest {
   private static final SessionLimits LIMITS = new SessionLimits(1_000, 4, 1 << 20, 1 << 28, 4_000);
   private static final NodeLimits TIMES = NodeLimits.STANDARD.withTimeouts(5000, 1000);
@@ -56,7 +56,7 @@ class ClientSessionTest {
     return session.propose(Bytes.utf8(command));
   }
 
-  /** Answers the oldest open question. */
+  /** Applies and completes the oldest pending command. */
   private void answer() {
     Asked one = asked.remove();
     one.answer().complete(apply(one.command()));
@@ -68,7 +68,7 @@ class ClientSessionTest {
     }
   }
 
-  /** Fails the oldest open question, after it was applied or not. */
+  /** Fails the oldest pending command, optionally after applying it. */
   private void fail(boolean applied, RequestException failure) {
     Asked one = asked.remove();
     if (applied) {
@@ -93,7 +93,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void nothingIsSentBeforeTheFirstCommand() {
+  void opensSessionOnFirstCommand() {
     session.tick();
     assertThat(asked).isEmpty();
     CompletableFuture<Bytes> first = propose("a");
@@ -105,7 +105,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void anUnknownOutcomeIsAskedForAgainAndTheCommandAppliedOnce() {
+  void retriesUnknownOutcomeAndAppliesOnce() {
     openSession();
     CompletableFuture<Bytes> write = propose("a");
     fail(true, unknown());
@@ -115,7 +115,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void everythingFromALostCommandOnIsSentAgainInOrder() {
+  void resendsInOrderFromLostCommand() {
     openSession();
     CompletableFuture<Bytes> a = propose("a");
     CompletableFuture<Bytes> b = propose("b");
@@ -132,9 +132,9 @@ class ClientSessionTest {
     return seen.stream().map(command -> ((Numbered) command).number()).toList();
   }
 
-  /** The message to the leader was lost, and there is no answer until the deadline. */
+  /** The message to the leader is lost, so no response arrives before the deadline. */
   @Test
-  void aCommandThatNobodyAnswersIsSentAgainWhenThoseBehindItAreRefused() {
+  void resendsLostCommandWhenLaterOnesAreRejected() {
     openSession();
     CompletableFuture<Bytes> lost = propose("lost");
     Asked never = asked.remove();
@@ -147,7 +147,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void newCommandsWaitWhileOneBeforeThemHasToBeSentAgain() {
+  void newCommandsWaitForPendingResend() {
     openSession();
     CompletableFuture<Bytes> a = propose("a");
     fail(false, notDone(Reason.OVERLOADED));
@@ -161,9 +161,9 @@ class ClientSessionTest {
     assertThat(numbers()).containsExactly(2L, 2L, 2L, 3L);
   }
 
-  /** The leader takes no command of this size; it leaves a gap in the numbers. */
+  /** The leader rejects the command as too large, which leaves a gap in the numbers. */
   @Test
-  void aCommandThatIsNeverTakenHoldsUpNothing() {
+  void rejectedCommandDoesNotBlockLaterOnes() {
     openSession();
     CompletableFuture<Bytes> before = propose("before");
     CompletableFuture<Bytes> large = propose("large");
@@ -177,7 +177,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void aCommandWhoseTimeIsOverHoldsUpThoseBehindItOnlyAsLongAsItIsUnderWay() {
+  void expiredCommandBlocksLaterOnesOnlyWhileInFlight() {
     openSession();
     CompletableFuture<Bytes> old = propose("old");
     clock.advanceMillis(4000);
@@ -190,7 +190,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void aSecondFailureWaitsForTheNextTick() {
+  void secondFailureWaitsForNextTick() {
     openSession();
     CompletableFuture<Bytes> write = propose("a");
     fail(false, notDone(Reason.OVERLOADED));
@@ -202,7 +202,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void whatIsOverTimeEndsAsWhatItIs() {
+  void expiredCommandsReportTheirOutcome() {
     openSession();
     CompletableFuture<Bytes> never = propose("a");
     CompletableFuture<Bytes> maybe = propose("b");
@@ -216,7 +216,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void aFullDiskIsToldAtOnceUnlessTheOutcomeIsInDoubt() {
+  void reportsFullDiskImmediatelyUnlessOutcomeIsUnknown() {
     openSession();
     CompletableFuture<Bytes> refused = propose("a");
     fail(false, notDone(Reason.NO_SPACE));
@@ -230,7 +230,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void anOutcomeThatWasUnknownOnceStaysSo() {
+  void unknownOutcomeStaysUnknown() {
     openSession();
     CompletableFuture<Bytes> write = propose("a");
     fail(true, unknown());
@@ -240,7 +240,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void aCommandThatWasGivenUpIsNotAppliedLater() {
+  void abandonedCommandIsNotAppliedLater() {
     openSession();
     CompletableFuture<Bytes> write = propose("late");
     Bytes late = asked.element().command();
@@ -255,7 +255,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void noMoreAreSentThanResultsMayBeKept() {
+  void limitsInFlightCommandsToResultsMax() {
     openSession();
     List<CompletableFuture<Bytes>> writes = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -266,14 +266,14 @@ class ClientSessionTest {
     for (int i = 1; i < LIMITS.resultsMax(); i++) {
       answer();
     }
-    assertThat(asked).as("the oldest holds up the others").hasSize(LIMITS.resultsMax());
+    assertThat(asked).as("the oldest command blocks the others").hasSize(LIMITS.resultsMax());
     answerAll();
     assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
     assertThat(machine.applied()).hasSize(21).doesNotHaveDuplicates();
   }
 
   @Test
-  void commandsThatWaitAreBounded() {
+  void limitsPendingBytes() {
     NodeLimits.Queues queues = new NodeLimits.Queues(64 << 10, 1, 16, 1 << 20);
     NodeLimits times = new NodeLimits(queues, TIMES.applyBytesMax(), TIMES.timeouts());
     ClientSession small = new ClientSession(this::ask, LIMITS, times, clock, SessionTicker.NONE);
@@ -288,7 +288,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void whatIsInDoubtWhenASessionExpiresEndsAndTheRestGoesOnInAnotherOne() {
+  void expiryFailsAmbiguousCommandsAndRetriesOthers() {
     openSession();
     CompletableFuture<Bytes> maybe = propose("maybe");
     fail(true, unknown());
@@ -299,7 +299,7 @@ class ClientSessionTest {
     apply(new SessionCommand.Close(1).encode());
     answer();
     CompletableFuture<Bytes> late = propose("late");
-    assertThat(maybe).as("others of the session are under way").isNotDone();
+    assertThat(maybe).as("other commands are still in flight").isNotDone();
     answerAll();
     assertThat(Await.failure(maybe)).isInstanceOf(Unknown.class);
     assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
@@ -309,7 +309,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void aSessionThatExpiresAgainAndAgainSaysSoInTheEnd() {
+  void reportsSessionExpiryAtDeadline() {
     openSession();
     CompletableFuture<Bytes> write = propose("a");
     apply(new SessionCommand.Close(1).encode());
@@ -320,7 +320,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void aClientThatHasNothingToSayShowsThatItLives() {
+  void idleClientSendsKeepAlive() {
     openSession();
     clock.advanceMillis(999);
     session.tick();
@@ -337,13 +337,13 @@ class ClientSessionTest {
     seen.clear();
     CompletableFuture<Bytes> next = propose("next");
     session.tick();
-    assertThat(seen).as("it has learnt that it expired").containsExactly(new Open(LIMITS));
+    assertThat(seen).as("the client has detected the expiry").containsExactly(new Open(LIMITS));
     answerAll();
     assertThat(next).isCompleted();
   }
 
   @Test
-  void anOpeningThatFailsIsTriedAgainAndCallsWaitForIt() {
+  void retriesFailedOpen() {
     CompletableFuture<Bytes> write = propose("a");
     fail(true, unknown());
     session.tick();
@@ -354,7 +354,7 @@ class ClientSessionTest {
   }
 
   @Test
-  void aCallForWhichNoSessionCouldBeOpenedWasNotDone() {
+  void commandIsNotDoneIfSessionCannotOpen() {
     CompletableFuture<Bytes> write = propose("a");
     clock.advanceMillis(5000);
     fail(false, notDone(Reason.NO_LEADER));
@@ -363,14 +363,14 @@ class ClientSessionTest {
   }
 
   @Test
-  void aClusterWithoutSessionsIsToldApart() {
+  void detectsClusterWithoutSessions() {
     CompletableFuture<Bytes> write = propose("a");
     asked.remove().answer().complete(Bytes.utf8("what?"));
     Requests.assertNotDone(write, Reason.STOPPED);
   }
 
   @Test
-  void closingEndsTheSessionAndWhatWaits() {
+  void closeFailsQueuedCommandsAndClosesSession() {
     openSession();
     List<CompletableFuture<Bytes>> writes = new ArrayList<>();
     for (int i = 0; i <= LIMITS.resultsMax(); i++) {

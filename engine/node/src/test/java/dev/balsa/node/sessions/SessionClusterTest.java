@@ -17,13 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client session in a cluster that loses its leaders, turned by hand. */
+/** Tests a client session in a manually stepped cluster whose leaders fail. */
 public class SessionClusterTest {
   private static final SnapshotLimits OFTEN = new SnapshotLimits(4096, 0, 1024, 2, 100, 1000);
 
   @TempDir Path directory;
 
-  /** What a client at whichever member runs asks. */
+  /** Proposes a command on a random running member. */
   private static CompletableFuture<Bytes> anyone(TurnedCluster cluster, Bytes command) {
     List<Member> running = List.copyOf(cluster.members.values());
     if (running.isEmpty()) {
@@ -36,7 +36,7 @@ public class SessionClusterTest {
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ofAll(failure)));
   }
 
-  /** That one member has stopped is no reason to give up. */
+  /** Treats a stopped member as a retryable failure. */
   private static Throwable ofAll(Throwable failure) {
     return failure instanceof NotDone notDone && notDone.reason() == Reason.STOPPED
         ? new NotDone(Reason.LOST, "the member has stopped")
@@ -50,7 +50,7 @@ public class SessionClusterTest {
   }
 
   @Test
-  void commandsAreAppliedOnceThoughLeadersDie() {
+  void appliesCommandsOnceDespiteLeaderFailures() {
     try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711, OFTEN)) {
       ClientSession session =
           new ClientSession(

@@ -12,7 +12,7 @@ import dev.balsa.node.sessions.SessionCommand.Plain;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Session commands and answers as bytes. */
+/** Tests the encoding of session commands and results. */
 class SessionCommandTest {
   private static final long MOST = Long.MAX_VALUE;
 
@@ -28,20 +28,20 @@ class SessionCommandTest {
           new Plain(Bytes.EMPTY));
 
   @Test
-  void whatIsEncodedIsDecoded() {
+  void commandsRoundTrip() {
     assertThat(ALL)
         .allSatisfy(
             command -> assertThat(SessionCommand.decode(command.encode())).isEqualTo(command));
   }
 
   @Test
-  void aPlainCommandStandsInTheLogAsItIs() {
+  void plainCommandIsEncodedUnchanged() {
     Bytes command = Bytes.utf8("x = 1");
     assertThat(new Plain(command).encode()).isEqualTo(command);
   }
 
   @Test
-  void aPlainCommandThatBeginsLikeOneOfASessionIsWrapped() {
+  void wrapsPlainCommandThatStartsWithMarker() {
     Bytes command = new Close(7).encode();
     Plain plain = new Plain(command);
     assertThat(plain.encode()).isNotEqualTo(command);
@@ -49,14 +49,14 @@ class SessionCommandTest {
   }
 
   @Test
-  void aSessionMakesACommandLongerByNoMoreThanItSays() {
+  void overheadIsWithinDocumentedLimit() {
     Bytes command = Bytes.utf8("command");
     assertThat(new Numbered(-1, -1, -1, -1, command).encode().length())
         .isEqualTo(command.length() + SessionCommand.OVERHEAD_BYTES);
   }
 
   @Test
-  void damagedCommandsAreRefused() {
+  void rejectsMalformedCommands() {
     Bytes open = new Open(SessionLimits.STANDARD).encode();
     for (int end = 4; end < open.length(); end++) {
       Bytes cut = open.slice(0, end);
@@ -74,7 +74,7 @@ class SessionCommandTest {
   }
 
   @Test
-  void answersAreDecoded() {
+  void resultsRoundTrip() {
     List<SessionAnswer> all =
         List.of(
             new SessionAnswer.Opened(MOST),
@@ -93,7 +93,7 @@ class SessionCommandTest {
   }
 
   @Test
-  void limitsHaveRanges() {
+  void validatesLimits() {
     assertThatThrownBy(() -> new SessionLimits(0, 1, 1024, 1024, 100))
         .hasMessageContaining("sessionsMax is 0");
     assertThatThrownBy(() -> new SessionLimits(1, 0, 1024, 1024, 100))

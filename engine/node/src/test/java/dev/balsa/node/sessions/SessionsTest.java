@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Each command of a session is applied once (dissertation §6.3). */
+/** Tests that each command of a session is applied once (dissertation §6.3). */
 class SessionsTest {
   private static final SessionLimits LIMITS = SessionLimits.STANDARD.withTimeout(1000);
 
@@ -36,7 +36,7 @@ class SessionsTest {
     return new SessionLimits(1000, resultsMax, resultBytesMax, LIMITS.bytesMax(), 1000);
   }
 
-  /** One member. */
+  /** The state of one member. */
   private static final class One {
     final ListMachine machine = new ListMachine();
     final Sessions sessions = new Sessions(machine);
@@ -86,8 +86,8 @@ class SessionsTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // A program without a nullness checker can return null.
-  void aNullResultIsEmpty() {
+  @SuppressWarnings("NullAway") // An application without a nullness checker can return null.
+  void nullResultIsEmpty() {
     Sessions sessions = new Sessions(entry -> null);
     sessions.apply(new Entry(1, 1, EntryKind.COMMAND, new Open(LIMITS).encode()));
     Bytes command = new Numbered(1, 1, 1, 0, Bytes.utf8("a")).encode();
@@ -96,7 +96,7 @@ class SessionsTest {
   }
 
   @Test
-  void aCommandThatComesAgainIsAnsweredAndNotApplied() {
+  void duplicateCommandReturnsStoredResult() {
     One one = new One();
     long session = one.open(LIMITS);
     assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(done(1));
@@ -106,7 +106,7 @@ class SessionsTest {
   }
 
   @Test
-  void aCommandBeforeItsTurnIsRefused() {
+  void rejectsOutOfOrderCommand() {
     One one = new One();
     long session = one.open(LIMITS);
     assertThat(one.ask(session, 2, 1, 0, "b")).isEqualTo(new Refused(Reason.OUT_OF_ORDER));
@@ -117,7 +117,7 @@ class SessionsTest {
   }
 
   @Test
-  void whatTheClientHasGivenUpHoldsUpNothing() {
+  void abandonedCommandDoesNotBlockLaterOnes() {
     One one = new One();
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
@@ -127,7 +127,7 @@ class SessionsTest {
   }
 
   @Test
-  void whatTheClientHasIsForgottenAndNeverAppliedAgain() {
+  void acknowledgedCommandIsNeverReapplied() {
     One one = new One();
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
@@ -138,7 +138,7 @@ class SessionsTest {
   }
 
   @Test
-  void sessionsDoNotMix() {
+  void sessionsAreIndependent() {
     One one = new One();
     long first = one.open(LIMITS);
     long second = one.open(LIMITS);
@@ -158,7 +158,7 @@ class SessionsTest {
   }
 
   @Test
-  void aClosedSessionIsNoMore() {
+  void closedSessionRejectsCommands() {
     One one = new One();
     long session = one.open(LIMITS);
     assertThat(one.apply(new Close(session))).isEqualTo(new Done(Bytes.EMPTY, false));
@@ -169,7 +169,7 @@ class SessionsTest {
   }
 
   @Test
-  void anIdleSessionExpiresByTheTimeOfOthers() {
+  void idleSessionExpiresByLogTime() {
     One one = new One();
     long idle = one.open(LIMITS);
     long busy = one.open(LIMITS);
@@ -184,7 +184,7 @@ class SessionsTest {
   }
 
   @Test
-  void whoShowsThatItLivesStays() {
+  void keepAlivePreventsExpiry() {
     One one = new One();
     long first = one.open(LIMITS);
     long second = one.open(LIMITS);
@@ -198,7 +198,7 @@ class SessionsTest {
   }
 
   @Test
-  void oneCommandMovesTimeByAQuarterOfTheTimeoutAtMost() {
+  void commandAdvancesTimeByAtMostQuarterTimeout() {
     One one = new One();
     long session = one.open(LIMITS);
     one.apply(new KeepAlive(session, 1, Long.MAX_VALUE));
@@ -208,7 +208,7 @@ class SessionsTest {
   }
 
   @Test
-  void aSessionBeginsAtTheTimeOfItsOpening() {
+  void sessionAgeCountsFromOpening() {
     One one = new One();
     long first = one.open(LIMITS);
     one.apply(new KeepAlive(first, 1, 200));
@@ -220,7 +220,7 @@ class SessionsTest {
   }
 
   @Test
-  void theSessionThatWasIdleLongestMakesRoom() {
+  void evictsLeastRecentlyUsedSession() {
     One one = new One();
     SessionLimits two = sessions(2);
     long first = one.open(two);
@@ -233,7 +233,7 @@ class SessionsTest {
   }
 
   @Test
-  void aSessionWithTooManyResultsIsRefusedUntilSomeAreAcknowledged() {
+  void rejectsCommandsUntilResultsAreAcknowledged() {
     One one = new One();
     long session = one.open(results(2, 1 << 20));
     one.ask(session, 1, 1, 0, "a");
@@ -244,7 +244,7 @@ class SessionsTest {
   }
 
   @Test
-  void resultsAreBoundedInBytesForEachSessionAndForAll() {
+  void limitsResultBytesPerSessionAndInTotal() {
     One one = new One();
     long large = one.open(results(1000, 1024));
     int kept = 0;
@@ -260,7 +260,7 @@ class SessionsTest {
   }
 
   @Test
-  void aSnapshotHoldsTheSessions() throws IOException {
+  void snapshotIncludesSessions() throws IOException {
     One one = new One();
     long first = one.open(LIMITS);
     long second = one.open(sessions(7));
@@ -280,7 +280,7 @@ class SessionsTest {
   }
 
   @Test
-  void aFrozenStateStaysAsItWas() throws IOException {
+  void frozenStateIsImmutable() throws IOException {
     One one = new One();
     long first = one.open(LIMITS);
     one.ask(first, 1, 1, 0, "a");
@@ -295,7 +295,7 @@ class SessionsTest {
   }
 
   @Test
-  void aSnapshotOfTheMachineAloneIsReadToo() throws IOException {
+  void restoresSnapshotWithoutSessions() throws IOException {
     ListMachine alone = new ListMachine();
     alone.apply(new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("a")));
     One one = restored(written(alone.freeze()), 1);
@@ -304,7 +304,7 @@ class SessionsTest {
   }
 
   @Test
-  void aDamagedSnapshotChangesNothing() throws IOException {
+  void corruptSnapshotLeavesStateUnchanged() throws IOException {
     One one = new One();
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
@@ -327,13 +327,13 @@ class SessionsTest {
   }
 
   @Test
-  void aMachineThatTakesNoSnapshotsStillTakesNone() {
+  void freezeReturnsNullWithoutSnapshotSupport() {
     Sessions sessions = new Sessions(Entry::payload);
     assertThat(sessions.freeze()).isNull();
   }
 
   @Test
-  void everythingThatIsKeptShowsInTheHash() {
+  void hashCoversAllState() {
     One one = new One();
     long before = one.sessions.stateHash();
     long session = one.open(LIMITS);

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of client sessions. */
 @NullMarked
 package dev.balsa.node.sessions;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the sender of a snapshot handles the answers. */
+/** Tests how the sender of a snapshot handles responses. */
 public class SnapshotAnswersTest {
   private static final int CHUNK = 1024;
   private static final SnapshotLimits LIMITS = new SnapshotLimits(1024, 0, CHUNK, 4, 100, 1000);
@@ -49,10 +49,10 @@ public class SnapshotAnswersTest {
   }
 
   /**
-   * A follower that copies for long, or whose answers are lost, is asked again and not given up.
+   * A follower that is busy copying, or whose responses are lost, is probed instead of abandoned.
    */
   @Test
-  void whoWantsNothingYetIsAsked() {
+  void probesFollowerThatRequestsNoRanges() {
     for (int present = CHUNK; present < 20 * CHUNK; present += CHUNK) {
       leader.hand(answer(present));
       assertThat(leader.transport().taken()).isEmpty();
@@ -78,37 +78,37 @@ public class SnapshotAnswersTest {
   }
 
   @Test
-  void answersThatFitNoSnapshotAreIgnored() throws IOException {
+  void ignoresInvalidResponses() throws IOException {
     long size = leader.sizeBytes();
     leader.hand(answer(CHUNK, new ByteRange(size - 10, size + 1)));
     leader.hand(answer(size + 1, new ByteRange(0, 1)));
     assertThat(leader.transport().taken()).isEmpty();
     leader.hand(answer(CHUNK, new ByteRange(size - 10, size)));
     assertThat(leader.transport().taken()).hasSize(1);
-    // One that was overtaken says less than is known.
+    // A reordered response reports less progress than is already known.
     leader.hand(answer(CHUNK - 1, new ByteRange(size - 100, size)));
     assertThat(leader.transport().taken()).isEmpty();
   }
 
   @Test
-  void anAnswerNamesNoMoreThanItsLimitAndInOrder() {
+  void responseRangesAreLimitedAndOrdered() {
     List<ByteRange> many = new ArrayList<>();
     for (int i = 0; i <= PeerMessage.SnapshotChunkResponse.WANTED_MAX; i++) {
       many.add(new ByteRange(10L * i, 10L * i + 5));
     }
     assertThatThrownBy(() -> new PeerMessage.SnapshotChunkResponse(5, 0, 0, many, false))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("65 ranges are wanted; the most is 64");
+        .hasMessageContaining("65 ranges requested; the maximum is 64");
     List<ByteRange> back = List.of(many.get(1), many.get(0));
     assertThatThrownBy(() -> new PeerMessage.SnapshotChunkResponse(5, 0, 0, back, false))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("is wanted after");
+        .hasMessageContaining("must not be requested after");
     assertThatThrownBy(() -> new ByteRange(5, 5)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new ByteRange(-1, 5)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void silenceCausesAProbeAndOnlyItsResponseCausesAResend() {
+  void timeoutSendsProbeAndOnlyItsResponseTriggersResend() {
     ByteRange rest = new ByteRange(50_000, 60_000);
     long sentEnd = rest.from() + 4 * CHUNK;
     leader.hand(answer(CHUNK, rest));
@@ -120,7 +120,7 @@ public class SnapshotAnswersTest {
         .extracting(chunk -> new ByteRange(chunk.position(), end(chunk)))
         .containsExactly(new ByteRange(sentEnd - 1, sentEnd));
 
-    // The first chunk was lost. The response to the second one is not the last word.
+    // The first chunk was lost, but the response to the second is not conclusive.
     leader.hand(response(rest.from() + 2 * CHUNK, rest));
     assertThat(sentChunks(leader)).isEmpty();
     leader.hand(response(sentEnd, rest));
@@ -128,7 +128,7 @@ public class SnapshotAnswersTest {
   }
 
   @Test
-  void aSnapshotBecomesDurableOnlyAfterItsSendersTerm(@TempDir Path other) throws IOException {
+  void snapshotBecomesDurableOnlyAfterSenderTerm(@TempDir Path other) throws IOException {
     SnapshotMember follower = SnapshotMember.open(other, LIMITS, Observers.of(), clock);
     try {
       leader.log().append(new HardState(3, 1), List.of());

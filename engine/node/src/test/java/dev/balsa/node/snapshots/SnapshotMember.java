@@ -31,7 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshotter of a member with nine entries, turned by hand; most chunks have 250 bytes. */
+/** The manually stepped snapshotter of a member with nine entries. Most chunks are 250 bytes. */
 public record SnapshotMember(
     SegmentedLog log, Mailboxes mailboxes, RecordingTransport transport, Snapshotter snapshotter) {
   public void take(SnapshotMeta meta, byte[] content) {
@@ -65,7 +65,7 @@ public record SnapshotMember(
     }
   }
 
-  /** What a snapshot of an entry stands for. */
+  /** Returns the metadata of a snapshot at the given index. */
   public static SnapshotMeta meta(long index) {
     return new SnapshotMeta(index, 1, new Configuration(List.of(1L, 2L, 3L)));
   }

@@ -26,7 +26,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void aLargeStateIsWrittenLessOftenAndFaster() {
+  void largeStateIsWrittenLessOftenAndFaster() {
     snapshotBytes = 12L << 30;
     policy.applied((3L << 30) - 1);
     assertThat(policy.isDue()).isFalse();
@@ -37,7 +37,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void isDueAfterSoManyBytes() {
+  void isDueAfterEveryBytes() {
     policy.applied((1 << 20) - 1);
     assertThat(policy.isDue()).isFalse();
     policy.applied(1);
@@ -48,7 +48,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void scarceSpaceMakesItDueSoonerAndKeepsNoLog() {
+  void lowSpaceSnapshotsSoonerAndKeepsNoLog() {
     policy.applied(2048);
     free = 999;
     assertThat(policy.findsScarcity(0)).isTrue();
@@ -60,7 +60,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void whenThereIsSpaceAgainAllIsAsBefore() {
+  void revertsWhenSpaceIsFreed() {
     free = 999;
     assertThat(policy.findsScarcity(0)).isTrue();
     free = 1000;
@@ -71,7 +71,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void scarcityNeverMakesItDueLater() {
+  void lowSpaceNeverDelaysSnapshot() {
     policy =
         new SnapshotPolicy(
             LIMITS.withFree(1000, 1 << 30, 1_000), this::look, () -> snapshotBytes, 0);
@@ -82,7 +82,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void looksOncePerInterval() {
+  void checksOncePerInterval() {
     assertThat(policy.findsScarcity(0)).isFalse();
     free = 0;
     assertThat(policy.findsScarcity(SECOND - 1)).isFalse();
@@ -94,7 +94,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void aWatermarkOfZeroNeverLooks() {
+  void zeroThresholdDisablesChecks() {
     policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, () -> snapshotBytes, 0);
     free = 0;
     assertThat(policy.findsScarcity(Long.MAX_VALUE - 1)).isFalse();
@@ -104,7 +104,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void whatCannotBeFoundOutIsNoScarcity() {
+  void failedCheckIsNotLowSpace() {
     free = -1;
     assertThat(policy.findsScarcity(0)).isFalse();
     assertThat(looks).isEqualTo(1);

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two members, turned by hand: of a snapshot only what the other one lacks goes over the wire. */
+/**
+ * Tests, with two manually stepped members, that only the missing parts of a snapshot are
+ * transferred.
+ */
 public class SnapshotReuseTest {
   private static final int CHUNK = 1024;
   private static final int CONTENT = 200 * CHUNK;
@@ -78,7 +81,7 @@ public class SnapshotReuseTest {
     return content;
   }
 
-  /** Another content that differs in a few places, by a byte more and by some others. */
+  /** Returns a copy with one byte inserted and two bytes changed. */
   private static byte[] changed(byte[] content) {
     byte[] changed = new byte[content.length + 1];
     System.arraycopy(content, 0, changed, 0, content.length / 2);
@@ -89,7 +92,7 @@ public class SnapshotReuseTest {
     return changed;
   }
 
-  /** Sends until the sender has come to its end, and returns whether the snapshot has arrived. */
+  /** Runs a transfer to completion, and returns whether the snapshot arrived. */
   private boolean send() {
     leader.events();
     leader.hand(new SnapshotMail.Send(2));
@@ -103,7 +106,7 @@ public class SnapshotReuseTest {
       leader.turn();
       follower.turn();
     }
-    throw new AssertionError("not within a minute");
+    throw new AssertionError("timed out after one minute");
   }
 
   private boolean deliver() {
@@ -127,7 +130,7 @@ public class SnapshotReuseTest {
   }
 
   @Test
-  void aFollowerWithAnOlderSnapshotIsSentWhatItLacks() throws IOException {
+  void sendsOnlyChunksMissingFromOlderSnapshot() throws IOException {
     byte[] content = content();
     follower.take(meta(3), content);
     leader.take(meta(5), changed(content));
@@ -141,7 +144,7 @@ public class SnapshotReuseTest {
   }
 
   @Test
-  void aFollowerWithoutOneIsSentAll() throws IOException {
+  void sendsEverythingWithoutOlderSnapshot() throws IOException {
     leader.take(meta(5), content());
     assertThat(send()).isTrue();
     assertThat(sentBytes).isEqualTo(leader.sizeBytes());
@@ -149,9 +152,8 @@ public class SnapshotReuseTest {
         .containsExactly(new NodeEvent.SnapshotArrived(meta(5), sentBytes, 0, true));
   }
 
-  /** What need not be sent does not count against the rate. */
   @Test
-  void whatIsReusedCostsNoRate() throws IOException {
+  void reusedChunksDoNotCountTowardRate() throws IOException {
     SnapshotLimits slow = LIMITS.withSendBytesPerSecond(8 * CHUNK);
     leader = member("slow", slow);
     byte[] content = content();
@@ -165,7 +167,7 @@ public class SnapshotReuseTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void piecesAndAnswersMayBeLost(long seed) throws IOException {
+  void toleratesLostChunksAndResponses(long seed) throws IOException {
     Random losing = new Random(seed);
     byte[] content = content();
     follower.take(meta(3), content);
@@ -177,7 +179,7 @@ public class SnapshotReuseTest {
   }
 
   @Test
-  void aBrokenStreamGoesOnWhereItWas() throws IOException {
+  void resumesInterruptedTransfer() throws IOException {
     byte[] content = content();
     follower.take(meta(3), content);
     byte[] other = content.clone();
@@ -197,9 +199,9 @@ public class SnapshotReuseTest {
     assertThat(arrivals).hasSize(1);
   }
 
-  /** The leader has taken a newer one when the connection is back. */
+  /** The leader takes a newer snapshot before the connection is restored. */
   @Test
-  void aNewerOneIsGoneOnWithWhereTheOlderWas() throws IOException {
+  void newerSnapshotReusesPartialTransfer() throws IOException {
     byte[] content = content();
     leader.take(meta(5), content);
     leader.events();
@@ -216,10 +218,10 @@ public class SnapshotReuseTest {
   }
 
   /**
-   * It delivers a chunk in 40 ms, and once pauses for longer than the sender waits for an answer.
+   * The link delivers one chunk every 40 ms, and stalls once for longer than the resend timeout.
    */
   @Test
-  void aSlowConnectionThatPausesIsNotFilledWithRepetitions() throws IOException {
+  void doesNotFloodSlowLinkWithResends() throws IOException {
     leader.take(meta(5), content());
     leader.hand(new SnapshotMail.Send(2));
     Queue<PeerMessage.SnapshotChunk> connection = new ArrayDeque<>();
@@ -245,11 +247,11 @@ public class SnapshotReuseTest {
   }
 
   /**
-   * When leadership moves, the former leader may still be sending the snapshot that the new one
-   * begins to send. On a slow connection each of them has pieces on their way all the time.
+   * After a leader change, the old leader may still be sending the snapshot that the new one starts
+   * to send. On a slow link, both always have chunks in flight.
    */
   @Test
-  void twoMembersThatSendTheSameSnapshotDoNotUndoEachOthersWork() throws IOException {
+  void concurrentSendersDoNotRestartEachOther() throws IOException {
     byte[] content = content();
     List<SnapshotMember> senders = List.of(leader, member("former leader", LIMITS));
     List<Queue<PeerMessage.SnapshotChunk>> connections =
@@ -286,11 +288,11 @@ public class SnapshotReuseTest {
   }
 
   /**
-   * After a wrong checksum with copied chunks, everything is sent; later again only the missing
-   * chunks.
+   * After a checksum failure with reused chunks, the whole snapshot is sent. Later transfers reuse
+   * chunks again.
    */
   @Test
-  void whatCameOutWrongIsSentWhole() throws IOException {
+  void resendsWholeSnapshotAfterChecksumFailure() throws IOException {
     byte[] content = content();
     follower.take(meta(3), content);
     leader.take(meta(5), changed(content));
@@ -322,9 +324,8 @@ public class SnapshotReuseTest {
         chunk.term(), chunk.meta(), chunk.sizeBytes(), chunk.position(), Bytes.wrap(bytes));
   }
 
-  /** More gaps than an answer names. */
   @Test
-  void aSnapshotWithMoreGapsThanAnAnswerNamesArrives() throws IOException {
+  void transfersSnapshotWithMoreGapsThanOneResponseHolds() throws IOException {
     byte[] content = content();
     follower.take(meta(3), content);
     byte[] other = content.clone();
@@ -337,9 +338,9 @@ public class SnapshotReuseTest {
     assertThat(sentBytes).isLessThan(leader.sizeBytes());
   }
 
-  /** A follower looks for at most so much at once, so that its other work does not wait. */
+  /** A follower copies a limited amount per turn, so that its other work is not delayed. */
   @Test
-  void copyingPauses() throws IOException {
+  void copiesInBoundedSteps() throws IOException {
     byte[] content = new byte[2 * SnapshotReceiving.TAKEN_BYTES_MAX];
     random.nextBytes(content);
     follower.take(meta(3), content);

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots (dev.balsa.core.7) in clusters turned by hand. */
+/** Tests snapshots (§7) in manually stepped clusters. */
 public class SnapshotTest {
-  /** One after each 4 KiB of commands, and nothing kept for followers. */
+  /** Takes a snapshot every 4 KiB and retains no log. */
   private static final SnapshotLimits OFTEN = new SnapshotLimits(4096, 0, 1024, 2, 100, 1000);
 
   private static final String FILLER = "x".repeat(200);
@@ -48,14 +48,14 @@ public class SnapshotTest {
   private static void assertEqual(TurnedCluster cluster) {
     List<String> expected = cluster.leader().machine().applied();
     cluster.until(
-        "all have the same",
+        "all members have the same state",
         () ->
             cluster.members.values().stream()
                 .allMatch(member -> member.machine().applied().equals(expected)));
   }
 
   @Test
-  void everyMemberTakesSnapshotsAndForgetsTheLogBeforeThem() throws Exception {
+  void everyMemberSnapshotsAndCompactsLog() throws Exception {
     try (TurnedCluster cluster = cluster(3)) {
       write(cluster, 400);
       cluster.pass(1000);
@@ -67,7 +67,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void aSnapshotIsTakenWhenSomebodyAsksAndCanBeReadBesideTheNode() throws IOException {
+  void requestedSnapshotIsReadableOutsideNode() throws IOException {
     try (TurnedCluster cluster = cluster(1)) {
       write(cluster, 3);
       Member member = cluster.member(1);
@@ -84,7 +84,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void aMemberThatWasAwayGetsASnapshotAndThenTheRest() {
+  void laggingMemberCatchesUpFromSnapshot() {
     try (TurnedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);
@@ -99,7 +99,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void aMemberWithAnOlderSnapshotIsSentWhatItLacks() throws IOException {
+  void sendsOnlyChunksMissingFromOlderSnapshot() throws IOException {
     try (TurnedCluster cluster = cluster(3)) {
       write(cluster, 300);
       cluster.pass(1000);
@@ -115,7 +115,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void aRestartBeginsWithTheSnapshotAndAppliesNothingTwice() {
+  void restartFromSnapshotAppliesNothingTwice() {
     try (TurnedCluster cluster = cluster(1)) {
       write(cluster, 100);
       List<String> before = cluster.member(1).machine().applied();
@@ -131,7 +131,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void aSnapshotStreamThatLosesPiecesArrives() {
+  void transferToleratesLostChunks() {
     try (TurnedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);
@@ -144,7 +144,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void aBrokenStreamGoesOnWhereItWas() {
+  void resumesInterruptedTransfer() {
     try (TurnedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);
@@ -158,7 +158,7 @@ public class SnapshotTest {
         return false;
       });
       cluster.start(away);
-      cluster.until("half of it is there", () -> last(positions) > size / 2);
+      cluster.until("half of the snapshot is sent", () -> last(positions) > size / 2);
       long leader = cluster.leader().id();
       cluster.member(away).node().disconnected(leader);
       cluster.member(leader).node().disconnected(away);
@@ -166,7 +166,7 @@ public class SnapshotTest {
       assertEqual(cluster);
       List<Long> after = positions.subList(before, positions.size());
       assertThat(after.stream().filter(position -> position < size / 2))
-          .as("pieces sent again")
+          .as("resent chunks")
           .hasSizeLessThanOrEqualTo(2);
     }
   }
@@ -184,7 +184,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void scarceSpaceLetsEveryMemberForgetItsLogAtOnce() throws Exception {
+  void lowSpaceCompactsEntireLog() throws Exception {
     SnapshotLimits seldom =
         SnapshotLimits.STANDARD.withLog(1 << 20, 1 << 20).withFree(1 << 20, 4096, 1000);
     try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711, seldom)) {
@@ -204,7 +204,7 @@ public class SnapshotTest {
   }
 
   @Test
-  void theReceiverMayDieInTheMiddle() {
+  void transferSurvivesReceiverCrashes() {
     try (TurnedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);

@@ -34,13 +34,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes on while a member's own snapshot is written, which may take long. */
+/** Tests the snapshotter's behavior during a slow snapshot write. */
 class SnapshotWritingTest {
   private static final SnapshotLimits LIMITS = new SnapshotLimits(1024, 0, 1024, 4, 100, 1000);
 
   private static final int CONTENT_BYTES = 5_000;
 
-  /** Where the first chunk lies in a file. */
+  /** The file offset of the first chunk. */
   private static final int FIRST_CHUNK = 600;
 
   @TempDir Path directory;
@@ -75,7 +75,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void aSnapshotCountsWhenItIsWritten() throws IOException {
+  void snapshotTakesEffectOnceWritten() throws IOException {
     open(begun::add);
     member.take(meta(2), content(2));
     assertThat(member.events()).isEmpty();
@@ -86,7 +86,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void oneIsWrittenAfterTheOtherAndOnlyTheNewestOfThoseThatWait() throws IOException {
+  void writesSequentiallyAndSkipsSupersededSnapshots() throws IOException {
     open(begun::add);
     member.take(meta(2), content(2));
     member.take(meta(3), content(3));
@@ -100,7 +100,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void theOneBeforeIsSentMeanwhile() throws IOException {
+  void sendsPreviousSnapshotDuringWrite() throws IOException {
     open(begun::add);
     member.take(meta(2), content(2));
     writeNext();
@@ -112,7 +112,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void oneThatIsOlderThanWhatCameMeanwhileIsNotKept() throws IOException {
+  void discardsSnapshotOlderThanReceivedOne() throws IOException {
     open(begun::add);
     member.take(meta(3), content(3));
     SnapshotMember leader = open("leader", LIMITS, null);
@@ -130,7 +130,7 @@ class SnapshotWritingTest {
     assertThat(files().stream().filter(file -> file.contains("snapshot"))).hasSize(1);
   }
 
-  /** A follower wants the end of what it is being sent, and its chunks are not what they were. */
+  /** Corrupts the snapshot being sent, and then lets the follower request its end. */
   private void continueWithDamage(SnapshotMeta sent, long sizeBytes) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(file(sent), "rw")) {
       for (int at = FIRST_CHUNK; at < FIRST_CHUNK + CONTENT_BYTES; at += 50) {
@@ -152,7 +152,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void damageOfWhatANewerOneHasReplacedEndsOnlyItsSending() throws IOException {
+  void corruptOldSnapshotAbortsOnlyItsTransfer() throws IOException {
     open(null);
     member.take(meta(2), content(2));
     long sizeBytes = member.sizeBytes();
@@ -166,7 +166,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void damageOfTheNewestOneEndsTheNode() throws IOException {
+  void corruptLatestSnapshotFailsNode() throws IOException {
     open(null);
     member.take(meta(2), content(2));
     member.hand(new SnapshotMail.Send(2));
@@ -176,7 +176,7 @@ class SnapshotWritingTest {
 
   private static void carry(SnapshotMember from, long id, SnapshotMember to) {
     List<Object> all = from.transport().taken();
-    assertThat(all).as("something goes on").isNotEmpty();
+    assertThat(all).as("messages in flight").isNotEmpty();
     for (Object one : all) {
       switch (((RecordingTransport.Sent) one).message()) {
         case PeerMessage.SnapshotChunk piece -> to.hand(new SnapshotMail.Chunk(id, piece));
@@ -194,7 +194,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void whatTheStateThrowsEndsTheNode() throws IOException {
+  void exceptionFromStateFailsNode() throws IOException {
     open(begun::add);
     RuntimeException broken = new IllegalArgumentException("broken");
     member.hand(
@@ -214,11 +214,11 @@ class SnapshotWritingTest {
             0));
     assertThatThrownBy(this::writeNext)
         .isInstanceOf(UncheckedIOException.class)
-        .hasMessage("a snapshot cannot be written or read: unreadable");
+        .hasMessage("cannot write or read a snapshot: unreadable");
   }
 
   @Test
-  void anEndingNodeGivesUpWhatIsWritten() throws IOException, InterruptedException {
+  void closeCancelsWriteInProgress() throws IOException, InterruptedException {
     CountDownLatch writes = new CountDownLatch(1);
     member =
         open(
@@ -230,7 +230,7 @@ class SnapshotWritingTest {
             meta(2),
             out -> {
               while (true) {
-                // A whole piece would be followed by a pause of 16 seconds before the countdown.
+                // A full chunk would cause a 16-second pause before the countdown.
                 out.write(new byte[ThrottledOutputStream.PIECE_BYTES / 2]);
                 writes.countDown();
               }
@@ -242,7 +242,7 @@ class SnapshotWritingTest {
   }
 
   @Test
-  void anEndingNodeDoesNotWaitForWhatHasNotBegun() throws IOException {
+  void closeDoesNotWaitForUnstartedWrite() throws IOException {
     open(begun::add);
     member.take(meta(2), content(2));
     member.snapshotter().close();

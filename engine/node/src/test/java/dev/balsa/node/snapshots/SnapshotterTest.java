@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How snapshots leave, at which rate, and where they go on, turned by hand. */
+/** Tests snapshot transfer, rate limiting and resumption with a manually stepped snapshotter. */
 class SnapshotterTest {
   private static final int CHUNK = 1024;
   private static final int CONTENT = 100 * CHUNK;
@@ -113,7 +113,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void anOlderSnapshotTakesThePlaceOfOneThatNobodySendsAnyMore() {
+  void olderSnapshotReplacesAbandonedTransfer() {
     start(FAST);
     piece(2, 9, 0);
     assertThat(accepted()).isEqualTo(9);
@@ -135,7 +135,7 @@ class SnapshotterTest {
             from, new PeerMessage.SnapshotChunk(1, meta, CONTENT, position, bytes)));
   }
 
-  /** The snapshot of the last acknowledged chunk, or 0. */
+  /** Returns the snapshot index of the last acknowledged chunk, or 0. */
   private long accepted() {
     long index = 0;
     for (Object sent : transport.taken()) {
@@ -146,7 +146,7 @@ class SnapshotterTest {
     return index;
   }
 
-  /** Says that all before a position is there. */
+  /** Acknowledges all bytes before the given position. */
   private void answer(long from, long position, boolean durable) {
     List<ByteRange> wanted = durable ? List.of() : List.of(new ByteRange(position, sizeBytes()));
     hand(
@@ -164,7 +164,10 @@ class SnapshotterTest {
     }
   }
 
-  /** Answers everything at once for a time, and returns how many bytes each follower got. */
+  /**
+   * Acknowledges every chunk immediately for the given time, and returns the bytes sent to each
+   * follower.
+   */
   private Map<Long, Long> exchange(long millis) {
     Map<Long, Long> bytes = new TreeMap<>();
     for (long passed = 0; passed < millis; passed++) {
@@ -187,7 +190,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void withoutABoundAllIsThereAtOnce() {
+  void unlimitedTransferCompletesImmediately() {
     start(FAST);
     hand(new SnapshotMail.Send(2));
     assertThat(exchange(1).get(2L)).isGreaterThan(CONTENT);
@@ -195,7 +198,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void noMoreLeavesInASecondThanTheLimitSays() {
+  void respectsSendRate() {
     start(FAST.withSendBytesPerSecond(20 * CHUNK));
     hand(new SnapshotMail.Send(2));
     assertThat(exchange(1000).get(2L)).isBetween(20L * CHUNK, 21L * CHUNK);
@@ -205,7 +208,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void allFollowersTogetherShareTheRateEqually() {
+  void followersShareRateEqually() {
     start(FAST.withSendBytesPerSecond(40 * CHUNK));
     hand(new SnapshotMail.Send(2));
     hand(new SnapshotMail.Send(3));
@@ -215,7 +218,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void waitingForTheRateIsNoStall() {
+  void throttlingIsNotStall() {
     start(FAST.withSendBytesPerSecond(8 * CHUNK));
     hand(new SnapshotMail.Send(2));
     exchange(10_000);
@@ -223,7 +226,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void aSilentFollowerIsGivenUpAlsoWhenTheRateIsLow() {
+  void abandonsUnresponsiveFollowerAtLowRate() {
     start(FAST.withSendBytesPerSecond(8 * CHUNK));
     hand(new SnapshotMail.Send(2));
     for (int millis = 0; millis < 1100; millis++) {
@@ -234,7 +237,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void afterALostConnectionItGoesOnWhereTheFollowerIs() {
+  void resumesAfterLostConnection() {
     start(FAST);
     hand(new SnapshotMail.Send(2));
     assertThat(sentTo(2)).hasSize(1);
@@ -251,7 +254,7 @@ class SnapshotterTest {
   }
 
   @Test
-  void scarcityDiscardsAllThatTheSnapshotStandsFor() {
+  void lowSpaceDiscardsAllCoveredEntries() {
     start(FAST);
     hand(new SnapshotMail.Discard(1));
     assertThat(events()).isEmpty();

@@ -30,7 +30,7 @@ class ThrottledOutputStreamTest {
   }
 
   @Test
-  void whateverIsWrittenArrivesAsItWas() throws IOException {
+  void passesDataThroughUnchanged() throws IOException {
     byte[] content = new byte[3 * PIECE + 1];
     new Random(1).nextBytes(content);
     ThrottledOutputStream paced = paced(PIECE);
@@ -42,7 +42,7 @@ class ThrottledOutputStreamTest {
   }
 
   @Test
-  void theTimeThatWritingTakesCountsAndIsNotMadeUpFor() throws IOException {
+  void countsWriteTimeAndDoesNotCatchUp() throws IOException {
     ThrottledOutputStream paced = paced(PIECE);
     paced.write(new byte[PIECE / 2]);
     now += SECOND / 4;
@@ -55,7 +55,7 @@ class ThrottledOutputStreamTest {
   }
 
   @Test
-  void whoHasNoNeedToGoOnStopsAtTheNextPiece() {
+  void exceptionFromPauseAbortsWrite() {
     IOException over = new IOException("over");
     ThrottledOutputStream paced =
         new ThrottledOutputStream(

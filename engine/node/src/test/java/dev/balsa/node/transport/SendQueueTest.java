@@ -52,13 +52,13 @@ class SendQueueTest {
   }
 
   @Test
-  void aLinkThatKeepsUpSeesTheOrderOfTheSender() {
+  void preservesOrderOnUncongestedLink() {
     addAll();
     assertThat(order(1_000)).containsExactly("b1", "h2", "b3", "h4", "b5");
   }
 
   @Test
-  void onAFullLinkUrgentMessagesOvertakeOnceTheyHaveWaited() {
+  void urgentMessagesOvertakeAfterDelayOnCongestedLink() {
     addAll();
     sendQueue.settle();
     add("h6", 5);
@@ -66,14 +66,14 @@ class SendQueueTest {
   }
 
   @Test
-  void onAFullLinkTheyKeepTheirPlaceUntilThen() {
+  void urgentMessagesKeepOrderBeforeDelay() {
     addAll();
     sendQueue.settle();
     assertThat(order(OVERTAKE_NANOS - 1)).containsExactly("b1", "h2", "b3", "h4", "b5");
   }
 
   @Test
-  void theCrowdIsOverWhenNothingWaits() {
+  void congestionClearsWhenQueueIsEmpty() {
     addAll();
     sendQueue.settle();
     order(0);
@@ -83,7 +83,7 @@ class SendQueueTest {
   }
 
   @Test
-  void theWeightIsThatOfWhatWaits() {
+  void weightIsSumOfQueuedMessages() {
     assertThat(sendQueue.weight()).isZero();
     QueuedMessage bulk = add("b1", 0);
     QueuedMessage heartbeat = add("h2", 0);
@@ -94,7 +94,7 @@ class SendQueueTest {
   }
 
   @Test
-  void onlyAHeartbeatThatOvertakesEntriesLosesItsPosition() {
+  void onlyHeartbeatThatOvertakesEntriesLosesPosition() {
     add("h1", 0);
     add("b2", 0);
     add("h3", 0);
@@ -106,7 +106,7 @@ class SendQueueTest {
   }
 
   @Test
-  void aHeartbeatThatOvertakesOnlyOtherGroupsKeepsItsPosition() {
+  void heartbeatThatOvertakesOtherGroupsKeepsPosition() {
     add(1, "b1", 0);
     drain(0);
     add(2, "b2", 0);

@@ -7,10 +7,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
-/**
- * All orders in which three threads can take their steps. A thread takes one step at a time: each
- * reads or writes once what the others see.
- */
+/** Explores all interleavings of three threads. Each step reads or writes shared state once. */
 class ArrivalsTest {
   private static final int THREADS = 3;
 
@@ -23,7 +20,7 @@ class ArrivalsTest {
     GONE
   }
 
-  /** One run, with an order of threads that is given from outside. */
+  /** One execution with a given thread schedule. */
   private static final class Run {
     final Arrivals arrivals = new Arrivals(false);
     final Step[] next = new Step[THREADS];
@@ -70,7 +67,7 @@ class ArrivalsTest {
   }
 
   @Test
-  void noMailIsLeftAndNeverAreTwoInside() {
+  void excludesConcurrentHoldersAndLosesNoMessages() {
     Deque<int[]> open = new ArrayDeque<>();
     open.push(new int[0]);
     int orders = 0;
@@ -91,14 +88,14 @@ class ArrivalsTest {
       }
       if (over) {
         orders++;
-        assertThat(run.mail).as("mail after the order %s", Arrays.toString(order)).isZero();
+        assertThat(run.mail).as("messages left after schedule %s", Arrays.toString(order)).isZero();
       }
     }
     assertThat(orders).isGreaterThan(1_000);
   }
 
   @Test
-  void aThreadJoinsOnlyOneThatIsInside() {
+  void joinSucceedsOnlyWhileGateIsHeld() {
     Arrivals arrivals = new Arrivals(false);
     assertThat(arrivals.join()).isFalse();
     assertThat(arrivals.enter()).isTrue();

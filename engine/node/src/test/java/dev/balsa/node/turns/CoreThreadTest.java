@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The core of a node between many threads. */
+/** Tests running the core from many threads. */
 class CoreThreadTest {
   private static final long FOR_EVER_NANOS = Long.MAX_VALUE / 2;
 
@@ -69,7 +69,7 @@ class CoreThreadTest {
     mailbox.wakes(made);
     lifecycle.wakes(List.of(made));
     made.start();
-    Await.until("the first turn is over", () -> turns.get() > 0 && inside.get() == 0);
+    Await.until("the first turn has completed", () -> turns.get() > 0 && inside.get() == 0);
     return made;
   }
 
@@ -80,7 +80,7 @@ class CoreThreadTest {
     assertThat(lifecycle.failure()).isNull();
   }
 
-  /** Adds a piece of mail, and returns the thread that has turned the core for it. */
+  /** Enqueues a message and returns the thread that processed it. */
   private Thread turned() {
     CompletableFuture<Thread> by = new CompletableFuture<>();
     mailbox.add(() -> {
@@ -91,7 +91,7 @@ class CoreThreadTest {
   }
 
   @Test
-  void whatManyThreadsBringIsTakenOnceAndByOneAtATime() throws Exception {
+  void processesConcurrentMessagesOnceAndSerially() throws Exception {
     int threads = 8;
     int pieces = 50_000;
     AtomicInteger taken = new AtomicInteger();
@@ -108,24 +108,24 @@ class CoreThreadTest {
     for (Thread each : all) {
       each.join();
     }
-    Await.until("all was taken", () -> taken.get() == threads * pieces);
+    Await.until("all messages are processed", () -> taken.get() == threads * pieces);
     assertThat(turnedBy).hasSizeGreaterThan(1);
   }
 
   @Test
-  void theThreadThatBringsMailTurnsTheCore() {
-    Await.until("the own thread has left", () -> turned().equals(Thread.currentThread()));
+  void enqueuingThreadRunsCore() {
+    Await.until("the dedicated thread has released the core", () -> turned().equals(Thread.currentThread()));
   }
 
   @Test
-  void aVirtualThreadLeavesTheTurnToAnother() throws Exception {
+  void virtualThreadDoesNotRunCore() throws Exception {
     Thread[] by = new Thread[1];
     Thread.ofVirtual().start(() -> by[0] = turned()).join();
     assertThat(by[0].getName()).isEqualTo("test-core");
   }
 
   @Test
-  void aThreadAtTheEndOfItsStackLeavesTheTurnToAnother() throws Exception {
+  void threadLowOnStackDoesNotRunCore() throws Exception {
     CompletableFuture<Throwable> thrown = new CompletableFuture<>();
     Thread.ofPlatform()
         .start(() -> {
@@ -149,12 +149,12 @@ class CoreThreadTest {
   }
 
   @Test
-  void aDeadlineThatAVisitorBringsNearerIsKept() throws Exception {
+  void honorsEarlierDeadlineFromVisitor() throws Exception {
     CountDownLatch reached = new CountDownLatch(1);
     Await.until("asleep", () -> turned().equals(Thread.currentThread()));
     int before = turns.get();
     mailbox.add(() -> deadlineNanos = clock.nanos() + 2_000_000);
-    Await.until("turned again", () -> turns.get() > before + 1);
+    Await.until("the core runs again", () -> turns.get() > before + 1);
     deadlineNanos = FOR_EVER_NANOS;
     mailbox.add(reached::countDown);
     reached.await();

@@ -22,7 +22,7 @@ class LifecycleTest {
           }));
 
   @Test
-  void theFirstFailureIsTheReasonAndReportedOnce() {
+  void reportsOnlyFirstFailure() {
     Throwable first = new UncheckedIOException("first", new IOException("disk"));
     lifecycle.fail(first);
     lifecycle.fail(new IllegalStateException("second"));
@@ -35,7 +35,7 @@ class LifecycleTest {
   }
 
   @Test
-  void stoppingOnPurposeIsNoFailureEvenIfOneFollows() {
+  void ignoresFailureAfterNormalStop() {
     lifecycle.stop();
     lifecycle.fail(new IllegalStateException("while stopping"));
     assertThat(lifecycle.phase()).isEqualTo(NodeStatus.Phase.STOPPED);

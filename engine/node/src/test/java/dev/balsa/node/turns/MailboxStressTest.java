@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many producers, one consumer that sleeps whenever there is nothing: nothing is lost, doubled or
- * overtaken.
+ * Tests that no message is lost, duplicated or reordered with many producers and a consumer that
+ * parks when idle.
  */
 class MailboxStressTest {
   private static final int PRODUCERS = 4;
@@ -25,7 +25,7 @@ class MailboxStressTest {
   private record Piece(int producer, int number) {}
 
   @Test
-  void everyPieceArrivesOnceAndInOrder() throws Exception {
+  void deliversEveryMessageOnceInOrder() throws Exception {
     Parker parker = new Parker();
     Mailbox<Piece> mailbox = new Mailbox<>(new Bounds(500, 1 << 20), new Bounds(100, 1000));
     mailbox.wakes(new RecordingRunner(parker::wake));

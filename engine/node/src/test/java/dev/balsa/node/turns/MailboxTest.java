@@ -22,7 +22,7 @@ class MailboxTest {
   }
 
   @Test
-  void mailThatIsHeldBackWakesNobody() {
+  void heldMessagesDoNotWakeConsumer() {
     AtomicInteger woken = new AtomicInteger();
     mailbox.wakes(new RecordingRunner(woken::incrementAndGet));
     mailbox.hold("later"::equals);
@@ -35,11 +35,11 @@ class MailboxTest {
     assertThat(drained()).containsExactly("later", "now");
     mailbox.offer(Lane.CLIENT, "later", 1);
     mailbox.hold(null);
-    assertThat(mailbox.hasMail()).as("what has come meanwhile").isTrue();
+    assertThat(mailbox.hasMail()).as("after the hold is lifted").isTrue();
   }
 
   @Test
-  void mailOfAllLanesComesOutInOrderOfArrival() {
+  void drainsAllLanesInArrivalOrder() {
     mailbox.offer(Lane.PEER, "peer", 1);
     mailbox.add("own");
     mailbox.offer(Lane.CLIENT, "client", 1);
@@ -59,7 +59,7 @@ class MailboxTest {
   }
 
   @Test
-  void aLaneIsFullByNumber() {
+  void limitsLaneByCount() {
     for (int i = 0; i < 3; i++) {
       assertThat(mailbox.offer(Lane.PEER, "m" + i, 1)).isEqualTo(Outcome.TAKEN);
     }
@@ -69,7 +69,7 @@ class MailboxTest {
   }
 
   @Test
-  void aLaneIsFullByBytes() {
+  void limitsLaneByBytes() {
     assertThat(mailbox.offer(Lane.PEER, "a", 60)).isEqualTo(Outcome.TAKEN);
     assertThat(mailbox.offer(Lane.PEER, "b", 41)).isEqualTo(Outcome.FULL);
     assertThat(mailbox.offer(Lane.PEER, "c", 40)).isEqualTo(Outcome.TAKEN);
@@ -78,13 +78,13 @@ class MailboxTest {
   }
 
   @Test
-  void oneLargePieceFitsIntoAnEmptyLane() {
+  void emptyLaneAcceptsOversizedMessage() {
     assertThat(mailbox.offer(Lane.PEER, "large", 5000)).isEqualTo(Outcome.TAKEN);
     assertThat(mailbox.offer(Lane.PEER, "small", 1)).isEqualTo(Outcome.FULL);
   }
 
   @Test
-  void aFullLaneLeavesTheOthersAlone() {
+  void fullLaneDoesNotAffectOthers() {
     mailbox.offer(Lane.CLIENT, "c0", 1);
     mailbox.offer(Lane.CLIENT, "c1", 1);
     assertThat(mailbox.offer(Lane.CLIENT, "c2", 1)).isEqualTo(Outcome.FULL);
@@ -92,14 +92,14 @@ class MailboxTest {
   }
 
   @Test
-  void handOversOfTheNodeAreNeverRefused() {
+  void neverRejectsInternalMessages() {
     List<String> many = IntStream.range(0, 100_000).mapToObj(Integer::toString).toList();
     many.forEach(piece -> assertThat(mailbox.add(piece)).isTrue());
     assertThat(drained()).isEqualTo(many);
   }
 
   @Test
-  void aClosedMailboxTakesNothingAndGivesBackWhatIsLeft() {
+  void closeRejectsNewMessagesAndReturnsRemaining() {
     mailbox.add("left");
     assertThat(mailbox.close()).containsExactly("left");
     assertThat(mailbox.add("late")).isFalse();

@@ -33,7 +33,7 @@ class ObserversTest {
   }
 
   @Test
-  void anObserverThatThrowsHurtsNeitherTheNodeNorTheOthersAndIsToldTheNext() {
+  void throwingObserverDoesNotAffectDelivery() {
     List<NodeEvent> first = new ArrayList<>();
     List<NodeEvent> second = new ArrayList<>();
     Observers observers =
@@ -59,7 +59,7 @@ class ObserversTest {
   }
 
   @Test
-  void countsWhetherSomebodyWatchesOrNot() {
+  void countsWithAndWithoutObservers() {
     for (Observers observers : List.of(Observers.of(), Observers.of(event -> {}))) {
       write(observers);
       assertThat(observers.count(Counter.LOG_WRITES)).isEqualTo(1);
@@ -69,12 +69,12 @@ class ObserversTest {
   }
 
   @Test
-  void aNodeThatNobodyWatchesMakesNoEvents() {
+  void allocatesNoEventsWithoutObservers() {
     assertThat(bytesOfWrites(Observers.of())).isLessThan(TIMES);
     assertThat(bytesOfWrites(Observers.of(event -> {}))).isGreaterThan(TIMES);
   }
 
-  /** How much memory it takes to tell of many writes. */
+  /** Returns the bytes allocated while reporting many writes. */
   private static long bytesOfWrites(Observers observers) {
     write(observers);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

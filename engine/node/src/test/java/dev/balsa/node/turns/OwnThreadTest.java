@@ -54,7 +54,7 @@ class OwnThreadTest {
   }
 
   @Test
-  void sleepsWhenThereIsNothingToDoAndEndsWhenTheNodeDoes() throws Exception {
+  void parksWhenIdleAndExitsWithNode() throws Exception {
     IdleAgent agent = new IdleAgent() {};
     OwnThread runner = start(agent);
     Await.until("asleep", runner::isAsleep);
@@ -66,7 +66,7 @@ class OwnThreadTest {
   }
 
   @Test
-  void mailWakesIt() throws Exception {
+  void wakesOnMessage() throws Exception {
     Mailbox<String> mailbox = new Mailbox<>();
     LinkedBlockingQueue<String> received = new LinkedBlockingQueue<>();
     IdleAgent agent =
@@ -93,7 +93,7 @@ class OwnThreadTest {
   }
 
   @Test
-  void itsDeadlineWakesIt() throws Exception {
+  void wakesAtDeadline() throws Exception {
     CountDownLatch turned = new CountDownLatch(5);
     start(
         new IdleAgent() {
@@ -114,7 +114,7 @@ class OwnThreadTest {
   }
 
   @Test
-  void anInterruptFlagLeftBehindDoesNotKeepItAwake() throws Exception {
+  void staleInterruptDoesNotPreventParking() throws Exception {
     IdleAgent agent =
         new IdleAgent() {
           @Override
@@ -135,7 +135,7 @@ class OwnThreadTest {
   }
 
   @Test
-  void whatAnAgentThrowsEndsTheNode() throws Exception {
+  void agentExceptionFailsNode() throws Exception {
     IllegalStateException broken = new IllegalStateException("broken");
     Agent agent =
         new IdleAgent() {

@@ -10,11 +10,11 @@ class ParkerTest {
   private final Parker parker = new Parker();
 
   /**
-   * Application threads wake the node's threads, and may overflow their stack anywhere in doing so.
-   * Where they do depends on what has been compiled, so the test repeats while the compiler works.
+   * Application threads wake the node's threads and may overflow their stack at any point in doing
+   * so. The exact point depends on JIT compilation, so the test repeats while the compiler runs.
    */
   @Test
-  void aWakeUpThatOverflowsTheStackDoesNotDisableLaterOnes() throws InterruptedException {
+  void stackOverflowDuringWakeDoesNotDisableLaterWakes() throws InterruptedException {
     for (int round = 0; round < 100; round++) {
       for (int i = 0; i < 100; i++) {
         parker.announce();
@@ -22,7 +22,7 @@ class ParkerTest {
       }
       AtomicBoolean done = new AtomicBoolean();
       Thread sleeper = Thread.ofPlatform().daemon().start(() -> sleepUntil(done));
-      Await.until("it sleeps", () -> sleeper.getState() == Thread.State.TIMED_WAITING);
+      Await.until("the thread is parked", () -> sleeper.getState() == Thread.State.TIMED_WAITING);
       done.set(true);
       Thread.ofPlatform().stackSize(256 << 10).start(this::wakeWithTheLeastStack).join();
       assertThat(sleeper.join(Await.TIMEOUT)).as("the sleeper woke up").isTrue();

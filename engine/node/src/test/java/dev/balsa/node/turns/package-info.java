@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of agents, their runners and their mailboxes. */
 @NullMarked
 package dev.balsa.node.turns;
 

@@ -104,7 +104,7 @@ final class MutantsOfTests {
                   "urgent |= !(",
                   "urgent = !("),
               "engine/node/src/test/java/dev/balsa/node/driver/ConsensusLoopTest.java",
-              "aCommitWakesTheApplierWhateverIsHandedOverWithIt"),
+              "commitAlwaysWakesApplier"),
           new Tested(
               usual(
                   "U8",
@@ -119,7 +119,7 @@ final class MutantsOfTests {
                       int drained = inbox.drain(mail);\
                   """),
               "engine/node/src/test/java/dev/balsa/node/driver/ConsensusLoopTest.java",
-              "whatComesAfterTheClockWasReadIsNotOfTheTimeBefore"),
+              "neverBackdatesMessageThatArrivesAfterClockRead"),
           new Tested(
               usual(
                   "U9",
