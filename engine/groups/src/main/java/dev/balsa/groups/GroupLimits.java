@@ -7,9 +7,9 @@ import dev.balsa.core.Check;
  *
  * @param groupsMax the maximum number of groups; 1 to 100,000
  * @param sharePercent the percentage of a peer's send queue ({@link
- * dev.balsa.net.NetLimits.Sizes#bulkBytesMax} and {@link
- * dev.balsa.net.NetLimits.Sizes#urgentBytesMax} each) that one group may use, so that a busy group
- * cannot starve the others; a group can always queue one message; 1 to 100
+ *     dev.balsa.net.NetLimits.Sizes#bulkBytesMax} and {@link
+ *     dev.balsa.net.NetLimits.Sizes#urgentBytesMax} each) that one group may use, so that a busy
+ *     group cannot starve the others; a group can always queue one message; 1 to 100
  */
 public record GroupLimits(int groupsMax, int sharePercent) {
   /** The default limits. */

@@ -7,17 +7,18 @@ import dev.balsa.core.Check;
  *
  * @param groupsMax the maximum number of running nodes; 1 to 100,000; the default is 10,000
  * @param logThreads the number of threads that write logs. Groups on different threads share a sync
- * if their logs use the same {@link dev.balsa.groups.journal.Journal}; 1 to 64; the default is 4
+ *     if their logs use the same {@link dev.balsa.groups.journal.Journal}; 1 to 64; the default is
+ *     4
  * @param applierThreads the number of threads that apply committed entries. A slow state machine
- * delays the others on its thread; 1 to 64; the default is 1
+ *     delays the others on its thread; 1 to 64; the default is 1
  * @param quietMillis how long a group must exchange only heartbeats before it quiesces on all
- * members; 0 (never) to 3,600,000; the default is 5,000. Allow more than ten election timeouts, so
- * that the member with the highest priority becomes leader first. Groups that use leases never
- * quiesce
+ *     members; 0 (never) to 3,600,000; the default is 5,000. Allow more than ten election timeouts,
+ *     so that the member with the highest priority becomes leader first. Groups that use leases
+ *     never quiesce
  * @param sleepMillisMax the maximum interval between heartbeats of a quiesced group; 100 to
- * 3,600,000; the default is 60,000
+ *     3,600,000; the default is 60,000
  * @param gridMillis the timer granularity. Deadlines are rounded up to a multiple of it, so that
- * groups send their messages together; 1 to 50; the default is 10
+ *     groups send their messages together; 1 to 50; the default is 10
  */
 public record HostLimits(
     int groupsMax,

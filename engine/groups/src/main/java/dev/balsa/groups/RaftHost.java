@@ -86,7 +86,7 @@ public final class RaftHost implements AutoCloseable {
    * Starts the node of a group, like {@link RaftNode#start}. Closing the host closes the node.
    *
    * @throws IllegalStateException if {@link HostLimits#groupsMax} nodes are running or the host is
-   * closed; the caller then still owns the log and the transport
+   *     closed; the caller then still owns the log and the transport
    * @throws java.io.UncheckedIOException see {@link RaftNode#start}
    */
   public RaftNode start(

@@ -256,7 +256,8 @@ final class SharedThread {
       try {
         agent.close();
       } catch (Throwable thrown) {
-        LOGGER.log(System.Logger.Level.ERROR, "failed to close an agent on " + thread.getName(), thrown);
+        LOGGER.log(
+            System.Logger.Level.ERROR, "failed to close an agent on " + thread.getName(), thrown);
       } finally {
         agents.decrementAndGet();
       }

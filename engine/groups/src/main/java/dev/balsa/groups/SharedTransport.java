@@ -39,7 +39,7 @@ public final class SharedTransport implements AutoCloseable {
    * Starts listening and connecting to the other members, without serving any group.
    *
    * @param settings the network settings; {@code groupId} must be the same on all members and must
-   * not be the ID of a group
+   *     not be the ID of a group
    * @throws UncheckedIOException see {@link TcpTransport#start}
    */
   public static SharedTransport start(
@@ -104,7 +104,7 @@ public final class SharedTransport implements AutoCloseable {
      * {@inheritDoc}
      *
      * @throws IllegalStateException if the group is already being served, or the group limit is
-     * reached
+     *     reached
      */
     @Override
     public void start(Receiver receiver) {

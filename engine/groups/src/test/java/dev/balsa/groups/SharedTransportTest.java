@@ -65,9 +65,7 @@ class SharedTransportTest {
       return group;
     }
 
-    /**
-     * Waits for a connection to the given member and for the given total number of connections.
-     */
+    /** Waits for a connection to the given member and for the given total number of connections. */
     void awaitConnected(long to, int all) {
       Await.until(
           "member " + to + " is connected",

@@ -19,9 +19,9 @@ public final class DivergedException extends RuntimeException {
             + " has diverged from the majority: "
             + divergence.where()
             + ". Its state machine is not deterministic, or its memory is faulty. Copy "
-                + "its data directory for diagnosis, then restart the member to replay its "
-                + "log. If it stops again, its snapshot is also corrupt: move the directory "
-                + "aside and add the member as a new member");
+            + "its data directory for diagnosis, then restart the member to replay its "
+            + "log. If it stops again, its snapshot is also corrupt: move the directory "
+            + "aside and add the member as a new member");
     this.divergence = divergence;
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * that they applied differently is after {@code equalIndex} and at or before {@code index}.
  *
  * @param equalIndex the last index before {@code index} at which the states are known to be equal,
- * or 0 if there is none
+ *     or 0 if there is none
  * @param index the first index at which the states are known to differ
  * @param hashes the known state hashes at {@code index}, by member
  * @param agreed the state hash of a majority of the voters, or null if there is no majority
@@ -28,7 +28,12 @@ public record Divergence(
   public Divergence {
     if (equalIndex < 0 || index <= equalIndex || hashes.isEmpty()) {
       throw new IllegalArgumentException(
-          "invalid divergence: equalIndex " + equalIndex + ", index " + index + ", hashes " + hashes);
+          "invalid divergence: equalIndex "
+              + equalIndex
+              + ", index "
+              + index
+              + ", hashes "
+              + hashes);
     }
     hashes = Collections.unmodifiableSortedMap(new TreeMap<>(hashes));
   }

@@ -14,7 +14,7 @@ public interface FrozenState {
    * while the state machine continues to apply commands.
    *
    * @param out the destination, which must not be closed or retained. It may block, so write in
-   * chunks and do not hold locks that the state machine needs to apply commands
+   *     chunks and do not hold locks that the state machine needs to apply commands
    * @throws IOException if {@code out} throws it, in which case the output is discarded
    */
   void writeTo(OutputStream out) throws IOException;

@@ -7,9 +7,9 @@ import dev.balsa.core.CoreStatus;
  * One member's view of the cluster membership.
  *
  * @param configuration the current configuration; another leader may roll it back until it is
- * committed (§6)
+ *     committed (§6)
  * @param index the index of the entry or snapshot that contains the configuration, or 0 for the
- * initial configuration
+ *     initial configuration
  * @param isCommitted whether the configuration is known to be committed
  */
 public record MembershipView(Configuration configuration, long index, boolean isCommitted) {

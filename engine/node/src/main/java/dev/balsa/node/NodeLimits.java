@@ -8,7 +8,7 @@ import dev.balsa.core.Check;
  *
  * @param queues the limits on pending requests and messages
  * @param applyBytesMax the maximum number of entry bytes that the applier reads and applies in one
- * turn; 1 KiB to 1 GiB; the default is 1 MiB
+ *     turn; 1 KiB to 1 GiB; the default is 1 MiB
  * @param timeouts the timeouts
  */
 public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
@@ -35,13 +35,13 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
    * The limits on pending requests and messages.
    *
    * @param proposalBytesMax the maximum total size of pending commands, plus 128 bytes each.
-   * Further commands are rejected as overloaded; 64 KiB to 16 GiB; the default is 64 MiB
+   *     Further commands are rejected as overloaded; 64 KiB to 16 GiB; the default is 64 MiB
    * @param readsMax the maximum number of pending reads. Further reads are rejected as overloaded;
-   * 1 to 10,000,000; the default is 100,000
+   *     1 to 10,000,000; the default is 100,000
    * @param peerMessagesMax the maximum number of peer messages queued for the consensus loop.
-   * Further messages are dropped and counted; 16 to 1,000,000; the default is 16,384
+   *     Further messages are dropped and counted; 16 to 1,000,000; the default is 16,384
    * @param peerBytesMax the maximum total size of those messages; 1 MiB to 16 GiB; the default is
-   * 64 MiB
+   *     64 MiB
    */
   public record Queues(
       long proposalBytesMax, int readsMax, int peerMessagesMax, long peerBytesMax) {
@@ -58,15 +58,15 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
    * The timeouts of a node.
    *
    * @param requestTimeoutMillis the time after which a request times out; 10 to 3,600,000; the
-   * default is 5,000
+   *     default is 5,000
    * @param changeTimeoutMillis the time after which a membership change request times out, although
-   * the change itself may continue; 10 to 86,400,000; the default is 60,000
+   *     the change itself may continue; 10 to 86,400,000; the default is 60,000
    * @param retryMillis the delay before retrying a request that the leader rejected; 1 to 10,000;
-   * the default is 50
+   *     the default is 50
    * @param closeTimeoutMillis how long closing waits for the threads to exit; 10 to 600,000; the
-   * default is 5,000
+   *     default is 5,000
    * @param handOverTimeoutMillis how long a closing leader waits for leadership transfer; 0 (no
-   * transfer) to 60,000; the default is 2,000
+   *     transfer) to 60,000; the default is 2,000
    */
   public record Timeouts(
       int requestTimeoutMillis,

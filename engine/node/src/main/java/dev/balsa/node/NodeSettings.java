@@ -12,10 +12,10 @@ import dev.balsa.core.Settings;
  * @param limits the timeouts and limits of the node
  * @param snapshots the settings for taking and sending snapshots
  * @param seed the seed for election timeouts and for the IDs that distinguish the requests of
- * different incarnations. It must differ between members and between restarts; a simulator reuses
- * it to reproduce a run
+ *     different incarnations. It must differ between members and between restarts; a simulator
+ *     reuses it to reproduce a run
  * @param entriesBetweenHashes the interval, in entries, at which members compare their states; 1 to
- * 1,048,576, and the same on all members
+ *     1,048,576, and the same on all members
  * @param scrub the rate at which durable data is reread to detect corruption
  */
 public record NodeSettings(
@@ -34,8 +34,8 @@ public record NodeSettings(
    * Validates the settings.
    *
    * @throws IllegalArgumentException if the configuration has voters and this member is not one of
-   * them, if the largest command does not fit in {@link NodeLimits.Queues#proposalBytesMax()}, or
-   * if {@code entriesBetweenHashes} is out of range
+   *     them, if the largest command does not fit in {@link NodeLimits.Queues#proposalBytesMax()},
+   *     or if {@code entriesBetweenHashes} is out of range
    */
   public NodeSettings {
     if (entriesBetweenHashes < 1 || entriesBetweenHashes > 1 << 20) {

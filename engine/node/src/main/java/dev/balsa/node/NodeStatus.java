@@ -14,14 +14,14 @@ import java.util.Map;
  * @param core the state of the core
  * @param appliedIndex the index of the last applied entry; never greater than the commit index
  * @param lastContactMillis the time since the last message from the leader; 0 on the leader, or -1
- * if none was received
+ *     if none was received
  * @param followersMillis on the leader, the time since each follower's last response in this term;
- * otherwise empty
+ *     otherwise empty
  * @param pendingVotesMillis while there is no leader, how long this member has been waiting for
- * each voter to respond to its vote requests; otherwise empty
+ *     each voter to respond to its vote requests; otherwise empty
  * @param messagesDropped the number of peer messages dropped because the queue was full
  * @param witness whether this member is a {@link Witness}, which keeps no state and serves no
- * clients
+ *     clients
  */
 public record NodeStatus(
     long member,

@@ -65,7 +65,7 @@ public sealed interface PeerMessage {
    * Requests that the leader append commands on behalf of the sender's clients.
    *
    * @param id the request ID, which the response echoes; unique across restarts with high
-   * probability
+   *     probability
    */
   record ForwardedProposal(long id, List<Bytes> commands) implements PeerMessage {
     public ForwardedProposal {
@@ -80,7 +80,7 @@ public sealed interface PeerMessage {
    * @param firstIndex the index of the first command, or 0 if rejected
    * @param term the term of the entries, or 0 if rejected
    * @param leader if rejected, the leader to contact instead, or {@link
-   * dev.balsa.core.HardState#NONE}
+   *     dev.balsa.core.HardState#NONE}
    */
   record ForwardedProposalResponse(
       long id, @Nullable Refusal refusal, long firstIndex, long term, long leader)
@@ -171,9 +171,9 @@ public sealed interface PeerMessage {
    * @param index the lastIncludedIndex of the snapshot
    * @param chunkEnd the end offset of the acknowledged chunk, or 0 if no chunk is acknowledged
    * @param presentBytes the number of bytes that the receiver has, whether received or reused from
-   * an older snapshot
+   *     an older snapshot
    * @param wanted the ranges to send next, in order; at most {@value #WANTED_MAX}, and empty while
-   * the receiver scans its older snapshot
+   *     the receiver scans its older snapshot
    * @param durable whether the entire snapshot, or a newer one, is durable
    */
   record SnapshotChunkResponse(
@@ -186,7 +186,7 @@ public sealed interface PeerMessage {
      * Validates the ranges.
      *
      * @throws IllegalArgumentException if the ranges overlap or are out of order, or if there are
-     * too many
+     *     too many
      */
     public SnapshotChunkResponse {
       wanted = List.copyOf(wanted);

@@ -21,7 +21,7 @@ public final class RemovedException extends RuntimeException {
             + " was removed from the cluster by entry "
             + index
             + "; its data directory can be deleted, and its ID can be reused with a new "
-                + "directory",
+            + "directory",
         null,
         false,
         false);

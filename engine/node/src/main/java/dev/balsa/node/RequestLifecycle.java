@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the progress of a client request, which determines what the server may still do and report.
- * Independent of the protocol.
+ * Tracks the progress of a client request, which determines what the server may still do and
+ * report. Independent of the protocol.
  *
  * <pre>
  *   WAITING ──propose()──► PROPOSED ──applied()──► APPLIED
@@ -57,9 +57,7 @@ public final class RequestLifecycle {
     return stage.compareAndSet(Stage.WAITING, Stage.PROPOSED);
   }
 
-  /**
-   * Records that the state machine accepted the command. Later errors affect only the response.
-   */
+  /** Records that the state machine accepted the command. Later errors affect only the response. */
   public void applied() {
     stage.compareAndSet(Stage.PROPOSED, Stage.APPLIED);
   }

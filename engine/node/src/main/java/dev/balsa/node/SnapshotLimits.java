@@ -7,12 +7,12 @@ import dev.balsa.core.Check;
  * IllegalArgumentException} if a value is out of range.
  *
  * @param everyBytes the number of applied entry bytes that triggers a snapshot; 1 KiB to 1 TiB; the
- * default is 64 MiB. Scaled up for a large state; see {@link #everyBytesAfter}
+ *     default is 64 MiB. Scaled up for a large state; see {@link #everyBytesAfter}
  * @param keptBytes the number of log bytes retained after a snapshot, so that slightly lagging
- * followers do not need a snapshot; 0 to 1 TiB; the default is 16 MiB
+ *     followers do not need a snapshot; 0 to 1 TiB; the default is 16 MiB
  * @param writeBytesPerSecond the maximum rate at which this member writes its own snapshots, which
- * limits their impact on requests. The log keeps growing during the write; 64 KiB to 1 TiB; the
- * default is 32 MiB. Scaled up for a large state; see {@link #writeBytesPerSecondAfter}
+ *     limits their impact on requests. The log keeps growing during the write; 64 KiB to 1 TiB; the
+ *     default is 32 MiB. Scaled up for a large state; see {@link #writeBytesPerSecondAfter}
  * @param space the settings that apply when disk space is low
  * @param sending the settings for sending snapshots to other members
  */
@@ -50,12 +50,12 @@ public record SnapshotLimits(
    * The settings that apply when the log's volume is low on space.
    *
    * @param freeBytesMin the free space below which space is considered low. The log that a snapshot
-   * covers is then deleted entirely, and {@code scarceBytes} replaces {@code everyBytes}; 0
-   * (disabled) to 1 PiB; the default is 512 MiB
+   *     covers is then deleted entirely, and {@code scarceBytes} replaces {@code everyBytes}; 0
+   *     (disabled) to 1 PiB; the default is 512 MiB
    * @param scarceBytes the upper limit on {@code everyBytes} while space is low; 1 KiB to 1 TiB;
-   * the default is 1 MiB
+   *     the default is 1 MiB
    * @param freeCheckMillis the interval between free space checks; 1 to 600,000; the default is
-   * 1,000
+   *     1,000
    */
   public record Space(long freeBytesMin, long scarceBytes, int freeCheckMillis) {
     /** Validates the limits. */
@@ -71,13 +71,13 @@ public record SnapshotLimits(
    *
    * @param chunkBytes the maximum chunk size; 1 KiB to 16 MiB; the default is 256 KiB
    * @param chunksInFlight the maximum amount of unacknowledged data per follower, in full chunks; 1
-   * to 64; the default is 4
+   *     to 64; the default is 4
    * @param resendMillis the time after which an unacknowledged chunk is resent; 1 to 60,000; the
-   * default is 500
+   *     default is 500
    * @param stallMillis the time without progress after which a transfer is aborted. It restarts
-   * when the follower responds; {@code resendMillis} to 600,000; the default is 5,000
+   *     when the follower responds; {@code resendMillis} to 600,000; the default is 5,000
    * @param sendBytesPerSecond the maximum total send rate across all followers; eight chunks per
-   * {@code stallMillis} to 1 TiB; the default is 64 MiB
+   *     {@code stallMillis} to 1 TiB; the default is 64 MiB
    */
   public record Sending(
       int chunkBytes,

@@ -22,10 +22,10 @@ public interface StateMachine {
    *
    * @param entry a committed entry of kind {@code COMMAND}
    * @return the result for the proposing client, which must be deterministic; null is treated as
-   * {@link Bytes#EMPTY}
+   *     {@link Bytes#EMPTY}
    * @throws RuntimeException if the command cannot be applied. The node then stops without
-   * acknowledging the command, because skipping it would make the member diverge. For invalid
-   * client input, return an error result instead of throwing
+   *     acknowledging the command, because skipping it would make the member diverge. For invalid
+   *     client input, return an error result instead of throwing
    */
   Bytes apply(Entry entry);
 
@@ -44,7 +44,7 @@ public interface StateMachine {
    * returns, so it should run in constant time: return an immutable view rather than a copy.
    *
    * @return null if this state machine does not support snapshots, in which case the entire log is
-   * retained
+   *     retained
    */
   default @Nullable FrozenState freeze() {
     return null;
@@ -57,12 +57,11 @@ public interface StateMachine {
    *
    * @param snapshot a stream of exactly the bytes that were written; must not be closed or retained
    * @throws IOException if the stream cannot be read or its format is not supported, in which case
-   * the state must be unchanged
+   *     the state must be unchanged
    * @throws UnsupportedOperationException if this state machine does not support snapshots
    */
   default void restore(InputStream snapshot) throws IOException {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not support snapshots");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support snapshots");
   }
 
   /**

@@ -30,9 +30,7 @@ public final class MemoryNetwork {
     cut.add(new Link(from, to));
   }
 
-  /**
-   * Drops all further messages to and from a member, while its connections appear to stay open.
-   */
+  /** Drops all further messages to and from a member, while its connections appear to stay open. */
   public void isolate(long member) {
     for (long other : endpoints.keySet()) {
       cut(member, other);

@@ -154,7 +154,7 @@ public final class Journal implements AutoCloseable {
    * Makes writes to a segment durable.
    *
    * @throws DiskFullException if the journal is out of space; the caller can sync the segment file
-   * instead
+   *     instead
    * @throws IOException if the disk fails or has failed earlier
    */
   void write(JournaledFile file, List<byte[]> records) throws IOException {

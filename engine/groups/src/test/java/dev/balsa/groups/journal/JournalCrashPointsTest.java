@@ -62,7 +62,8 @@ class JournalCrashPointsTest {
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i <= operations.size(); i++) {
       recovers(disk.powerCut(fate(i)), i, "power failure before operation " + i);
-      recovers(disk.powerCut(Fate.random(1000 * seed + i)), i, "power failure before operation " + i);
+      recovers(
+          disk.powerCut(Fate.random(1000 * seed + i)), i, "power failure before operation " + i);
       if (i < operations.size()) {
         disk.redo(operations.get(i));
       }

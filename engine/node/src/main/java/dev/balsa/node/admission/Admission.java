@@ -152,7 +152,11 @@ public final class Admission {
     }
     if (theirs.groupId() != groupId) {
       return Refuse.of(
-          WRONG_GROUP, "group id", groupId, theirs.groupId(), "configure the same group on all members");
+          WRONG_GROUP,
+          "group id",
+          groupId,
+          theirs.groupId(),
+          "configure the same group on all members");
     }
     return null;
   }
@@ -170,7 +174,7 @@ public final class Admission {
               + " with its previous data directory, got "
               + MemberId.text(other)
               + "; the leader admits the new directory once the previous member is "
-                  + "considered dead",
+              + "considered dead",
           true);
     }
     boolean isPeer = isProvisional || members.containsKey(other) || provisional.contains(other);
@@ -342,7 +346,7 @@ public final class Admission {
    * Decides whether a peer's rejection fences this data directory.
    *
    * @param directoryId the peer's data directory. Only a peer that was known at startup can fence
-   * the directory; any other peer can only reject the connection
+   *     the directory; any other peer can only reject the connection
    * @return the reason that the directory is fenced, or null if the member may continue
    */
   public @Nullable FencedDirectory refused(RefusalReason reason, long directoryId) {

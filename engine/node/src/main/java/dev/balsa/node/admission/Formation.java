@@ -86,8 +86,8 @@ final class Formation {
         return new Refuse(
             OTHER_BEGINNING,
             ("member %s belongs to another restore of the same data, in which member %s "
-                + "has a different data directory; stop the members of the abandoned "
-                + "restore, and restore them again")
+                    + "has a different data directory; stop the members of the abandoned "
+                    + "restore, and restore them again")
                 .formatted(MemberId.text(theirs.identity().memberId()), own.memberId()));
       }
     }
@@ -98,7 +98,8 @@ final class Formation {
 
   private static Refuse notFormed() {
     return new Refuse(
-        NOT_FORMED, "the restored cluster is still forming, which requires a majority of its members");
+        NOT_FORMED,
+        "the restored cluster is still forming, which requires a majority of its members");
   }
 
   private Refuse otherCluster(long there) {

@@ -11,9 +11,9 @@ import java.util.List;
  * @param peerId the member that the sender expects to reach
  * @param named whether the sender's latest configuration includes both members
  * @param address the sender's address in that configuration, as host:port, or empty if there is
- * none
+ *     none
  * @param founder the sender's vote for the member that generates the ID of their restored cluster;
- * 0 once the cluster has formed
+ *     0 once the cluster has formed
  * @param known the peers that the sender has recorded; at most {@link KnownPeer#MAX}
  */
 public record Hello(

@@ -186,7 +186,9 @@ final class KnownPeers {
           SECOND_LIFE,
           "the incarnation of member " + MemberId.text(other.memberId()) + " with boot counter",
           before.bootCounter(),
-          another ? "a different incarnation" : "boot counter " + other.bootCounter() + " while the former is still running",
+          another
+              ? "a different incarnation"
+              : "boot counter " + other.bootCounter() + " while the former is still running",
           "its data directory was cloned, and only one copy can be trusted; it must "
               + "join as a new member");
     }

@@ -6,9 +6,9 @@ public sealed interface Verdict {
    * The peer may connect.
    *
    * @param restarted whether the peer has restarted since it was last seen, in which case
-   * connections to its earlier incarnation are dead
+   *     connections to its earlier incarnation are dead
    * @param asksToJoin whether its data directory differs from the known one, in which case the
-   * leader may need to add it to the cluster (docs/server/repair.md)
+   *     leader may need to add it to the cluster (docs/server/repair.md)
    */
   record Admit(boolean restarted, boolean asksToJoin) implements Verdict {}
 

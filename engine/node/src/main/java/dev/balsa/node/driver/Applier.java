@@ -165,7 +165,8 @@ final class Applier implements Agent {
       case Request.MemberChange change ->
           throw new IllegalStateException("membership changes belong on the consensus thread");
       case Request.TransferLeadership handover ->
-          throw new IllegalStateException("the applier accepts only completed leadership transfers");
+          throw new IllegalStateException(
+              "the applier accepts only completed leadership transfers");
       case Request.Proposal proposal ->
           throw new IllegalStateException("the applier accepts only appended proposals");
     }
@@ -242,7 +243,8 @@ final class Applier implements Agent {
     } else if (snapshot()) {
       wish.succeed(appliedIndex.get());
     } else {
-      wish.fail(new NotDone(NotDone.Reason.REFUSED, "the state machine does not support snapshots"));
+      wish.fail(
+          new NotDone(NotDone.Reason.REFUSED, "the state machine does not support snapshots"));
     }
   }
 

@@ -84,7 +84,7 @@ final class LogWriter implements Agent {
    * Writes the queued entries.
    *
    * @throws UncheckedIOException if the disk fails, in which case no write in the batch is
-   * acknowledged
+   *     acknowledged
    */
   @Override
   public int doWork() {

@@ -184,10 +184,10 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * @param log an open log that is not used elsewhere
    * @param transport a transport that has not been started
    * @param stateMachine an empty state machine, to which the latest snapshot and subsequent entries
-   * are applied
+   *     are applied
    * @param observers the observers, which are notified in the given order
    * @throws java.io.UncheckedIOException if the transport cannot listen, in which case the log and
-   * the transport are closed
+   *     the transport are closed
    */
   public static RaftNode start(
       NodeSettings settings,
@@ -235,9 +235,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * necessary. The node never retries a command that may have been appended.
    *
    * @return a future that completes with the state machine's result once this member has applied
-   * the command, so that later reads on this member observe it. It fails with {@link
-   * dev.balsa.node.RequestException.NotDone} if the command was not and never will be applied, or
-   * with {@link dev.balsa.node.RequestException.Unknown} if the outcome is unknown
+   *     the command, so that later reads on this member observe it. It fails with {@link
+   *     dev.balsa.node.RequestException.NotDone} if the command was not and never will be applied,
+   *     or with {@link dev.balsa.node.RequestException.Unknown} if the outcome is unknown
    */
   public CompletableFuture<Bytes> propose(Bytes command) {
     return requests.propose(command);
@@ -266,9 +266,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * before this call (dissertation §6.4).
    *
    * @param query the query, which runs on this member's applier thread and should be short. If it
-   * throws, the future fails with that exception
+   *     throws, the future fails with that exception
    * @return a future that fails with {@link dev.balsa.node.RequestException.NotDone} if no majority
-   * confirms a leader in time, or if this member lags too far
+   *     confirms a leader in time, or if this member lags too far
    */
   public <T extends @Nullable Object> CompletableFuture<T> read(Supplier<T> query) {
     return requests.read(query);
@@ -287,8 +287,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    *
    * @param query see {@link #read(Supplier)}
    * @return a future that fails as described for {@link #read(Supplier)}. For {@link
-   * Consistency#LEASE}, it also fails with {@link
-   * dev.balsa.node.RequestException.NotDone.Reason#REFUSED} if leases are disabled on the leader
+   *     Consistency#LEASE}, it also fails with {@link
+   *     dev.balsa.node.RequestException.NotDone.Reason#REFUSED} if leases are disabled on the
+   *     leader
    */
   public <T extends @Nullable Object> CompletableFuture<ReadResult<T>> read(
       Consistency consistency, Supplier<T> query) {
@@ -301,9 +302,10 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    *
    * @param to the new leader
    * @return a future that completes with {@code to} once that member is the leader. It fails with
-   * {@link dev.balsa.node.RequestException.NotDone} if this member is not the leader, the target is
-   * not eligible, or another member is elected, and with {@link
-   * dev.balsa.node.RequestException.Unknown} if no new leader is seen within an election timeout
+   *     {@link dev.balsa.node.RequestException.NotDone} if this member is not the leader, the
+   *     target is not eligible, or another member is elected, and with {@link
+   *     dev.balsa.node.RequestException.Unknown} if no new leader is seen within an election
+   *     timeout
    */
   public CompletableFuture<Long> transferLeadership(long to) {
     return requests.transferLeadership(to);
@@ -327,11 +329,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * the first, both complete together.
    *
    * @param change computes the new members from the current ones, or from the target of a change in
-   * progress. Runs on the consensus thread; if it throws, the request is rejected
+   *     progress. Runs on the consensus thread; if it throws, the request is rejected
    * @return a future that completes with the members once the change is committed and complete. It
-   * fails with {@link dev.balsa.node.RequestException.NotDone} if the change is rejected or
-   * superseded, and with {@link dev.balsa.node.RequestException.Unknown} if it is still in progress
-   * after {@link dev.balsa.node.NodeLimits.Timeouts#changeTimeoutMillis()}
+   *     fails with {@link dev.balsa.node.RequestException.NotDone} if the change is rejected or
+   *     superseded, and with {@link dev.balsa.node.RequestException.Unknown} if it is still in
+   *     progress after {@link dev.balsa.node.NodeLimits.Timeouts#changeTimeoutMillis()}
    */
   public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
     return requests.changeMembers(change);
@@ -342,9 +344,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * dev.balsa.node.SnapshotLimits}.
    *
    * @return a future that completes with the snapshot's last index as soon as the state is frozen.
-   * The snapshot is then written in the background; {@link NodeStatus#snapshotIndex} shows when it
-   * is durable. The future fails with {@link dev.balsa.node.RequestException.NotDone} if no entry
-   * has been applied or the state machine does not support snapshots
+   *     The snapshot is then written in the background; {@link NodeStatus#snapshotIndex} shows when
+   *     it is durable. The future fails with {@link dev.balsa.node.RequestException.NotDone} if no
+   *     entry has been applied or the state machine does not support snapshots
    */
   public CompletableFuture<Long> takeSnapshot() {
     return requests.takeSnapshot();

@@ -23,8 +23,7 @@ final class SegmentMaker implements Agent {
     try {
       return next.makePiece() ? 1 : 0;
     } catch (IOException e) {
-      throw new UncheckedIOException(
-          "cannot create the next log segment: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot create the next log segment: " + e.getMessage(), e);
     }
   }
 

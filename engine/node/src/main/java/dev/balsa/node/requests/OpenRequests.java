@@ -323,7 +323,9 @@ public final class OpenRequests {
     long self = settings.member();
     long current = leads ? self : leader;
     if (current != HardState.NONE) {
-      giveUpOn(to -> to != current && to != self, "the member that it was forwarded to is no longer the leader");
+      giveUpOn(
+          to -> to != current && to != self,
+          "the member that it was forwarded to is no longer the leader");
     }
   }
 

@@ -87,7 +87,7 @@ public final class PendingProposals {
                   + ", more than "
                   + SPAN_MAX
                   + " entries away from other pending commands; read the state to check "
-                      + "whether it was applied"));
+                  + "whether it was applied"));
     }
   }
 
@@ -104,7 +104,7 @@ public final class PendingProposals {
               "index "
                   + index
                   + " was applied before the leader's response arrived, and its result "
-                      + "is no longer available; read the state to check the outcome"));
+                  + "is no longer available; read the state to check the outcome"));
     }
   }
 
@@ -138,9 +138,7 @@ public final class PendingProposals {
     slots = to;
   }
 
-  /**
-   * Completes the proposals at an applied index, and fails those that are now known to be lost.
-   */
+  /** Completes the proposals at an applied index, and fails those that are now known to be lost. */
   public void applied(long index, long term, Bytes result) {
     appliedIndex = index;
     recent.add(index, term, result);

@@ -172,9 +172,7 @@ public final class RequestIntake {
     if (!readsOpen.take(1)) {
       return refuse(
           NotDone.Reason.OVERLOADED,
-          "too many pending reads: readsMax is "
-              + readsOpen.most()
-              + "; retry later");
+          "too many pending reads: readsMax is " + readsOpen.most() + "; retry later");
     }
     Query<T> request =
         new Query<>(consistency, question, clock.nanos(), deadlineNanos(), readsOpen);
@@ -220,8 +218,6 @@ public final class RequestIntake {
     boolean snapshot = request instanceof Request.TakeSnapshot;
     return new NotDone(
         snapshot ? NotDone.Reason.REFUSED : NotDone.Reason.NOT_LEADER,
-        "member "
-            + settings.member()
-            + " is a witness and has no state; try another member");
+        "member " + settings.member() + " is a witness and has no state; try another member");
   }
 }

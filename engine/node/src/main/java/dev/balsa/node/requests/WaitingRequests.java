@@ -107,9 +107,9 @@ final class WaitingRequests {
    * Sends all requests to the leader, if it is reachable.
    *
    * @param leads whether this member is the leader, in which case the requests go to its own core
-   * as events
+   *     as events
    * @param writes whether this member is the leader and has a write in flight, in which case
-   * commands are held
+   *     commands are held
    */
   void dispatch(long nowNanos, boolean leads, long leader, boolean writes, List<Event> events) {
     if (nowNanos < retryAtNanos) {

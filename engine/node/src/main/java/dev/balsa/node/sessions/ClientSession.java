@@ -49,9 +49,7 @@ public final class ClientSession implements AutoCloseable {
     NEW,
     OPENING,
     OPEN,
-    /**
-     * The session has expired. Its in-flight commands must complete before a new session opens.
-     */
+    /** The session has expired. Its in-flight commands must complete before a new session opens. */
     EXPIRED,
     CLOSED
   }
@@ -111,8 +109,8 @@ public final class ClientSession implements AutoCloseable {
    * NodeLimits.Queues#proposalBytesMax()}.
    *
    * @return a future that completes with the state machine's result. It fails with {@link NotDone}
-   * if the command was not and never will be applied, or with {@link Unknown} if the outcome is
-   * unknown
+   *     if the command was not and never will be applied, or with {@link Unknown} if the outcome is
+   *     unknown
    */
   public CompletableFuture<Bytes> propose(Bytes command) {
     return propose(command, payload -> {});
@@ -122,7 +120,7 @@ public final class ClientSession implements AutoCloseable {
    * Like {@link #propose(Bytes)}, with a callback for each attempt.
    *
    * @param onSend receives the log entry payload of each attempt; called with the session's lock
-   * held
+   *     held
    */
   public CompletableFuture<Bytes> propose(Bytes command, Consumer<Bytes> onSend) {
     long cost = Request.Proposal.costBytes(command);
@@ -385,7 +383,7 @@ public final class ClientSession implements AutoCloseable {
    * cluster. In-flight commands are not resent. Idempotent.
    *
    * @return a future that completes when the cluster responds; without a response, the session
-   * expires eventually
+   *     expires eventually
    */
   public CompletableFuture<Bytes> end() {
     boolean wasOpen;

@@ -4,9 +4,7 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 
-/**
- * The result of a session command. A plain command returns the state machine's result directly.
- */
+/** The result of a session command. A plain command returns the state machine's result directly. */
 public sealed interface SessionAnswer {
   /**
    * The session was opened.
@@ -19,7 +17,7 @@ public sealed interface SessionAnswer {
    * The command was applied.
    *
    * @param result the state machine's result; empty for commands that do not reach the state
-   * machine
+   *     machine
    * @param repeated whether an earlier entry with the same number had already applied it
    */
   record Done(Bytes result, boolean repeated) implements SessionAnswer {}
@@ -79,7 +77,7 @@ public sealed interface SessionAnswer {
       case 2 -> new Done(in.rest(), false);
       case 3 -> new Refused(reason(in));
       case 4 -> new Done(in.rest(), true);
-      default -> throw in.malformed("has unknown kind "  + kind);
+      default -> throw in.malformed("has unknown kind " + kind);
     };
   }
 

@@ -90,10 +90,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
       case EXPIRED -> refused = expired(session, limits);
       case ANSWERED -> {
         ambiguous = true;
-        refused =
-            new NotDone(
-                Reason.STOPPED,
-                "the client has already abandoned this command");
+        refused = new NotDone(Reason.STOPPED, "the client has already abandoned this command");
       }
       case OUT_OF_ORDER -> refused = outOfOrder();
       case TOO_MANY_RESULTS, TOO_MANY_BYTES -> refused = full(why);
@@ -134,7 +131,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
                 "the command was sent "
                     + attempts
                     + " times without a conclusive response; it was applied at most "
-                        + "once, so read the state to check")
+                    + "once, so read the state to check")
             : refused);
   }
 
@@ -165,9 +162,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   static NotDone overloaded(long bytes) {
     return new NotDone(
         Reason.OVERLOADED,
-        "too many pending commands: "
-            + bytes
-            + " bytes are pending in the session; retry later");
+        "too many pending commands: " + bytes + " bytes are pending in the session; retry later");
   }
 
   private static NotDone full(SessionAnswer.Reason why) {

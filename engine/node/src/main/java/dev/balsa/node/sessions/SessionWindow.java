@@ -36,9 +36,7 @@ final class SessionWindow {
     this.sizeMax = sizeMax;
   }
 
-  /**
-   * Returns whether another call may be sent: the window is not full, and no resend is pending.
-   */
+  /** Returns whether another call may be sent: the window is not full, and no resend is pending. */
   boolean isOpen() {
     return againFrom == NONE && (calls.isEmpty() || lastNumber - calls.firstKey() + 1 < sizeMax);
   }
@@ -80,7 +78,7 @@ final class SessionWindow {
    * Schedules a resend, because the call's last attempt may have been lost.
    *
    * @param outOfOrder whether the cluster is missing an earlier call. If that happens twice, the
-   * earlier call may have been lost undetected, so all calls are resent
+   *     earlier call may have been lost undetected, so all calls are resent
    */
   void again(SessionCall call, boolean outOfOrder) {
     long from = outOfOrder && call.attempts() > 1 ? calls.firstKey() : call.number;

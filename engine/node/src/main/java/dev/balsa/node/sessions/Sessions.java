@@ -41,7 +41,7 @@ public final class Sessions implements StateMachine {
    * Applies a plain command, or a session command that has not been applied before.
    *
    * @return a result for {@link SessionAnswer#decode}, or the state machine's own result for a
-   * plain command
+   *     plain command
    * @throws IllegalArgumentException if the payload has the session marker but an unknown format
    */
   @Override
@@ -150,7 +150,12 @@ public final class Sessions implements StateMachine {
     machine.termStarted(entry);
   }
 
-  /** Restores the sessions and the wrapped state machine. A snapshot taken before wrapping has no sessions. */ @Override public void restore(InputStream snapshot) throws IOException {
+  /**
+   * Restores the sessions and the wrapped state machine. A snapshot taken before wrapping has no
+   * sessions.
+   */
+  @Override
+  public void restore(InputStream snapshot) throws IOException {
     byte[] head = snapshot.readNBytes(SessionSnapshot.MARK.length());
     if (!Bytes.wrap(head).equals(SessionSnapshot.MARK)) {
       machine.restore(new SequenceInputStream(new ByteArrayInputStream(head), snapshot));

@@ -51,8 +51,8 @@ public final class SnapshotReceiving {
    *
    * @param observers notified of completed snapshots
    * @param silenceNanos the time without a chunk after which another member may send a snapshot
-   * that is not newer. The sender may have lost leadership, and the new leader may have no newer
-   * snapshot
+   *     that is not newer. The sender may have lost leadership, and the new leader may have no
+   *     newer snapshot
    */
   SnapshotReceiving(SegmentedLog log, Observers observers, long silenceNanos) {
     this.log = log;
@@ -65,7 +65,7 @@ public final class SnapshotReceiving {
    * Handles a chunk.
    *
    * @return the response to the sender, or null if the chunk is ignored or {@link #goOn} will
-   * respond
+   *     respond
    * @throws IOException if the disk fails
    */
   @Nullable Answer take(long from, PeerMessage.SnapshotChunk chunk, long nowNanos)

@@ -115,7 +115,7 @@ final class SnapshotWriting {
    * Returns normally if the snapshot was written.
    *
    * @throws IOException if the disk or the state threw it; other exceptions from the state are
-   * rethrown unchanged
+   *     rethrown unchanged
    */
   void result() throws IOException {
     Throwable thrown = failure;

@@ -66,7 +66,7 @@ public final class Snapshotter implements Agent {
    * Creates a snapshotter that starts from the latest durable snapshot.
    *
    * @param writer runs throttled writes of this member's snapshots, or null to write them within a
-   * turn
+   *     turn
    */
   public Snapshotter(
       SegmentedLog log,
@@ -255,8 +255,7 @@ public final class Snapshotter implements Agent {
 
   private void doesNotFit(DiskFullException full) throws IOException {
     LOGGER.log(
-        System.Logger.Level.WARNING,
-        "no space for the incoming snapshot: " + full.getMessage());
+        System.Logger.Level.WARNING, "no space for the incoming snapshot: " + full.getMessage());
     receiving.abort();
   }
 

@@ -19,9 +19,7 @@ final class Arrivals {
     this.count = new AtomicInteger(inside ? 1 : 0);
   }
 
-  /**
-   * Returns whether the caller now holds the gate. If not, the holder will process its message.
-   */
+  /** Returns whether the caller now holds the gate. If not, the holder will process its message. */
   boolean enter() {
     return count.getAndIncrement() == 0;
   }

@@ -114,7 +114,7 @@ public final class Mailbox<T> {
    * Prevents matching external messages from waking the consumer. Called by the consumer.
    *
    * @param kind the messages to hold back, or null to lift the hold, after which {@link #hasMail}
-   * reports any held messages
+   *     reports any held messages
    */
   public void hold(@Nullable Predicate<? super T> kind) {
     heldBack = kind;

@@ -30,9 +30,7 @@ public final class RefusalText {
                   + "linearizable reads, or set it on every member to that member's clock "
                   + "drift");
       case OVERLOADED ->
-          new NotDone(
-              Reason.OVERLOADED,
-              "the leader has too many pending requests; retry later");
+          new NotDone(Reason.OVERLOADED, "the leader has too many pending requests; retry later");
       case NO_SPACE ->
           new NotDone(
               Reason.NO_SPACE,
@@ -57,7 +55,8 @@ public final class RefusalText {
   /** Returns the exception for a rejected leadership transfer. */
   public static NotDone ofTransfer(Refusal refusal, long to, long self, long leader) {
     return switch (refusal) {
-      case HANDING_OVER -> refused("a leadership transfer is already in progress; wait for it to complete");
+      case HANDING_OVER ->
+          refused("a leadership transfer is already in progress; wait for it to complete");
       case NO_SUCH_TARGET ->
           refused(
               to == HardState.NONE
@@ -67,7 +66,7 @@ public final class RefusalText {
           refused(
               (to == HardState.NONE ? "every other voter" : "member " + to)
                   + " has been unresponsive for an election timeout; check that it is "
-                      + "running and connected");
+                  + "running and connected");
       default -> notLeading(self, leader);
     };
   }
@@ -91,10 +90,8 @@ public final class RefusalText {
   /** Returns the exception for a rejected membership change. */
   public static NotDone ofChange(Refusal refusal, long self, long leader) {
     return switch (refusal) {
-      case NOT_READY ->
-          refused("the leader has not yet committed an entry in its term; retry");
-      case CHANGE_IN_PROGRESS ->
-          refused("another membership change is in progress; retry later");
+      case NOT_READY -> refused("the leader has not yet committed an entry in its term; retry");
+      case CHANGE_IN_PROGRESS -> refused("another membership change is in progress; retry later");
       case WOULD_LOSE_QUORUM ->
           refused(
               "no majority of the new voters has responded within an election timeout; "
@@ -118,7 +115,7 @@ public final class RefusalText {
         "no leader accepted the request within "
             + timeoutMillis
             + " ms; check that a majority of the members is running and reachable from "
-                + "this member");
+            + "this member");
   }
 
   /** Returns the exception for a command that timed out on the leader behind another write. */
@@ -190,7 +187,7 @@ public final class RefusalText {
     return new Unknown(
         why
             + " before it applied the command; other members may still apply it, so read "
-                + "the state there to check");
+            + "the state there to check");
   }
 
   /** Returns the exception for a request that had no effect when the node stopped. */

@@ -20,7 +20,7 @@ public interface Scheduler {
    * Creates a runner that runs an agent until the node stops, and then closes it.
    *
    * @param lifecycle the node's lifecycle, which an exception from the agent has already marked as
-   * failed
+   *     failed
    */
   AgentRunner runner(Duty duty, Agent agent, Lifecycle lifecycle);
 

@@ -71,7 +71,9 @@ public class DivergenceClusterTest {
   private Divergence found(TurnedCluster cluster, Member odd) {
     while (odd.failure() == null) {
       CompletableFuture<Bytes> any = cluster.leader().propose("go on " + "x".repeat(60));
-      cluster.until("the write completes or the divergence is detected", () -> any.isDone() || odd.failure() != null);
+      cluster.until(
+          "the write completes or the divergence is detected",
+          () -> any.isDone() || odd.failure() != null);
       cluster.pass(50);
     }
     assertThat(odd.failure()).isInstanceOf(DivergedException.class);

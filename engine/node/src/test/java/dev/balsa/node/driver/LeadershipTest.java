@@ -62,7 +62,8 @@ class LeadershipTest {
       CompletableFuture<Long> unknown = leader.node().transferLeadership(9);
       cluster.settle();
       assertNotDone(elsewhere, Reason.NOT_LEADER);
-      assertThat(Await.failure(elsewhere)).hasMessageContaining("send the request to member " + leader.id());
+      assertThat(Await.failure(elsewhere))
+          .hasMessageContaining("send the request to member " + leader.id());
       assertNotDone(unknown, Reason.REFUSED);
       assertThat(Await.failure(unknown)).hasMessage("member 9 is not one of the other voters");
     }

@@ -139,7 +139,8 @@ class MembershipTest {
           cluster.follower().node().changeMembers(now -> now.withLearner(4, ""));
       cluster.settle();
       assertNotDone(elsewhere, Reason.NOT_LEADER);
-      assertThat(Await.failure(elsewhere)).hasMessageContaining("send the request to member " + leader.id());
+      assertThat(Await.failure(elsewhere))
+          .hasMessageContaining("send the request to member " + leader.id());
     }
   }
 
@@ -151,7 +152,8 @@ class MembershipTest {
           cluster.follower().node().changeMembers(now -> now.withVoter(2, ""));
       cluster.settle();
       assertNotDone(wrong, Reason.NOT_LEADER);
-      assertThat(Await.failure(wrong)).hasMessageContaining("send the request to member " + leader.id());
+      assertThat(Await.failure(wrong))
+          .hasMessageContaining("send the request to member " + leader.id());
     }
   }
 
@@ -208,7 +210,8 @@ class MembershipTest {
       assertThat(changed(cluster, now -> now.without(4)).configuration().voters())
           .containsExactly(1L, 2L, 3L);
       assertNotDone(first, Reason.REFUSED);
-      assertThat(Await.failure(first)).hasMessageContaining("superseded by another membership change");
+      assertThat(Await.failure(first))
+          .hasMessageContaining("superseded by another membership change");
     }
   }
 

@@ -115,7 +115,8 @@ final class ThreadCluster implements AutoCloseable {
   /** Waits until all members agree on a leader, and returns it. */
   Member leader() {
     AtomicLong leader = new AtomicLong();
-    Await.until("all members agree on the leader", () -> leader.updateAndGet(previous -> agreed()) != 0);
+    Await.until(
+        "all members agree on the leader", () -> leader.updateAndGet(previous -> agreed()) != 0);
     return member(leader.get());
   }
 

@@ -172,7 +172,8 @@ class TurnedClusterTest {
               cluster.members.values().stream()
                   .anyMatch(m -> m.id() != old.id() && m.node().status().leader() == m.id()));
       cluster.network.heal();
-      cluster.until("all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
+      cluster.until(
+          "all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
       writes.forEach(write -> assertNotDone(write, Reason.LOST));
       CompletableFuture<List<String>> read = old.read();
       cluster.until("read", read::isDone);
@@ -306,7 +307,8 @@ class TurnedClusterTest {
         assertThat(node.readLocal(() -> "r")).isNotDone();
       }
       assertNotDone(node.read(() -> "r"), Reason.OVERLOADED);
-      cluster.until("all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
+      cluster.until(
+          "all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
       assertThat(node.propose(Bytes.wrap(new byte[4096]))).isNotDone();
       assertThat(node.read(() -> "r")).isNotDone();
     }

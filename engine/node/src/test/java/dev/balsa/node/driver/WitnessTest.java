@@ -159,8 +159,7 @@ class WitnessTest {
       write(cluster, leader, 400);
       Member witness = cluster.member(WITNESS);
       cluster.until(
-          "the witness has compacted half of its log",
-          () -> witness.log().start().index() > 200);
+          "the witness has compacted half of its log", () -> witness.log().start().index() > 200);
       assertThat(witness.log().snapshots().newest()).isNotNull();
       assertThat(witness.log().read(1, 1)).isEmpty();
       cluster.pass(3000);
@@ -206,7 +205,8 @@ class WitnessTest {
     try (TurnedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       write(cluster, leader, 400);
-      cluster.until("the witness has a snapshot", () -> cluster.member(WITNESS).log().start().index() > 0);
+      cluster.until(
+          "the witness has a snapshot", () -> cluster.member(WITNESS).log().start().index() > 0);
       cluster.kill(WITNESS);
       cluster.witnesses.clear();
       Member full = cluster.start(WITNESS);

@@ -114,7 +114,9 @@ class CoreThreadTest {
 
   @Test
   void enqueuingThreadRunsCore() {
-    Await.until("the dedicated thread has released the core", () -> turned().equals(Thread.currentThread()));
+    Await.until(
+        "the dedicated thread has released the core",
+        () -> turned().equals(Thread.currentThread()));
   }
 
   @Test
