@@ -220,13 +220,16 @@ class MemberCommandsTest {
     Run follower = Run.client(with(twice, group.client(1)));
     assertThat(follower.code()).isEqualTo(7);
     assertThat(follower.err())
-        .contains(group.client(1) + ": balsa: member 1 does not lead; ask member 2, which does");
+        .contains(
+            group.client(1)
+                + ": balsa: member 1 is not the leader; send the request to member 2, the current"
+                + " leader");
     Run followed = Run.client(with(twice, group.client(1) + "," + group.client(2)));
     assertThat(followed.code()).isEqualTo(1);
     assertThat(followed.err()).contains("member 2 is a voter already");
     Run transferred = Run.client("transfer", "3", "--endpoints", group.client(1));
     assertThat(transferred.code()).isEqualTo(7);
-    assertThat(transferred.err()).contains("ask member 2, which does");
+    assertThat(transferred.err()).contains("send the request to member 2, the current leader");
   }
 
   private static String[] with(String[] words, String last) {
@@ -267,7 +270,8 @@ class MemberCommandsTest {
     assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
     assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
     assertThat(group.run("member remove 9").err()).contains("member 9 has no place");
-    assertThat(group.run("transfer", "9").err()).contains("member 9 is not another voter");
+    assertThat(group.run("transfer", "9").err())
+        .contains("member 9 is not one of the other voters");
     assertThat(group.run("member remove x").code()).isEqualTo(2);
   }
 

@@ -45,7 +45,7 @@ class FullDiskTest {
         write(balsa);
       } catch (NotDone refused) {
         if (refused.reason() == NotDone.Reason.NO_SPACE) {
-          assertThat(refused).hasMessageContaining("free some space");
+          assertThat(refused).hasMessageContaining("free disk space");
           return;
         }
       } catch (RequestException.Unknown leadershipChanged) {
@@ -124,7 +124,7 @@ class FullDiskTest {
         }
         assertThatThrownBy(() -> write(members.get(full)))
             .isInstanceOf(NotDone.class)
-            .hasMessageContaining("ask another member");
+            .hasMessageContaining("try another member");
         assertThat(members.leader()).isEqualTo(second);
         disks.get(second - 1).fill();
         int third = 6 - full - second;

@@ -42,7 +42,7 @@ class FailureTest {
     assertThat(odd.code()).isEqualTo(ExitCode.DIVERGED);
     assertThat(odd.faq()).isEqualTo(Faq.DIVERGED);
     assertThat(odd.text())
-        .startsWith("Member 2 has another state than a majority: the first difference lies in")
+        .startsWith("Member 2 has diverged from the majority: the first difference is in")
         .contains("entries 1025 to 2048", "0000000000000042 on member 2");
   }
 

@@ -79,7 +79,7 @@ class HandshakeTest {
           one,
           two,
           RefusalReason.WRONG_GROUP,
-          "expected group id 7, got 0; give all members the same group");
+          "expected group id 7, got 0; configure the same group on all members");
     }
   }
 
@@ -94,7 +94,7 @@ class HandshakeTest {
           one,
           three,
           RefusalReason.WRONG_MEMBER,
-          "expected member id 2, got 3; member 1 has the address of member 3 for that of member 2;"
+          "expected member id 2, got 3; member 1 uses the address of member 3 for member 2;"
               + " correct its peer addresses");
     }
   }
@@ -125,7 +125,7 @@ class HandshakeTest {
           one,
           one,
           RefusalReason.ITSELF,
-          "member 1 reached itself; one of its peer addresses is its own");
+          "member 1 connected to itself; one of its peer addresses is its own address");
     }
   }
 
@@ -143,7 +143,7 @@ class HandshakeTest {
           other,
           one,
           RefusalReason.SAME_MEMBER,
-          "two processes call themselves member 1: data directory id expected 0000000000000d01, got"
+          "two processes are running as member 1: expected data directory id 0000000000000d01, got"
               + " 0000000000000abc; stop one of them");
     }
   }
@@ -161,8 +161,9 @@ class HandshakeTest {
             two,
             one,
             RefusalReason.DIRECTORY_CHANGED,
-            "expected data directory id of member 2 0000000000000d02, got 0000000000000abc; its old"
-                + " data directory was replaced; an emptied directory must join as a new member");
+            "expected data directory id of member 2 0000000000000d02, got 0000000000000abc; its"
+                + " data directory was replaced; a member with an emptied directory must join as"
+                + " a new member");
         Refused dialled =
             one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.DIRECTORY_CHANGED);
         assertThat(
@@ -184,8 +185,8 @@ class HandshakeTest {
             two,
             one,
             RefusalReason.BOOT_COUNTER_BACK,
-            "expected boot counter of member 2 of at least 8, got 7; an older copy of its data"
-                + " directory was put back, which has forgotten votes; it must join as a new"
+            "expected boot counter of member 2 of at least 8, got 7; its data directory was"
+                + " restored from an older copy, which may have lost votes; it must join as a new"
                 + " member");
       }
     }

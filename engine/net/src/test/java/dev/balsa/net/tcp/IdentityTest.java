@@ -94,8 +94,8 @@ class IdentityTest {
           Node two = node(two(7), knowing).start()) {
         assertThat(two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.PLACE_TAKEN).text())
             .isEqualTo(
-                "expected member 2~00000005, a later data directory that has the place of this"
-                    + " number, got 2; start it with --rejoin (in a program: rejoining()) and an"
+                "expected member 2~00000005, which has replaced the original data directory, got"
+                    + " 2; start it with --rejoin (rejoining() in the library) and an"
                     + " empty directory, or add it as a new member");
         one.awaitRefusal(Direction.INBOUND, false, RefusalReason.PLACE_TAKEN);
         assertThat(two.count("retired")).isZero();

@@ -163,7 +163,7 @@ public class MessageCodecTest {
     refused("06" + "0000000000000001".repeat(4) + "04", "flags 4 are unknown to this version");
     refused(
         "27" + "0000000000000002".repeat(2) + "01" + "0000000000000007" + "00000000",
-        "states cannot differ behind 2 up to 2 among {}");
+        "invalid divergence: equalIndex 2, index 2, hashes {}");
     String append = "05" + "0000000000000001".repeat(3);
     refused(
         append + "7FFFFFFFFFFFFFFF" + "0000000000000001".repeat(4) + "00000001" + "00".repeat(13),

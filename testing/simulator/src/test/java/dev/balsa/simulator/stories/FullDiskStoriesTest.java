@@ -66,7 +66,7 @@ class FullDiskStoriesTest {
           s.write(s.leader(), "y", "1");
           assertThat(s.failure(s.put(full, "y", "2")))
               .isInstanceOf(NotDone.class)
-              .hasMessageContaining("ask another member");
+              .hasMessageContaining("try another member");
           s.freeDisk(full);
           s.run(5);
           s.write(full, "y", "3");

@@ -48,7 +48,7 @@ class LeadershipStoriesTest {
           s.run(2);
           assertThat(s.failure(Leading.transfer(s, leader, dead)))
               .isInstanceOf(RequestException.NotDone.class)
-              .hasMessageContaining("has been silent");
+              .hasMessageContaining("has been unresponsive");
           s.start(dead);
         });
   }
