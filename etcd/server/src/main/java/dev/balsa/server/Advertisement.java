@@ -14,17 +14,19 @@ import java.util.concurrent.ExecutionException;
 /**
  * The name and URLs under which a member appears in etcd's member list.
  *
- * @param peerUrls published at the first start only, since later only a client changes them, as in
- *     etcd; if empty, the member's address in the cluster is used
+ * @param peerUrls published only at the first start, because afterward only clients may change
+ * them, as in etcd; if empty, the member's address in the cluster is used
  */
 public record Advertisement(String name, List<String> clientUrls, List<String> peerUrls) {
-  /** Copies the lists. */
   public Advertisement {
     clientUrls = List.copyOf(clientUrls);
     peerUrls = List.copyOf(peerUrls);
   }
 
-  /** Writes this and the member's quota to the store, unless the view already has them. */
+  /**
+   * Writes this advertisement and the member's quota to the store, unless the view already has
+   * them.
+   */
   void publish(Balsa member, Security peers, StoreView view)
       throws InterruptedException, ExecutionException {
     long id = member.identity().memberId();

@@ -31,21 +31,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client ports of a {@link Server}: etcd's v3 API as gRPC and, on the same port, HTTP/1.1.
- *
+ * The client ports of a {@link Server}. Each serves etcd's v3 API over gRPC, and these paths over
+ * HTTP/1.1:
  * <ul>
- *   <li>POST /v3/…: the same methods as JSON, in the shapes of etcd's gateway
- *   <li>GET /health, /version, /balsa/status
- *   <li>GET /events, if enabled, for this machine only: the events of the node, one JSON object to
- *       a line; {@code ?after=} a sequence number, {@code ?heartbeats=true}
+ * <li>POST /v3/…: the same methods as JSON, in the format of etcd's gateway
+ * <li>GET /health, /version, /balsa/status
+ * <li>GET /events, if enabled, and only to local clients: the node's events, one JSON object per
+ * line; accepts {@code ?after=} with a sequence number, and {@code ?heartbeats=true}
  * </ul>
  *
- * <p>Requests are linearizable unless they ask for {@code serializable}; such an answer says in
- * headers how old it may be. An answer that something failed says in the header {@code
- * X-Balsa-Outcome} whether it is certain that nothing happened. Safe for use by many threads.
+ * <p>Requests are linearizable unless they set {@code serializable}, in which case response headers
+ * report how stale the result may be. In an error response, the header {@code X-Balsa-Outcome}
+ * indicates whether the request is known to have had no effect. Thread-safe.
  */
 public final class ApiServer implements AutoCloseable {
-  /** How many connections each port for health checks and metrics has. */
+  /** The maximum number of connections to each metrics port. */
   public static final int METRICS_CONNECTIONS_MAX = 64;
 
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
@@ -166,8 +166,8 @@ public final class ApiServer implements AutoCloseable {
     if (connectionsMax < settings.connections().connectionsMax()) {
       LOG.log(
           Level.WARNING,
-          ("client port of member %s: takes %s connections at a time, not %s, since this"
-                  + " process may not open more files (ulimit -n)")
+          ("client port of member %s: limited to %s connections instead of %s by the "
+              + "open file limit; see ulimit -n")
               .formatted(id, connectionsMax, settings.connections().connectionsMax()));
     }
     return new Connections(
@@ -203,20 +203,20 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Answers /livez, /readyz, /health and /metrics at another address, too, and nothing else there.
-   * It speaks plain HTTP and asks for no certificate, since health checks have none; so it may be
-   * open to all monitoring programs. It has threads and connections of its own, {@value
-   * #METRICS_CONNECTIONS_MAX} at most, and closes with this server.
+   * Opens a port that serves only /livez, /readyz, /health and /metrics. It uses plain HTTP,
+   * because health probes have no client certificates, and can be exposed to monitoring systems.
+   * The port has dedicated threads, accepts at most {@value #METRICS_CONNECTIONS_MAX} connections,
+   * and is closed with this server.
    *
-   * @param address port 0 for any that is free
-   * @return where it listens
-   * @throws UncheckedIOException if the address cannot be listened on
+   * @param address port 0 selects a free port
+   * @return the bound address
+   * @throws UncheckedIOException if the port cannot be opened
    */
   public InetSocketAddress listenForMetrics(InetSocketAddress address) {
     return listenForMetrics(address, new Security.UnsafePlaintext());
   }
 
-  /** As {@link #listenForMetrics(InetSocketAddress)}, with TLS if the security says so. */
+  /** Opens a port like {@link #listenForMetrics(InetSocketAddress)}, with the given security. */
   public InetSocketAddress listenForMetrics(InetSocketAddress address, Security security) {
     security.check(address, "health checks");
     int most = OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_PART);
@@ -246,24 +246,24 @@ public final class ApiServer implements AutoCloseable {
             null));
   }
 
-  /** Where clients are listened for. */
+  /** Returns the address that the first client port is bound to. */
   public InetSocketAddress boundAddress() {
     return port.firstAddress();
   }
 
-  /** How many connections there are. */
+  /** Returns the number of open client connections. */
   public int connectionCount() {
     return port.connections().count();
   }
 
-  /** Rejects new requests and ends streams, but keeps the connections. Idempotent. */
+  /** Rejects new requests and closes streams, but keeps the connections open. Idempotent. */
   void stopServing() {
     services.close();
   }
 
   /**
-   * Stops listening, ends streams with "server stopped", lets other gRPC calls finish and closes
-   * every connection; waits for that, a few seconds at most.
+   * Stops listening, fails streams with "server stopped", lets other gRPC calls finish, and closes
+   * all connections. Blocks for at most a few seconds.
    */
   @Override
   public void close() {

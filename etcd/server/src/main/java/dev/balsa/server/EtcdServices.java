@@ -27,7 +27,7 @@ import dev.balsa.server.watch.WatchService;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts the services of etcd's API together, for all addresses and protocols of a server. */
+/** Assembles the services of etcd's API, which all ports and protocols of a server share. */
 final class EtcdServices implements AutoCloseable {
   private final MethodTable methods = new MethodTable();
   private final List<Runnable> closers = new ArrayList<>();

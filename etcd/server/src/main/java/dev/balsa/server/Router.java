@@ -40,7 +40,7 @@ final class Router implements Routes {
   /**
    * The handler of a path.
    *
-   * @param methods the methods, as in the header {@code Allow}
+   * @param methods the HTTP methods, in the format of the {@code Allow} header
    */
   private record Page(String methods, Consumer<HttpExchange> handler) {
     boolean takes(String method) {
@@ -96,10 +96,10 @@ final class Router implements Routes {
   }
 
   /**
-   * Whether the client's rate limit applies to a request. It applies to all requests that programs
-   * send to the store, and to unknown paths. It does not apply to those with which operators
-   * examine and repair an overloaded member. Of these, membership changes run one at a time anyway,
-   * and the readers of events are limited by number.
+   * Returns whether the client's rate limit applies to a path. It applies to all store requests and
+   * to unknown paths, but not to the paths that operators need to inspect and repair an overloaded
+   * member. Those have other limits: membership changes run one at a time, and the number of event
+   * streams is capped.
    */
   @Override
   public boolean isLimited(String path) {
@@ -111,14 +111,14 @@ final class Router implements Routes {
     Page page = pages.get(exchange.asked().path());
     if (page == null) {
       exchange.answer(
-          ApiError.of(ApiError.NOT_FOUND, "balsa: nothing is at " + exchange.asked().path()));
+          ApiError.of(ApiError.NOT_FOUND, "balsa: unknown path " + exchange.asked().path()));
     } else if (exchange.isPreflight()) {
       exchange.answer(Reply.ok(""));
     } else if (!page.takes(exchange.asked().method())) {
       exchange.answer(
           ApiError.of(
                   ApiError.UNIMPLEMENTED,
-                  "balsa: " + exchange.asked().path() + " takes " + page.methods() + " only")
+                  "balsa: " + exchange.asked().path() + " accepts only " + page.methods())
               .with(HttpResponseStatus.METHOD_NOT_ALLOWED)
               .with("Allow", page.methods()));
     } else {

@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A member together with its client ports. {@link #run} makes it the main work of a process, and
- * {@link #start} embeds it in an application. Thread-safe.
+ * A member and its client ports. Use {@link #run} for a standalone process and {@link #start} to
+ * embed the server in an application. Thread-safe.
  */
 public final class Server implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(Server.class);
@@ -36,7 +36,10 @@ public final class Server implements AutoCloseable {
   private final ApiServer ports;
   private boolean closed;
 
-  /** Receives the steps of {@link #run}. They repeat if the member rejoins its cluster. */
+  /**
+   * Callbacks for the phases of {@link #run}. They are called again if the member rejoins its
+   * cluster.
+   */
   public interface Lifecycle {
     /** Called once all ports are open. May block until the member stops. */
     void started(Server server) throws IOException, InterruptedException;
@@ -98,7 +101,7 @@ public final class Server implements AutoCloseable {
   public static Server start(ServerConfig config) {
     Cluster cluster = config.cluster();
     MemberSettings settings = cluster.memberSettings();
-    // A witness knows no users, so it cannot tell who may see the keys in its log.
+    // A witness has no user database, so it cannot check who may read the keys in its log.
     EventHub events =
         new EventHub(
             config.member(), cluster.part().witness() ? command -> "" : CommandText::summary);
@@ -224,7 +227,10 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /** A new member is rejected before it receives an entry if its number was used before. */
+  /**
+   * Returns whether the member may restart as a replacement. A new member whose ID was used before
+   * is rejected before it receives any entry.
+   */
   private boolean canRejoin(BalsaStartException rejected) {
     Cluster.Part part = config.cluster().part();
     return rejected.kind() == BalsaStartException.Kind.RETIRED

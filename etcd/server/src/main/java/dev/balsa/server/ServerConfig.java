@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a {@link Server} is started with.
+ * The configuration of a {@link Server}.
  *
  * @param cluster the members, and this member's data directory, settings and observers
- * @param member the number of this member in the cluster
+ * @param member the ID of this member
  * @param listeners the client ports, opened in this order; the first one must serve {@link
- *     Serves#EVERYTHING}
+ * Serves#EVERYTHING}
  * @param peerAddresses addresses to listen on for peers, in addition to the one in {@code cluster}
  * @param settings the limits and features of the client ports
- * @param advertisement what the member publishes for etcd's member list, or null for nothing
+ * @param advertisement the data to publish in etcd's member list, or null to publish nothing
  */
 public record ServerConfig(
     Cluster cluster,

@@ -1,6 +1,6 @@
 /**
- * The server: one class per etcd service, and on the same port the JSON gateway, health, metrics
- * and the event stream. The only package that knows gRPC and protobuf.
+ * The server: etcd's gRPC services and, on the same port, the JSON gateway, health checks, metrics
+ * and the event stream.
  */
 @NullMarked
 package dev.balsa.server;

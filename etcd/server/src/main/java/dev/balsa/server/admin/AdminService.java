@@ -144,7 +144,7 @@ public final class AdminService {
       throw invalid("after must be a sequence number, not " + request.getAfter());
     } else if (!call.isLocal()) {
       call.answer(
-          ApiError.of(ApiError.PERMISSION_DENIED, "balsa: /events is for this machine only"));
+          ApiError.of(ApiError.PERMISSION_DENIED, "balsa: /events is available only to local clients"));
     } else if (!eventStreams.tryAcquire()) {
       int max = settings.connections().eventStreamsMax();
       call.answer(
@@ -161,7 +161,10 @@ public final class AdminService {
     return resolve(positive("id", id));
   }
 
-  /** Operators name a member by its number, even if a new data directory has changed its ID. */
+  /**
+   * Returns the current ID of a member. Operators use the configured ID, even after the member has
+   * rejoined with a new data directory.
+   */
   private long resolve(long id) {
     return member.node().status().members().configuration().members().stream()
         .filter(each -> MemberId.isSameNumber(each, id))
@@ -171,7 +174,7 @@ public final class AdminService {
 
   private static long positive(String field, long id) {
     if (id < 1) {
-      throw invalid(field + " must be a member's number, starting at 1");
+      throw invalid(field + " must be a positive member ID");
     }
     return id;
   }

@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Why there is no leader, which member holds back commits, why a read waits: in plain words. */
+/**
+ * Explains in prose why there is no leader, which member is delaying commits, or why reads are
+ * blocked.
+ */
 final class Diagnosis {
-  /** Silence of the others after which a leader reports it. */
+  /** The time without a response after which a peer is reported. */
   private static final long SILENT_MILLIS = 1_000;
 
-  /** Time without progress after which a member that lacks committed entries is named. */
+  /** The time without progress after which a member that lacks committed entries is reported. */
   private static final long STUCK_MILLIS = 5_000;
 
   private final NodeStatus status;
@@ -32,7 +35,7 @@ final class Diagnosis {
     this.links = List.copyOf(links);
   }
 
-  /** The diagnosis by one member, a sentence or two each. */
+  /** Returns this member's findings, one or two sentences each. */
   static List<String> lines(NodeStatus status, Collection<? extends PeerConnectionStatus> links) {
     Diagnosis diagnosis = new Diagnosis(status, links);
     diagnosis.all();
@@ -44,41 +47,42 @@ final class Diagnosis {
       lines.add(
           switch (status.phase()) {
             case REMOVED -> "This member was removed from the cluster and has stopped.";
-            case FAILED -> "This member could not go on and has stopped; its log says why.";
+            case FAILED -> "This member has stopped because of an error; see its log.";
             case STOPPED, RUNNING -> "This member was stopped.";
           });
       return;
     }
     if (members.isNone() && MemberId.isSuccessor(status.member())) {
       lines.add(
-          "This member has lost its data directory and rejoins as "
+          "This member has lost its data directory and is rejoining as "
               + MemberId.text(status.member())
-              + ": it waits for a leader to let it in, which takes a majority of the others.");
+              + ". It is waiting for a leader to admit it, which requires a majority of "
+                  + "the other members.");
       return;
     }
     if (members.isNone() && status.leader() != HardState.NONE) {
       lines.add(
-          "This member was added: member "
+          "This member was added. Member "
               + MemberId.text(status.leader())
-              + " leads, and this member is getting the log.");
+              + " is the leader, and this member is receiving the log.");
       return;
     }
     if (members.isNone()) {
       lines.add(
-          "This member waits to be added: 'balsa member add "
+          "This member is waiting to be added: run 'balsa member add "
               + status.member()
-              + " HOST:PORT', asked of the others.");
+              + " HOST:PORT' against an existing member.");
       return;
     }
     if (status.diskFull()) {
       lines.add(
-          "The disk is full: it takes no more entries until there is room. Reads go on. Free some"
-              + " space; nothing else is needed.");
+          "The disk is full, so this member cannot store new entries. Reads are still "
+              + "served. Free some space, and it will recover automatically.");
     }
     if (status.witness()) {
       lines.add(
-          "This member is a witness: it votes and keeps the log, and has no state to ask for. Ask"
-              + " another one.");
+          "This member is a witness: it votes and stores the log, but has no state "
+              + "machine. Send requests to another member.");
     }
     leader();
     if (status.role() == RoleName.LEADER) {
@@ -86,9 +90,9 @@ final class Diagnosis {
     }
     if (status.appliedIndex() < status.commitIndex()) {
       lines.add(
-          "The state machine has "
+          "The state machine is "
               + (status.commitIndex() - status.appliedIndex())
-              + " committed entries to catch up with; reads here wait for it.");
+              + " committed entries behind; reads on this member wait until it catches up.");
     }
     change();
   }
@@ -120,11 +124,11 @@ final class Diagnosis {
               + " election to complete. If this lasts, a voter's disk may be stalled.");
     } else {
       lines.add(
-          "There is no leader: this member reaches "
+          "There is no leader: this member can reach "
               + members.electorate().stream().filter(this::mayBeReachable).count()
               + " of "
               + members.electorate().size()
-              + " voters, itself included, and a majority is needed.");
+              + " voters, including itself, but a majority is required.");
     }
     for (PeerConnectionStatus link : links) {
       if (!members.votes(link.member()) || mayBeReachable(link.member())) {
@@ -186,7 +190,8 @@ final class Diagnosis {
               + (status.commitIndex() + 1)
               + " to "
               + status.lastIndex()
-              + " wait until a majority has them on disk. Here they are on disk up to "
+              + " are waiting for a majority to store them. They are durable on this "
+                  + "member up to "
               + status.durableIndex()
               + "; "
               + voters.stream().map(Diagnosis::holds).collect(Collectors.joining("; "))
@@ -202,16 +207,17 @@ final class Diagnosis {
                 + " ms.");
       }
       if (each.diskFull()) {
-        lines.add("Member " + MemberId.text(each.member()) + " says that its disk is full.");
+        lines.add("Member " + MemberId.text(each.member()) + " reports that its disk is full.");
       } else if (each.stuckMillis() > STUCK_MILLIS) {
         lines.add(
             "Member "
                 + MemberId.text(each.member())
-                + " answers, but it lacks "
+                + " is responding, but it lacks "
                 + (status.commitIndex() - each.matchIndex())
                 + " committed entries and has stored none for "
                 + each.stuckMillis()
-                + " ms. It may be receiving a snapshot, or its disk may hang; its log says more.");
+                + " ms. It may be receiving a snapshot, or its disk may be stalled; see "
+                    + "its log.");
       }
     }
     if (!neverHeard.isEmpty()) {
@@ -228,7 +234,7 @@ final class Diagnosis {
                     .anyMatch(each ->
                         each.member() == id && status.heardMillis(each.member()) <= SILENT_MILLIS));
     if (!confirms) {
-      lines.add("Reads wait: no majority has answered this leader for " + SILENT_MILLIS + " ms.");
+      lines.add("Reads are blocked: this leader has had no response from a majority for " + SILENT_MILLIS + " ms.");
     }
   }
 
@@ -241,8 +247,8 @@ final class Diagnosis {
         status.followers().stream().filter(each -> each.member() == newcomer).findFirst();
     if (heard.isEmpty()) {
       String address = members.address(newcomer);
-      return " has not answered this leader"
-          + (address.isEmpty() ? "." : "; its address is said to be " + address + ".");
+      return " has not responded to this leader"
+          + (address.isEmpty() ? "." : "; its configured address is " + address + ".");
     }
     long silentMillis = status.heardMillis(newcomer);
     return " lacks "
@@ -250,7 +256,7 @@ final class Diagnosis {
         + " of "
         + status.commitIndex()
         + " committed entries"
-        + (silentMillis > SILENT_MILLIS ? ", and was silent for " + silentMillis + " ms." : ".");
+        + (silentMillis > SILENT_MILLIS ? ", and has not responded for " + silentMillis + " ms." : ".");
   }
 
   private void change() {
@@ -260,22 +266,22 @@ final class Diagnosis {
     if (members.isStaging()) {
       List<Long> coming = members.next().stream().filter(id -> !members.votes(id)).toList();
       lines.add(
-          "A change of the members goes on: "
+          "A membership change is in progress: "
               + coming
-              + " must catch up before they vote; others do not wait for them. Without them the"
-              + " change can be taken back with 'balsa member remove'.");
+              + " must catch up before voting, which does not delay other members. To "
+                  + "cancel the change, use 'balsa member remove'.");
       if (status.role() == RoleName.LEADER) {
         coming.forEach(id -> lines.add("Member " + MemberId.text(id) + lacks(id)));
       }
     } else if (members.isJoint()) {
       lines.add(
-          "A change of the members goes on: majorities of "
+          "A membership change is in progress: majorities of "
               + members.outgoing()
               + " and of "
               + members.voters()
-              + " are needed until it is over.");
+              + " are required until it completes.");
     } else {
-      lines.add("A change of the members is not known to be committed yet.");
+      lines.add("A membership change is not yet known to be committed.");
     }
   }
 }

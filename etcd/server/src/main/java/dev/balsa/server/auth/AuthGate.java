@@ -22,12 +22,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds out who sends a request, and lets it pass only if that caller may. Safe for use by many
- * threads.
- */
+/** Authenticates the caller of each request and checks its permissions. Thread-safe. */
 public final class AuthGate implements Interceptor {
-  /** No token has this hash. While authentication is off, its bearer passes as any client does. */
+  /**
+   * A caller whose hash matches no token. It is accepted only while authentication is disabled.
+   */
   private static final Caller INVALID = new Caller.Bearer(Bytes.EMPTY);
 
   private final ServedMember member;
@@ -69,7 +68,10 @@ public final class AuthGate implements Interceptor {
         });
   }
 
-  /** Gives a supplier, because a stream uses its token again with each request. */
+  /**
+   * Identifies the caller. The result is a supplier because a stream reuses its token for each
+   * request.
+   */
   private void identify(
       Exchange exchange,
       @Nullable String token,
@@ -94,7 +96,7 @@ public final class AuthGate implements Interceptor {
       then.accept(() -> use(known));
       return;
     }
-    // A signature can take milliseconds, and strangers can send forged ones.
+    // Verifying a signature can take milliseconds, and untrusted clients can send forged tokens.
     workers.run(
         exchange,
         () -> {
@@ -112,7 +114,10 @@ public final class AuthGate implements Interceptor {
         : INVALID;
   }
 
-  /** If a renewal fails, the next use proposes another. */
+  /**
+   * Returns the token's caller, and renews the token if needed. A failed renewal is retried on the
+   * next use.
+   */
   private Caller use(Bytes tokenHash) {
     StoreView view = member.store().view();
     Token token = view.auth().token(tokenHash);

@@ -68,7 +68,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Etcd's Auth service. {@link MethodRules} says who may call which method. */
+/** etcd's Auth service. {@link MethodRules} defines who may call each method. */
 public final class AuthService implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(AuthService.class);
   private static final ApiError NO_PASSWORD =
@@ -84,8 +84,8 @@ public final class AuthService implements AutoCloseable {
   private final LineRate lines = new LineRate();
 
   /**
-   * Passwords get threads of their own, a quarter of the cores, so that a flood of logins delays no
-   * other request.
+   * Creates the service. Passwords are hashed on dedicated threads, a quarter of the cores, so that
+   * a flood of logins does not delay other requests.
    */
   public AuthService(
       long member, StoreAccess store, AuthSettings settings, ClientLimits clientLimits) {
@@ -221,7 +221,8 @@ public final class AuthService implements AutoCloseable {
   }
 
   /**
-   * The revision is that of the checked password, so a change during the check outdates the token.
+   * Issues a token for the auth revision at which the password was checked, so a concurrent change
+   * invalidates it.
    */
   private void issueToken(Call call, User user, long authRevision) {
     JsonWebTokens jwt = settings.jwt();
@@ -253,7 +254,10 @@ public final class AuthService implements AutoCloseable {
                     .build()));
   }
 
-  /** As in etcd, the field hashedPassword counts for a change only. */
+  /**
+   * Adds a user. As in etcd, {@code hashedPassword} is ignored here and applies only to password
+   * changes.
+   */
   private void addUser(Call call, AuthUserAddRequest asked) {
     boolean noPassword = asked.getOptions().getNoPassword();
     Consumer<Bytes> add =

@@ -4,9 +4,9 @@ import dev.balsa.core.Bytes;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Results that were dear to compute, each until a time. Safe for use by many threads. */
+/** Caches expensive results until they expire. Thread-safe. */
 final class ExpiringCache<V> {
-  /** Above this number the oldest result is dropped. */
+  /** The maximum number of results. The oldest is evicted first. */
   static final int RESULTS_MAX = 4096;
 
   private record Result<V>(V value, long until) {}

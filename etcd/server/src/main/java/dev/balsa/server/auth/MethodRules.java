@@ -25,15 +25,16 @@ import dev.balsa.server.kv.KvRequests;
 import dev.balsa.server.rpc.Protos;
 
 /**
- * Who may call which method while authentication is on. A method that is not named here needs the
- * role root. A rule is checked before the call starts and on every view that the call reads; the
- * store checks each write of the call when it applies it.
+ * The permissions that each method requires while authentication is enabled. Methods that are not
+ * listed require the root role. A rule is checked before the call starts and against every view
+ * that the call reads; the store checks each write when it applies it.
  */
 final class MethodRules {
   private MethodRules() {}
 
   /**
-   * Whether a method changes the cluster outside of the store, so that no later check protects it.
+   * Returns whether a method changes the cluster without going through the store, which would check
+   * it again.
    */
   static boolean bypassesStore(String method) {
     return (method.startsWith("Cluster/") && !method.equals("Cluster/MemberList"))
@@ -49,7 +50,7 @@ final class MethodRules {
     }
     switch (method) {
       case "Auth/Authenticate", "Auth/AuthStatus", "Health/Check", "Health/Watch" -> {}
-      // Clients expect the refusal of each watch inside the stream.
+      // Clients expect each watch to be rejected individually, inside the stream.
       case "Watch/Watch" -> {}
       case "KV/Put",
           "KV/DeleteRange",
@@ -105,7 +106,9 @@ final class MethodRules {
     }
   }
 
-  /** A request that is both wrong and forbidden is reported as wrong, as in etcd. */
+  /**
+   * Checks a read. As in etcd, a request that is both invalid and forbidden is reported as invalid.
+   */
   private static void checkRead(Request request, Access access, StoreLimits limits) {
     KvError wrong = limits.check(request);
     if (wrong != null) {

@@ -9,14 +9,14 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Hashes and checks passwords with bcrypt in the form $2a$, which etcd reads and writes. A call
- * takes some 60 ms at cost 10. Safe for use by many threads.
+ * Hashes and verifies passwords with bcrypt, in the $2a$ format that etcd uses. A call takes about
+ * 60 ms at cost 10. Thread-safe.
  */
 final class Passwords {
-  /** bcrypt ignores the bytes after these. */
+  /** The number of password bytes that bcrypt reads. */
   static final int BYTES_MAX = 72;
 
-  /** etcdctl logs in for every command, so a proof is remembered for this long. */
+  /** How long a successful verification is cached, because etcdctl logs in for every command. */
   private static final long PROOF_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final int cost;
@@ -27,7 +27,10 @@ final class Passwords {
     this.cost = cost;
   }
 
-  /** A start of a password that holds all that bcrypt reads; older etcds accepted longer ones. */
+  /**
+   * Returns a prefix that contains every byte that bcrypt reads. Older etcd versions accepted
+   * longer passwords.
+   */
   static String significant(String password) {
     return password.substring(0, Math.min(password.length(), BYTES_MAX + 1));
   }
@@ -39,8 +42,8 @@ final class Passwords {
   }
 
   /**
-   * A wrong password always costs a whole bcrypt, so the remembered proofs do not speed up
-   * guessing.
+   * Verifies a password. A wrong password always costs a full bcrypt run, so the cache does not
+   * speed up guessing.
    */
   boolean matches(String password, Bytes hash, long nowNanos) {
     Bytes proof = Secrets.sha256(salt + password);

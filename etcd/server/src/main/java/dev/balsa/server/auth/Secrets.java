@@ -8,13 +8,13 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** Random texts that cannot be guessed, and the hashes that are kept in their place. */
+/** Generates random secrets, and the hashes that are stored in their place. */
 final class Secrets {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private Secrets() {}
 
-  /** 192 random bits, in characters that a header may hold. */
+  /** Returns 192 random bits, encoded for use in an HTTP header. */
   static String draw() {
     byte[] bytes = new byte[24];
     RANDOM.nextBytes(bytes);
@@ -25,7 +25,7 @@ final class Secrets {
     try {
       return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

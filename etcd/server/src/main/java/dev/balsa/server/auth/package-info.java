@@ -1,4 +1,4 @@
-/** Passwords, tokens and etcd's Auth service: how a network client proves who it is. */
+/** Client authentication: passwords, tokens and etcd's Auth service. */
 @NullMarked
 package dev.balsa.server.auth;
 

@@ -20,14 +20,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Brings changes of the members to the leader, and answers the calls of other members. Each change
- * waits on a virtual thread. Safe for use by many threads.
+ * Forwards membership changes to the leader, and handles calls from other members. Each change runs
+ * on a virtual thread. Thread-safe.
  */
 final class ChangeForwarder {
-  /** Changes at a time; further ones are refused as too many requests. */
+  /**
+   * The maximum number of concurrent changes. Additional changes are rejected with "too many
+   * requests".
+   */
   static final int CHANGES_MAX = 16;
 
-  /** How long a change looks for a leader that takes it. */
+  /** How long to retry until a leader accepts a change. */
   private static final int LEADER_MILLIS = 5_000;
 
   private static final long RETRY_MILLIS = 20;
@@ -43,12 +46,11 @@ final class ChangeForwarder {
     this.peers = member.calls().apply(this::answer);
   }
 
-  /** Whether the members speak TLS with each other. */
   boolean isTls() {
     return peers.security() instanceof Security.Tls;
   }
 
-  /** Has the leader make a change. The future fails if the outcome is unknown. */
+  /** Submits a change to the leader. The future fails if the outcome is unknown. */
   CompletableFuture<ChangeOutcome> submit(ClusterChange change) {
     return start(() -> {
       long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEADER_MILLIS);
@@ -90,7 +92,7 @@ final class ChangeForwarder {
       return CompletableFuture.completedFuture(ClusterDescription.of(member).encode());
     }
     if (members.members().stream().noneMatch(each -> MemberId.isSameNumber(each, caller))) {
-      return CompletableFuture.failedFuture(new IOException(caller + " is no member"));
+      return CompletableFuture.failedFuture(new IOException(caller + " is not a member"));
     }
     return start(() -> leader.apply(ClusterChange.decode(request, member.identity().bootstrapId())))
         .thenApply(ChangeOutcome::encode);

@@ -7,15 +7,18 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.server.error.ApiError;
 
-/** The leader's answer to a {@link ClusterChange}. Without an answer the outcome is unknown. */
+/**
+ * The leader's response to a {@link ClusterChange}. If there is no response, the outcome is
+ * unknown.
+ */
 sealed interface ChangeOutcome {
-  /** The change is committed, and these are the members. */
+  /** The change was committed and resulted in the given members. */
   record Done(Configuration members) implements ChangeOutcome {}
 
-  /** The change has not happened, and will not. */
+  /** The change was rejected and will not be applied. */
   record Refused(ApiError error) implements ChangeOutcome {}
 
-  /** The change has not happened; the next leader may do it. */
+  /** The change was not applied, and may be retried with the next leader. */
   record Retry() implements ChangeOutcome {}
 
   default Bytes encode() {
@@ -32,7 +35,7 @@ sealed interface ChangeOutcome {
     if (bytes.length() == 0) {
       return new Retry();
     }
-    ByteReader in = new ByteReader("the outcome of a change", bytes);
+    ByteReader in = new ByteReader("a membership change response", bytes);
     int code = in.octet("code");
     return code == 0
         ? new Done(ConfigurationCodec.decode(in.rest()))

@@ -32,7 +32,7 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
   static final ApiError NOT_ENOUGH_STARTED =
       refusal("re-configuration failed due to not enough started members");
 
-  /** The names are part of the wire format. */
+  /** The type of change. The constant names are part of the wire format. */
   public enum Kind {
     ADD_VOTER,
     ADD_LEARNER,
@@ -80,8 +80,8 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
       throw new IllegalArgumentException(
           "member "
               + MemberId.text(id)
-              + " is a voter already; if it has lost its data, start it with --rejoin, and if its"
-              + " address has changed, use 'balsa member move'");
+              + " is already a voter; if it has lost its data, start it with --rejoin, "
+                  + "and if its address has changed, use 'balsa member move'");
     }
     if (kind == Kind.PROMOTE && !now.learners().contains(id)) {
       throw new IllegalArgumentException("member " + id + " is not a learner");
@@ -104,14 +104,14 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
   }
 
   /**
-   * Reads a change that another member has passed on.
+   * Decodes a change that another member has forwarded.
    *
-   * @throws IllegalArgumentException if it is malformed or meant for another cluster
+   * @throws IllegalArgumentException if the change is malformed or belongs to another cluster
    */
   static ClusterChange decode(Bytes bytes, long bootstrapId) {
-    ByteReader in = new ByteReader("a change of the members", bytes);
+    ByteReader in = new ByteReader("a membership change", bytes);
     if (in.anyLong("bootstrap id") != bootstrapId) {
-      throw in.malformed("it is meant for another cluster");
+      throw in.malformed("it belongs to another cluster");
     }
     Kind kind = Kind.valueOf(in.bytes("kind").utf8());
     long id = in.anyLong("member");

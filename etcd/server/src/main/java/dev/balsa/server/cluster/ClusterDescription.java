@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A member's answer to a process that has no data yet and asks which member it is.
+ * A description of the cluster, which a process without data requests in order to find its member
+ * ID.
  *
  * @param bootstrapId as in {@link Identity}
- * @param appliedIndex tells the newest of several answers
+ * @param appliedIndex identifies the most recent of several descriptions
  * @param started the members that have run before
  */
 public record ClusterDescription(
@@ -29,7 +30,7 @@ public record ClusterDescription(
     long appliedIndex,
     Configuration members,
     List<Long> started) {
-  /** The call that asks for one. */
+  /** The request for a description. */
   static final Bytes QUESTION = Bytes.EMPTY;
 
   static ClusterDescription of(ServedMember member) {
@@ -47,15 +48,15 @@ public record ClusterDescription(
   }
 
   /**
-   * Asks the member at a peer URL, and waits for its answer.
+   * Requests a description from the member at a peer URL, and waits for it.
    *
-   * @throws IOException if none comes
+   * @throws IOException if the member does not respond
    */
   public static ClusterDescription ask(MemberUrl peer, Security security, int timeoutMillis)
       throws IOException {
     Bytes reply =
         new PeerCalls(security, 0).call(peer.host(), peer.port(), QUESTION, timeoutMillis);
-    ByteReader in = new ByteReader("the description of a cluster", reply);
+    ByteReader in = new ByteReader("a cluster description", reply);
     return new ClusterDescription(
         in.anyLong("cluster id"),
         in.anyLong("bootstrap id"),
@@ -77,7 +78,7 @@ public record ClusterDescription(
     return out.written();
   }
 
-  /** The member at one of these peer URLs; 0 if there is none. */
+  /** Returns the ID of the member at one of the given peer URLs, or 0 if there is none. */
   public long memberAt(List<MemberUrl> urls) {
     return members.addresses().stream()
         .filter(each -> urls.stream().anyMatch(url -> url.address().equals(each.address())))
@@ -87,7 +88,7 @@ public record ClusterDescription(
   }
 
   /**
-   * Whether a member is one of the voters with which the cluster began, and all of them still vote.
+   * Returns whether the member is a voter and the cluster still has exactly its initial voters.
    */
   public boolean isInitialVoter(long member) {
     return members.voters().contains(member)

@@ -28,11 +28,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
-/** etcd's Cluster service. Every member answers all of it. Safe for use by many threads. */
+/** etcd's Cluster service. Any member can serve all of its methods. Thread-safe. */
 public final class ClusterService {
   /**
-   * New members get random ids, since the log forgets removed ones and no id may come twice. The
-   * range lies below that of replacements, see {@link dev.balsa.log.directory.MemberId}.
+   * The minimum ID of a new member. IDs are random because they must never be reused and the log
+   * does not retain removed members. The range is below that of replacements; see {@link
+   * dev.balsa.log.directory.MemberId}.
    */
   private static final long NEW_ID_LEAST = 1L << 44;
 
@@ -44,9 +45,9 @@ public final class ClusterService {
   private final ChangeForwarder changes;
 
   /**
-   * Begins to answer the calls of other members.
+   * Creates the service and starts handling calls from other members.
    *
-   * @param learnersMax how many learners clients may add while this member leads
+   * @param learnersMax the maximum number of learners, enforced while this member is the leader
    */
   public ClusterService(ServedMember member, StoreAccess store, int learnersMax) {
     this.member = member;
@@ -162,7 +163,10 @@ public final class ClusterService {
         });
   }
 
-  /** Lets the client's next list on this member show the change, which stands if the read fails. */
+  /**
+   * Waits until this member's member list shows the change. A failed read is ignored, since the
+   * change is committed.
+   */
   private CompletableFuture<Boolean> caughtUp(Configuration after) {
     return after.isMember(member.identity().memberId())
         ? member.node().read(() -> true).exceptionally(failure -> false)
@@ -180,7 +184,8 @@ public final class ClusterService {
     MemberAttributes attributes = member.store().view().members().get(id);
     if (attributes != null) {
       described.setName(attributes.name()).addAllClientURLs(attributes.clientUrls());
-      // The configuration decides where a member is; the attributes add schemes and further URLs.
+      // The configuration determines the address; the attributes only add schemes and additional
+      // URLs.
       if (attributes.peerUrls().stream().anyMatch(url -> url.endsWith("//" + address))) {
         return described.addAllPeerURLs(attributes.peerUrls()).build();
       }

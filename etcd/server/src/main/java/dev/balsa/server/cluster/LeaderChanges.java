@@ -23,11 +23,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries out changes of the members on the leader, one at a time. Safe for use by many threads.
- */
+/** Executes membership changes on the leader, one at a time. Thread-safe. */
 final class LeaderChanges {
-  /** How long a change waits for the one before it, and a learner may take to catch up. */
+  /** How long to wait for the previous change, and for a learner to catch up. */
   private static final long WAIT_MILLIS = 1_000;
 
   private static final long POLL_MILLIS = 5;
@@ -101,7 +99,7 @@ final class LeaderChanges {
       return new ChangeOutcome.Refused(ClusterChange.LEARNER_NOT_READY);
     }
     if (change.kind() == ClusterChange.Kind.REMOVE && change.id() == status.member()) {
-      // A leader that removed itself would stop before it could answer.
+      // A leader that removed itself would stop before it could respond.
       node.transferLeadership(HardState.NONE).get();
       return new ChangeOutcome.Retry();
     }
@@ -119,11 +117,12 @@ final class LeaderChanges {
       throws InterruptedException, ExecutionException {
     long id = change.id();
     if (change.adds()) {
-      // Before the member can start: later this could overwrite the name that it publishes.
+      // Store the URLs before the member can start, so that they cannot overwrite the name it
+      // publishes.
       storeUrls(change).get();
     }
     CompletableFuture<MembershipView> done = start(change);
-    // A client starts a new voter only after the answer, so the answer cannot wait for its vote.
+    // Clients start a new voter only after the response, so do not wait until it becomes a voter.
     await(() -> done.isDone() || (change.adds() && isCommittedMember(id)), Long.MAX_VALUE);
     return (done.isDone() ? done.get() : node.status().members()).configuration();
   }

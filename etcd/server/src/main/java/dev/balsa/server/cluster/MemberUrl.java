@@ -5,21 +5,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A URL at which a member listens or is reached, as etcd writes it.
+ * A member's listen or advertise URL, in etcd's format.
  *
  * @param isTls whether the scheme is https
- * @param host a name or an address, without brackets
+ * @param host a host name or IP address, without brackets
  * @param port 0 to 65,535
  */
 public record MemberUrl(boolean isTls, String host, int port) {
-  /** {@link java.net.URI} refuses underscores, which the names of containers often have. */
+  /**
+   * Used instead of {@link java.net.URI}, which rejects the underscores that are common in
+   * container names.
+   */
   private static final Pattern FORM =
       Pattern.compile("http(s?)://([\\w.-]{1,253}|\\[[\\w:.%]{2,64}]):(\\d{1,5})/?");
 
   /**
-   * Reads {@code http://HOST:PORT} or {@code https://HOST:PORT}.
+   * Parses {@code http://HOST:PORT} or {@code https://HOST:PORT}.
    *
-   * @throws IllegalArgumentException if the text has another form
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static MemberUrl parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
@@ -33,20 +36,20 @@ public record MemberUrl(boolean isTls, String host, int port) {
         Integer.parseInt(parts.group(3)));
   }
 
-  /** As {@code host:port}, the form of a configuration. */
+  /** Returns {@code host:port}, the format used in a Raft configuration. */
   public String address() {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
   }
 
   /**
-   * Looks the host up, which may block.
+   * Resolves the host. May block.
    *
-   * @throws IllegalArgumentException if it has no address
+   * @throws IllegalArgumentException if the host cannot be resolved
    */
   public InetSocketAddress resolve() {
     InetSocketAddress address = new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
-      throw new IllegalArgumentException("the host of " + this + " has no address");
+      throw new IllegalArgumentException("cannot resolve the host of " + this);
     }
     return address;
   }

@@ -1,4 +1,4 @@
-/** etcd's Cluster service: the members, their URLs, and changes of them. */
+/** etcd's Cluster service: the member list and membership changes. */
 @NullMarked
 package dev.balsa.server.cluster;
 

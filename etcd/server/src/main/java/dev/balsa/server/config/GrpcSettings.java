@@ -3,17 +3,18 @@ package dev.balsa.server.config;
 import dev.balsa.core.Check;
 
 /**
- * The settings of gRPC connections; the standards are etcd's.
+ * The settings of gRPC connections. The defaults match etcd's.
  *
- * @param concurrentStreamsMax calls of one connection at a time; 1 or more, standard 2^31 - 1
- * @param keepAliveMinMillis a client that pings more often is disconnected; 0 or more, standard
- *     5,000
- * @param keepAliveIntervalMillis the server pings a connection that was silent for so long, 10 s at
- *     least; 0 for never, standard 2 hours
- * @param keepAliveTimeoutMillis how long the answer to this ping may take; 0 for no pings, standard
- *     20,000
- * @param callsMax calls of all connections at a time, of which one client gets a half; 1 or more,
- *     standard one for each 8 KiB of heap
+ * @param concurrentStreamsMax the maximum number of concurrent calls per connection; at least 1;
+ * the default is 2^31 - 1
+ * @param keepAliveMinMillis the minimum interval between client pings; a client that pings more
+ * often is disconnected; the default is 5,000
+ * @param keepAliveIntervalMillis the idle time after which the server pings a connection, at least
+ * 10 seconds, or 0 to disable pings; the default is 2 hours
+ * @param keepAliveTimeoutMillis how long to wait for the response to a ping, or 0 to disable pings;
+ * the default is 20,000
+ * @param callsMax the maximum number of concurrent calls on all connections, of which one client
+ * may use half; at least 1; the default is one per 8 KiB of heap
  */
 public record GrpcSettings(
     int concurrentStreamsMax,
@@ -25,7 +26,6 @@ public record GrpcSettings(
       new GrpcSettings(
           Integer.MAX_VALUE, 5_000, 7_200_000, 20_000, Runtime.getRuntime().maxMemory() / 8192);
 
-  /** Checks every range. */
   public GrpcSettings {
     Check.range("concurrentStreamsMax", concurrentStreamsMax, 1, Integer.MAX_VALUE);
     Check.range("keepAliveMinMillis", keepAliveMinMillis, 0, Long.MAX_VALUE);

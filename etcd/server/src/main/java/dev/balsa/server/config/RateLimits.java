@@ -3,20 +3,20 @@ package dev.balsa.server.config;
 import dev.balsa.core.Check;
 
 /**
- * The rates of one client. A client is one certificate or, without certificates, one address.
+ * Per-client rate limits. A client is identified by its certificate or, if it has none, by its
+ * address.
  *
- * @param requestsPerSecond requests of one client on the average; 0 for no limit, to 10,000,000,
- *     standard 10,000
- * @param requestsBurst requests of one client at once, before the average counts; 1 to 100,000,000,
- *     standard 20,000
- * @param bytesPerSecond bytes of bodies that one client sends and gets on the average; 0 for no
- *     limit, or 64 KiB to 1 TiB, standard 128 MiB
- * @param bytesBurst the same at once; 1 to 1 TiB, standard 256 MiB. A transfer that has begun is
- *     completed, and its length counts against the next ones
- * @param clientsMax clients remembered apart; those above it share the limits of one; 1 to
- *     1,000,000, standard 4,096
- * @param refusedPauseMillis how long nothing more is read from a connection after a request over a
- *     rate, so that refusing costs little; 0 to 1,000, standard 500
+ * @param requestsPerSecond the sustained request rate, up to 10,000,000, or 0 for no limit; the
+ * default is 10,000
+ * @param requestsBurst the maximum burst of requests; 1 to 100,000,000; the default is 20,000
+ * @param bytesPerSecond the sustained rate of request and response body bytes, 64 KiB to 1 TiB, or
+ * 0 for no limit; the default is 128 MiB
+ * @param bytesBurst the maximum burst of bytes; 1 to 1 TiB; the default is 256 MiB. A transfer in
+ * progress is always completed, and its size is charged against later ones
+ * @param clientsMax the number of clients that are tracked individually; all others share one
+ * client's limits; 1 to 1,000,000; the default is 4,096
+ * @param refusedPauseMillis how long to stop reading from a connection after a rate-limited
+ * request, which keeps rejections cheap; 0 to 1,000; the default is 500
  */
 public record RateLimits(
     int requestsPerSecond,
@@ -29,24 +29,23 @@ public record RateLimits(
   private static final long MIB = 1 << 20;
   private static final long TIB = 1L << 40;
 
-  /** The largest burst of requests that can be set. */
+  /** The maximum value of {@code requestsBurst}. */
   public static final int REQUESTS_BURST_MOST = 100_000_000;
 
-  /** The largest burst of bytes that can be set. */
+  /** The maximum value of {@code bytesBurst}. */
   public static final long BYTES_BURST_MOST = TIB;
 
   /**
-   * Limits that are on by default, and higher than the rates of normal programs with a store that
-   * syncs to a majority of disks. Programs with endless loops reach them, and load generators,
-   * which can switch them off.
+   * The default limits. They exceed what normal applications need from a store that syncs to a
+   * majority of disks, but stop runaway loops. Load generators may need to disable them.
    */
   public static final RateLimits STANDARD =
       new RateLimits(10_000, 20_000, 128 * MIB, 256 * MIB, 4096, 500);
 
   /**
-   * Checks every bound.
+   * Validates the limits.
    *
-   * @throws IllegalArgumentException naming the setting, its value and its range
+   * @throws IllegalArgumentException if a value is out of range
    */
   public RateLimits {
     Check.range("requestsPerSecond", requestsPerSecond, 0, 10_000_000);
@@ -59,13 +58,13 @@ public record RateLimits(
     Check.range("refusedPauseMillis", refusedPauseMillis, 0, 1000);
   }
 
-  /** The same limits with others on requests. */
+  /** Returns a copy with the given request limits. */
   public RateLimits withRequests(int newPerSecond, int newBurst) {
     return new RateLimits(
         newPerSecond, newBurst, bytesPerSecond, bytesBurst, clientsMax, refusedPauseMillis);
   }
 
-  /** The same limits with others on bytes. */
+  /** Returns a copy with the given byte limits. */
   public RateLimits withBytes(long newPerSecond, long newBurst) {
     return new RateLimits(
         requestsPerSecond, requestsBurst, newPerSecond, newBurst, clientsMax, refusedPauseMillis);

@@ -4,17 +4,18 @@ import dev.balsa.core.Check;
 import java.util.Set;
 
 /**
- * The settings of a server. Each group checks its own bounds, and throws an {@link
- * IllegalArgumentException} that names the setting, its value and its range.
+ * The settings of a server. Each constructor throws an {@link IllegalArgumentException} if a value
+ * is out of range.
  *
- * @param threads event loops; 1 to 64, standard one for each two processors, 1 to 8
- * @param requests how long a request may be
- * @param replies how long an answer to a read may be
- * @param connections how many clients may be connected
- * @param timeouts how long the server waits for clients, and for the member
- * @param rates how much one client may ask
+ * @param threads the number of event loops; 1 to 64; the default is half the number of processors,
+ * between 1 and 8
+ * @param requests the limits on request sizes
+ * @param replies the limits on response sizes
+ * @param connections the limits on connections
+ * @param timeouts how long the server waits for clients and for the member
+ * @param rates the per-client rate limits
  * @param grpc the settings of gRPC connections
- * @param services what is offered
+ * @param services the features that the server exposes
  */
 public record ServerSettings(
     int threads,
@@ -32,32 +33,35 @@ public record ServerSettings(
 
   private static final int BODY_BYTES_STANDARD = 2 * MIB + 512 * KIB;
 
-  /** Bodies, and long answers, get the heap divided by this; each is copied up to three times. */
+  /**
+   * Request bodies and large responses may each use the heap size divided by this. Both are copied
+   * up to three times.
+   */
   private static final int HEAP_PART = 16;
 
-  /** Fit for one member on a small machine, as far as the heap of this program has room for it. */
+  /**
+   * The defaults, which suit one member on a small machine and are scaled to this JVM's maximum
+   * heap.
+   */
   public static final ServerSettings STANDARD = forHeap(Runtime.getRuntime().maxMemory());
 
-  /** Checks the number of threads. */
   public ServerSettings {
     Check.range("threads", threads, 1, 64);
   }
 
   /**
-   * Bounds on what clients send.
+   * Limits on request sizes.
    *
-   * @param bodyBytesMax longest body of a request, in bytes; the JSON of the longest command is a
-   *     third longer than the command; 1 KiB to 128 MiB, standard 2.5 MiB
-   * @param bodiesBytesMax bodies of all requests that are arriving or waiting for their answer
-   *     together, in bytes; {@code bodyBytesMax} to 64 GiB, standard a 16th of the heap, 128 MiB at
-   *     most
-   * @param headerBytesMax longest request line and longest sum of headers, in bytes; 256 to 1 MiB,
-   *     standard 16 KiB
-   * @param jsonDepthMax deepest nesting of JSON; 1 to 1,000, standard 100
+   * @param bodyBytesMax the maximum size of a request body; a command is one third larger as JSON;
+   * 1 KiB to 128 MiB; the default is 2.5 MiB
+   * @param bodiesBytesMax the maximum total size of the bodies of all requests in progress; {@code
+   * bodyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 128 MiB
+   * @param headerBytesMax the maximum size of the request line, and of all headers combined; 256 to
+   * 1 MiB; the default is 16 KiB
+   * @param jsonDepthMax the maximum JSON nesting depth; 1 to 1,000; the default is 100
    */
   public record RequestLimits(
       int bodyBytesMax, long bodiesBytesMax, int headerBytesMax, int jsonDepthMax) {
-    /** Checks every range. */
     public RequestLimits {
       Check.range("bodyBytesMax", bodyBytesMax, KIB, 128 * MIB);
       Check.range("bodiesBytesMax", bodiesBytesMax, bodyBytesMax, 64 * GIB);
@@ -67,15 +71,14 @@ public record ServerSettings(
   }
 
   /**
-   * Bounds on long answers.
+   * Limits on response sizes.
    *
-   * @param replyBytesMax longest answer to a read, measured in keys and values, in bytes; 1 KiB to
-   *     1 GiB, standard a 16th of the heap up to 64 MiB, then a 32nd up to 512 MiB
-   * @param repliesBytesMax all long answers that wait for their readers together, in bytes; {@code
-   *     replyBytesMax} to 64 GiB, standard a 16th of the heap, 1 GiB at most
+   * @param replyBytesMax the maximum size of the keys and values in a read response; 1 KiB to 1
+   * GiB; the default is 1/16 of the heap up to 64 MiB, then 1/32 up to 512 MiB
+   * @param repliesBytesMax the maximum total size of all unsent large responses; {@code
+   * replyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 1 GiB
    */
   public record ReplyLimits(long replyBytesMax, long repliesBytesMax) {
-    /** Checks every range. */
     public ReplyLimits {
       Check.range("replyBytesMax", replyBytesMax, KIB, GIB);
       Check.range("repliesBytesMax", repliesBytesMax, replyBytesMax, 64 * GIB);
@@ -83,16 +86,15 @@ public record ServerSettings(
   }
 
   /**
-   * Bounds on connections.
+   * Limits on connections.
    *
-   * @param connectionsMax connections at a time; 1 to 1,000,000, standard 4,096
-   * @param connectionsPerAddressMax connections of one address; 1 to {@code connectionsMax},
-   *     standard 1,024
-   * @param eventStreamsMax readers of the event stream at a time; 0 to 1,000, standard 16
+   * @param connectionsMax the maximum number of connections; 1 to 1,000,000; the default is 4,096
+   * @param connectionsPerAddressMax the maximum number of connections from one address; 1 to {@code
+   * connectionsMax}; the default is 1,024
+   * @param eventStreamsMax the maximum number of event streams; 0 to 1,000; the default is 16
    */
   public record ConnectionLimits(
       int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
-    /** Checks every range. */
     public ConnectionLimits {
       Check.range("connectionsMax", connectionsMax, 1, 1_000_000);
       Check.range("connectionsPerAddressMax", connectionsPerAddressMax, 1, connectionsMax);
@@ -101,18 +103,18 @@ public record ServerSettings(
   }
 
   /**
-   * How long the server waits for what.
+   * The server's timeouts.
    *
-   * @param idleTimeoutMillis how long a connection may ask nothing; 10 to 3,600,000, standard
-   *     60,000
-   * @param requestTimeoutMillis how long a request may take to arrive once its first byte is there;
-   *     10 to 3,600,000, standard 20,000
-   * @param writeTimeoutMillis how long a client may take nothing of its answer; 10 to 3,600,000,
-   *     standard 10,000
-   * @param answerTimeoutMillis how long the member may take to answer. It gives up by itself
-   *     before; this is for one that is stuck; 10 to 3,600,000, standard 15,000
-   * @param healthTimeoutMillis how long the read behind the health answer may take; 10 to 60,000,
-   *     standard 2,000
+   * @param idleTimeoutMillis how long a connection may be idle; 10 to 3,600,000; the default is
+   * 60,000
+   * @param requestTimeoutMillis how long a request may take to arrive after its first byte; 10 to
+   * 3,600,000; the default is 20,000
+   * @param writeTimeoutMillis how long a client may go without reading any of its response; 10 to
+   * 3,600,000; the default is 10,000
+   * @param answerTimeoutMillis how long the member may take to respond; its own timeout is shorter,
+   * so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
+   * @param healthTimeoutMillis how long the read of a health check may take; 10 to 60,000; the
+   * default is 2,000
    */
   public record Timeouts(
       int idleTimeoutMillis,
@@ -120,7 +122,6 @@ public record ServerSettings(
       int writeTimeoutMillis,
       int answerTimeoutMillis,
       int healthTimeoutMillis) {
-    /** Checks every range. */
     public Timeouts {
       Check.range("idleTimeoutMillis", idleTimeoutMillis, 10, HOUR_MILLIS);
       Check.range("requestTimeoutMillis", requestTimeoutMillis, 10, HOUR_MILLIS);
@@ -130,7 +131,7 @@ public record ServerSettings(
     }
   }
 
-  /** The standard settings of a server with a heap of this many bytes. */
+  /** Returns the default settings for the given heap size. */
   public static ServerSettings forHeap(long heapBytes) {
     long share = Math.max(heapBytes / HEAP_PART, BODY_BYTES_STANDARD);
     return new ServerSettings(
@@ -153,55 +154,55 @@ public record ServerSettings(
             ServiceSettings.Events.DISABLED));
   }
 
-  /** The same settings with other limits on requests. */
+  /** Returns a copy with the given request limits. */
   public ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
         threads, newRequests, replies, connections, timeouts, rates, grpc, services);
   }
 
-  /** The same with other settings for tokens and passwords. */
+  /** Returns a copy with the given authentication settings. */
   public ServerSettings with(AuthSettings newAuth) {
     return with(services.with(services.watches(), newAuth, services.hosts()));
   }
 
-  /** The same settings with other rates for one client. */
+  /** Returns a copy with the given rate limits. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
         threads, requests, replies, connections, timeouts, newRates, grpc, services);
   }
 
-  /** The same settings with others for gRPC. */
+  /** Returns a copy with the given gRPC settings. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
         threads, requests, replies, connections, timeouts, rates, newGrpc, services);
   }
 
-  /** The same settings with others for watches. */
+  /** Returns a copy with the given watch settings. */
   public ServerSettings with(WatchSettings newWatches) {
     return with(services.with(newWatches, services.auth(), services.hosts()));
   }
 
-  /** The same settings with names under which clients may ask. */
+  /** Returns a copy with the given allowed host names. */
   public ServerSettings withHosts(Set<String> newHosts) {
     return with(services.with(services.watches(), services.auth(), newHosts));
   }
 
-  /** Returns a copy that serves {@code /events} as given. */
+  /** Returns a copy with the given setting for {@code /events}. */
   public ServerSettings with(ServiceSettings.Events newEvents) {
     return with(services.with(newEvents));
   }
 
-  /** The same settings with another offer. */
+  /** Returns a copy with the given service settings. */
   public ServerSettings with(ServiceSettings newServices) {
     return new ServerSettings(
         threads, requests, replies, connections, timeouts, rates, grpc, newServices);
   }
 
   /**
-   * The same settings with room for a member's largest and slowest request.
+   * Returns a copy whose limits accommodate a member's largest and slowest request.
    *
-   * @param commandBytes its longest command, which is a third longer as JSON
-   * @param requestMillis the time after which it gives up
+   * @param commandBytes the member's maximum command size; a command is one third larger as JSON
+   * @param requestMillis the member's request timeout
    */
   public ServerSettings withRoomFor(int commandBytes, int requestMillis) {
     int bodyBytes = Math.max(requests.bodyBytesMax(), commandBytes / 3 * 4 + 512 * KIB);

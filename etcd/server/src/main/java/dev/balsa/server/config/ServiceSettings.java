@@ -5,18 +5,20 @@ import dev.balsa.core.Configuration;
 import java.util.Set;
 
 /**
- * What a server offers its clients.
+ * The features that a server exposes to clients.
  *
- * @param learnersMax learners that etcd's clients may add; 0 to 16, standard 1
- * @param gateway whether etcd's API is served as JSON, too; standard true
- * @param origins other sites whose pages may ask through a browser (CORS), such as {@code
- *     https://example.org}; {@code *} for all; standard none
- * @param timesCalls whether the metrics have a histogram for each method; standard false
- * @param watches the memory and the progress notices of watches
- * @param auth how clients prove who they are
- * @param hosts names under which clients may ask this port, besides {@code localhost} and
- *     addresses; {@code *} for any. Empty means any where the port is open to other machines or
- *     speaks TLS, and none where it is not; see docs/server/security.md
+ * @param learnersMax the maximum number of learners that etcd clients may add; 0 to 16; the default
+ * is 1
+ * @param gateway whether etcd's API is also served as JSON; the default is true
+ * @param origins the allowed CORS origins, such as {@code https://example.org}, or {@code *} for
+ * all; empty by default
+ * @param timesCalls whether the metrics include a latency histogram for each method; the default is
+ * false
+ * @param watches the memory limits and progress notifications of watches
+ * @param auth the client authentication settings
+ * @param hosts the allowed host names in addition to {@code localhost} and IP addresses, or {@code
+ * *} for all. If empty, any name is allowed on a port that uses TLS or is reachable from other
+ * machines, and none on other ports; see docs/server/security.md
  * @param events whether {@code /events} is served; disabled by default
  */
 public record ServiceSettings(
@@ -29,27 +31,29 @@ public record ServiceSettings(
     Set<String> hosts,
     Events events) {
 
-  /** Whether {@code GET /events}, which shows log entries, is served to the local machine. */
+  /**
+   * Controls whether {@code GET /events}, which exposes log entries, is served to local clients.
+   */
   public enum Events {
     /** The path is not served. */
     DISABLED,
     /** The path is served once the member has loaded its state. */
     ENABLED,
     /**
-     * The path is also served before the member knows whether authentication is enabled. For the
-     * lab, which shows members without a leader and copies their logs to text files anyway.
+     * The path is served even before the member can determine whether authentication is enabled.
+     * Intended for the lab, which displays leaderless nodes and copies their logs to text files
+     * anyway.
      */
     UNGATED
   }
 
-  /** Checks the range. */
   public ServiceSettings {
     Check.range("learnersMax", learnersMax, 0, Configuration.LEARNERS_MAX);
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);
   }
 
-  /** Whether pages of another site may ask. */
+  /** Returns whether cross-origin requests from the given origin are allowed. */
   public boolean allows(String origin) {
     return origins.contains("*") || origins.contains(origin);
   }

@@ -5,14 +5,14 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** Which version this is, as the build wrote it down. */
+/** Balsa's version, as recorded by the build, and the etcd version that it reports. */
 public final class Version {
   public static final String TEXT = read();
 
-  /** The release of etcd whose API is served. Clients choose their features by it. */
+  /** The etcd release whose API is served. Clients use it for feature detection. */
   public static final String ETCD = "3.7.1";
 
-  /** The same as etcd names the version of a cluster and of its storage. */
+  /** The corresponding etcd cluster and storage version. */
   public static final String ETCD_CLUSTER = "3.7.0";
 
   private Version() {}
@@ -22,7 +22,7 @@ public final class Version {
     try (InputStream in = Version.class.getResourceAsStream("version.properties")) {
       properties.load(in);
     } catch (IOException e) {
-      throw new UncheckedIOException("version.properties cannot be read", e);
+      throw new UncheckedIOException("cannot read version.properties", e);
     }
     return properties.getProperty("version", "unknown");
   }

@@ -14,13 +14,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Why a request failed, as etcd's gateway says it. Whether it may have happened is not part of it:
- * the {@link HttpExchange} knows.
+ * An error in the form that etcd's gateway reports. The request's outcome is tracked separately, by
+ * the {@link HttpExchange}.
  *
- * @param code the number gRPC gives this kind of error
- * @param status the status HTTP has for it
- * @param message in etcd's words where it has some
- * @param headers that only this kind of answer has
+ * @param code the gRPC status code
+ * @param status the corresponding HTTP status
+ * @param message the message, which matches etcd's if etcd has the same error
+ * @param headers additional response headers
  */
 public record ApiError(
     int code, HttpResponseStatus status, String message, Map<String, String> headers) {
@@ -45,13 +45,13 @@ public record ApiError(
   public static final ApiError NO_LEADER = of(UNAVAILABLE, "etcdserver: no leader");
   public static final ApiError STOPPED = of(UNAVAILABLE, "etcdserver: server stopped");
 
-  /** The answer to a write with an unknown outcome. */
+  /** The error for a write whose outcome is unknown. */
   private static final ApiError UNKNOWN_OUTCOME =
       of(
           DEADLINE_EXCEEDED,
           "etcdserver: request timed out, outcome unknown: it may have been applied");
 
-  /** The meaning of a member's failed future for a client. */
+  /** Converts the failure of a member's future to a client error. */
   public static ApiError of(Throwable failure) {
     return switch (failure) {
       case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
@@ -82,7 +82,7 @@ public record ApiError(
     return new ApiError(code, status(code), message, Map.of());
   }
 
-  /** Too many requests of all clients wait here. */
+  /** Returns the error for an overloaded server. */
   public static ApiError busy() {
     return of(RESOURCE_EXHAUSTED, "etcdserver: too many requests").retryAfter(1);
   }
@@ -91,32 +91,32 @@ public record ApiError(
     return of(error.code().number(), error.text());
   }
 
-  /** The same with another status. */
+  /** Returns a copy with the given HTTP status. */
   public ApiError with(HttpResponseStatus newStatus) {
     return new ApiError(code, newStatus, message, headers);
   }
 
-  /** The same with a header more. */
+  /** Returns a copy with an additional header. */
   public ApiError with(String header, String value) {
     Map<String, String> more = new HashMap<>(headers);
     more.put(header, value);
     return new ApiError(code, status, message, Map.copyOf(more));
   }
 
-  /** The same with advice when to try again. */
+  /** Returns a copy with a {@code Retry-After} header. */
   public ApiError retryAfter(int seconds) {
     return with(RETRY_HEADER, Integer.toString(seconds));
   }
 
-  /** Nothing came in time. */
+  /** Returns the error for a request that timed out. */
   public static ApiError late() {
     return of(DEADLINE_EXCEEDED, "etcdserver: request timed out");
   }
 
   /**
-   * The answer to a request that ended so. A write that may have happened never looks as if it were
-   * refused, and one that was done never looks as if it had failed: clients and proxies repeat
-   * both.
+   * Returns the response for a request that failed with this error and the given outcome. A write
+   * that may have been applied is never reported as rejected, and one that was applied is never
+   * reported as failed, because clients and proxies would retry it.
    */
   public Reply reply(Outcome outcome) {
     return switch (outcome) {
@@ -132,8 +132,8 @@ public record ApiError(
   }
 
   /**
-   * The last line of a JSON stream that ends so. Clients of etcd 3.4 read {@code grpc_code} and
-   * {@code http_code}, newer ones {@code code}.
+   * Returns the last line of a JSON stream that fails with this error. etcd 3.4 clients read {@code
+   * grpc_code} and {@code http_code}; newer ones read {@code code}.
    */
   public Bytes streamLine() {
     String error =

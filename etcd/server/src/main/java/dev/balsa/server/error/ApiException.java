@@ -1,6 +1,9 @@
 package dev.balsa.server.error;
 
-/** Carries an error out of a step of a call. It has no stack trace, since clients cause it. */
+/**
+ * Thrown to fail a call with an {@link ApiError}. It has no stack trace, because clients can
+ * trigger it.
+ */
 public final class ApiException extends RuntimeException {
   private final ApiError error;
 

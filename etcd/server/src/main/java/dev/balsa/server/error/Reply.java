@@ -5,12 +5,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 
 /**
- * An answer on its way to the client.
+ * An HTTP response.
  *
- * @param status of HTTP
- * @param contentType of the body
- * @param body the whole of it
- * @param headers besides those every answer has
+ * @param headers the headers in addition to those that every response has
  */
 public record Reply(
     HttpResponseStatus status, String contentType, Bytes body, Map<String, String> headers) {

@@ -1,4 +1,4 @@
-/** Errors as clients see them: etcd's status codes and messages, and their HTTP form. */
+/** Client-facing errors: etcd's status codes and messages, and their HTTP form. */
 @NullMarked
 package dev.balsa.server.error;
 

@@ -7,10 +7,10 @@ import java.util.function.Function;
 
 /** Summarizes the content of an entry; the summary of a no-op is empty. */
 record EntryText(Function<Bytes, String> commandText) implements Function<Entry, String> {
-  /** A longer text is cut. */
+  /** The maximum length of a summary. */
   static final int LENGTH_MAX = 64;
 
-  /** A larger command is not read for its text. */
+  /** The maximum size of a command that is decoded for its summary. */
   static final int COMMAND_BYTES_MAX = 1024;
 
   @Override
@@ -23,7 +23,10 @@ record EntryText(Function<Bytes, String> commandText) implements Function<Entry,
         : cut(commandText.apply(entry.payload()), LENGTH_MAX);
   }
 
-  /** An entry with the same text that does not keep a large command or message in memory. */
+  /**
+   * Returns an entry that has the same summary but does not retain a large command or message
+   * buffer.
+   */
   static Entry slim(Entry entry) {
     Bytes payload = entry.payload();
     if (entry.kind() != EntryKind.COMMAND || payload.sharedArray().length <= COMMAND_BYTES_MAX) {
@@ -34,7 +37,7 @@ record EntryText(Function<Bytes, String> commandText) implements Function<Entry,
     return new Entry(entry.index(), entry.term(), entry.kind(), begin);
   }
 
-  /** Shortens a text to a number of characters, with a sign at its end if something is missing. */
+  /** Truncates text to the given length, and marks a truncation with an ellipsis. */
   static String cut(String text, int lengthMax) {
     if (text.length() <= lengthMax) {
       return text;

@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where one reader of an {@link EventHub} is. Used by one thread at a time. */
+/** One reader's position in an {@link EventHub}. Not thread-safe. */
 public final class EventCursor implements AutoCloseable {
   /**
-   * The present state of a member, for a reader that has missed earlier events.
+   * The member's current state, for a reader that has missed earlier events.
    *
-   * @param sequence of the next line
-   * @param state a line with the member's state and the end of its log; null before its first turn
+   * @param sequence the sequence number of the next line
+   * @param state a line with the member's state and the tail of its log, or null before its first
+   * turn
    */
   record Present(long sequence, @Nullable String state) {}
 
@@ -20,7 +21,7 @@ public final class EventCursor implements AutoCloseable {
   private long next;
   private long dropped;
 
-  /** Where this reader began, until it has read the past up to there. */
+  /** The point at which this reader subscribed, or null once it has read all earlier lines. */
   private @Nullable Present beginning;
 
   EventCursor(EventHub hub, long next, Present beginning, boolean withHeartbeats, Runnable wake) {
@@ -32,10 +33,10 @@ public final class EventCursor implements AutoCloseable {
   }
 
   /**
-   * The next lines, about {@code most}, or fewer if there are no more now. First come the stored
-   * lines from before this reader, then the state of the member, then its events. If lines were
-   * overwritten before they were fetched, a line of kind {@code dropped} has their number, and the
-   * present state follows it.
+   * Returns the next available lines, up to approximately {@code most}. A reader first receives the
+   * retained lines from before it subscribed, then the member's state, then new events. If lines
+   * were overwritten before they were fetched, a {@code dropped} line reports how many, followed by
+   * the current state.
    */
   public List<String> fetch(int most) {
     List<String> lines = new ArrayList<>();
@@ -70,7 +71,7 @@ public final class EventCursor implements AutoCloseable {
     }
   }
 
-  /** Takes lines that were kept; false if there are none. */
+  /** Appends retained lines to the result, and returns false if there are none. */
   private boolean take(List<EventLine> kept, List<String> lines) {
     for (EventLine line : kept) {
       if (line.sequence() > next) {
@@ -84,7 +85,7 @@ public final class EventCursor implements AutoCloseable {
     return !kept.isEmpty();
   }
 
-  /** How many lines this reader has missed. */
+  /** Returns the number of lines that this reader has missed. */
   public long dropped() {
     return dropped;
   }
@@ -97,7 +98,6 @@ public final class EventCursor implements AutoCloseable {
     wake.run();
   }
 
-  /** Ends the reading. */
   @Override
   public void close() {
     hub.ended(this);

@@ -21,29 +21,32 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the latest events of a node, as lines, for any number of readers. Never blocks the node:
- * lines that a reader does not fetch in time are overwritten, and the reader gets their number.
- * Safe for use by many threads.
+ * Buffers a node's most recent events as JSON lines for any number of readers. It never blocks the
+ * node: lines that a reader does not fetch in time are overwritten, and the reader is notified how
+ * many it missed. Thread-safe.
  */
 public final class EventHub implements NodeObserver {
   /*
-   * An event becomes a line at once, because an event keeps its entries in memory and a ring of
-   * events could keep gigabytes alive; a line is a few kilobytes at most. Without readers only
-   * rare events are made into lines, so a node under load pays nothing for being watchable; and
-   * the last election is still there for a reader that comes later.
+   * Events are formatted immediately, because an event references its entries and a ring of events
+   * could retain gigabytes, whereas a line is at most a few kilobytes. Without readers, only rare
+   * events are formatted. A busy node therefore pays almost nothing, and a later reader still sees
+   * the last election.
    *
-   * Such a reader has missed most of the log. So where the past ends and the present begins, it
-   * gets a line of its own with the member's state and the end of its log. A turn's lines and the
-   * state after it are one step for readers: none begins in between.
+   * <p>Such a reader has missed most of the log, so between the retained lines and the live ones it
+   * receives a line with the member's state and the tail of its log. A turn's lines and the
+   * resulting state are added atomically, so no reader starts between them.
    */
 
-  /** How many lines are kept unless one says otherwise. */
+  /** The default number of retained lines. */
   public static final int LINES_KEPT = 8192;
 
-  /** Entries that are shown of a message, of a write, and of the log's end; the last ones. */
+  /**
+   * The maximum number of entries shown for a message, a write or the log's tail. The last entries
+   * are shown.
+   */
   public static final int ENTRIES_TOLD_MAX = 16;
 
-  /** A longer trace line is cut. */
+  /** The length at which a trace line is truncated. */
   private static final int TEXT_LENGTH_MAX = 1000;
 
   private final long member;
@@ -56,23 +59,25 @@ public final class EventHub implements NodeObserver {
   private final StateRate stateRate = new StateRate();
   private @Nullable MemberState state;
 
-  /** By how much this machine's clock is ahead of the node's: the least that any turn has shown. */
+  /**
+   * The offset of this machine's clock from the node's, estimated as the minimum over all turns.
+   */
   private long clockShiftNanos = Long.MAX_VALUE;
 
   private long next = 1;
 
   /**
-   * For a member, with {@link #LINES_KEPT}.
+   * Creates a hub that retains {@link #LINES_KEPT} lines.
    *
-   * @param commandText shows a command to people; called by threads of the node while there are
-   *     readers
+   * @param commandText formats a command for display; called on the node's threads while there are
+   * readers
    */
   public EventHub(long member, Function<Bytes, String> commandText) {
     this(member, commandText, LINES_KEPT);
   }
 
   /**
-   * For a member.
+   * Creates a hub that retains the given number of lines.
    *
    * @param linesKept 1 to 1,000,000
    */
@@ -84,12 +89,12 @@ public final class EventHub implements NodeObserver {
   }
 
   /**
-   * Begins to read.
+   * Subscribes a reader.
    *
-   * @param after the sequence to begin behind; 0 for all that is kept
-   * @param withHeartbeats whether to get those too; they are kept only while a reader wants them
-   * @param wake called, on a thread of the node, when there may be something to fetch; must return
-   *     at once
+   * @param after the sequence number to start after, or 0 for all retained lines
+   * @param withHeartbeats whether to include heartbeats, which are recorded only while a reader
+   * requests them
+   * @param wake called on one of the node's threads when lines may be available; must not block
    */
   public synchronized EventCursor read(long after, boolean withHeartbeats, Runnable wake) {
     EventCursor cursor = new EventCursor(this, after + 1, present(), withHeartbeats, wake);
@@ -203,7 +208,6 @@ public final class EventHub implements NodeObserver {
     return EventJson.add(line(sequence, "state", text), now.withDeadlineNanos(deadlineNanos));
   }
 
-  /** The present state of the member. */
   synchronized EventCursor.Present present() {
     MemberState now = state;
     return new EventCursor.Present(
@@ -218,7 +222,6 @@ public final class EventHub implements NodeObserver {
     next++;
   }
 
-  /** Begins a line. */
   JsonWriter line(long sequence, String kind, String text) {
     return new JsonWriter()
         .number("seq", sequence)
@@ -239,10 +242,10 @@ public final class EventHub implements NodeObserver {
   }
 
   /**
-   * The stored lines from a sequence number on.
+   * Returns the retained lines, starting at the given sequence number.
    *
-   * @param end the first sequence number that is not wanted
-   * @param most the largest number of lines
+   * @param end the sequence number to stop at, exclusive
+   * @param most the maximum number of lines
    */
   synchronized List<EventLine> from(long sequence, long end, int most) {
     List<EventLine> lines = new ArrayList<>();

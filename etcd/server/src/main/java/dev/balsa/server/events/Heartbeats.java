@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Knows the messages that only say that nothing is new. The first message of a leader's term is not
- * one of them, nor is one that carries a higher commitIndex. Not safe for use by many threads.
+ * Detects heartbeats, that is, messages that carry no new information. The first message of a
+ * leader's term is not a heartbeat, nor is one that advances the commit index. Not thread-safe.
  */
 final class Heartbeats {
   private record Link(long from, long to, boolean answer) {}

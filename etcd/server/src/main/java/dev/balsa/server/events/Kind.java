@@ -4,9 +4,9 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.Message;
 
-/** The kinds of events, by their frequency. */
+/** Classifies events by frequency. */
 enum Kind {
-  /** Elections, leadership, refusals: kept even without readers. */
+  /** Elections, leadership changes and rejections. These are recorded even without readers. */
   RARE,
   /** Events that every write and read causes. */
   COMMON;

@@ -5,23 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The last entries of a member's log, for readers that come when these have been written long ago.
- * Holds on to no large command. Not safe for use by many threads.
+ * The last entries of a member's log, for readers that subscribe after they were written. Does not
+ * retain large commands. Not thread-safe.
  */
 final class LogTail {
   private final int entriesMax;
   private final List<Entry> entries = new ArrayList<>();
 
-  /**
-   * Begins with an empty log.
-   *
-   * @param entriesMax entries that it remembers
-   */
   LogTail(int entriesMax) {
     this.entriesMax = entriesMax;
   }
 
-  /** Entries were written: from the first of them on they are all there is. */
+  /** Records written entries, which replace any existing entries from their first index onward. */
   void write(List<Entry> written) {
     if (written.isEmpty()) {
       return;
@@ -41,7 +36,7 @@ final class LogTail {
     }
   }
 
-  /** A snapshot replaced the log. */
+  /** Called when a snapshot replaces the log. */
   void clear() {
     entries.clear();
   }

@@ -5,20 +5,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when a member's state is to be told again: at once if its role, term, vote or leader has
- * changed, soon if anything else has, and once a second in any case. Not safe for use by many
- * threads.
+ * Decides when to report a member's state: immediately if its role, term, vote or leader has
+ * changed, after a short delay if anything else has, and at least once per second. Not thread-safe.
  */
 final class StateRate {
-  /** Shortest time between two lines that differ only in the log or in the deadline. */
+  /** The minimum interval between two reports that differ only in the log or the deadline. */
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   enum Due {
-    /** Nothing is new, or it can wait for the next turn. */
+    /** Nothing has changed, or the report can wait for a later turn. */
     NOT_YET,
-    /** Only the deadline is new, as after each heartbeat. */
+    /** Only the deadline has changed, as it does after each heartbeat. */
     HEARTBEAT,
     NEWS
   }
@@ -27,7 +26,7 @@ final class StateRate {
   private long toldNanos;
   private long newsNanos;
 
-  /** The events to report after a turn; the caller must do so at once. */
+  /** Returns the type of report that is due after a turn. The caller must emit it immediately. */
   Due next(long nowNanos, MemberState now) {
     MemberState before = told;
     if (before == null || nowNanos - newsNanos >= REPEAT_NANOS || !isSameRole(before, now)) {

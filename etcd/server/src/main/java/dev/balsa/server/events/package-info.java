@@ -1,4 +1,4 @@
-/** The events of a node, as lines of JSON. */
+/** A node's events, as JSON lines. */
 @NullMarked
 package dev.balsa.server.events;
 

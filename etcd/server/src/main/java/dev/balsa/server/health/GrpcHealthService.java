@@ -9,8 +9,8 @@ import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.MethodTable;
 
 /**
- * The health service of gRPC. As etcd, it knows only the service with the empty name: the whole
- * member.
+ * The gRPC health service. As in etcd, the only service name is the empty one, which stands for the
+ * whole member.
  */
 public final class GrpcHealthService {
   private GrpcHealthService() {}
@@ -26,7 +26,7 @@ public final class GrpcHealthService {
             call.answer(ApiError.of(ApiError.NOT_FOUND, "unknown service"));
           }
         });
-    // The only change is the end of the member, and that ends the stream.
+    // The status changes only when the member stops, which also closes the stream.
     methods.add(
         "Health/Watch",
         HealthCheckRequest.getDefaultInstance(),

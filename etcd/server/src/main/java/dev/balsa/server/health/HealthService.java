@@ -21,11 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Whether a member lives and whether it can serve, at etcd's paths and in its words. */
+/** Liveness and readiness checks, with etcd's paths and response formats. */
 public final class HealthService {
   private static final String PLAIN = "text/plain; charset=utf-8";
 
-  /** The checks of liveness and readiness. In lower case the names are etcd's, but for the last. */
+  /** The individual checks. Except for the last one, their lowercase names match etcd's. */
   private enum Probe {
     DATA_CORRUPTION,
     SERIALIZABLE_READ,
@@ -47,8 +47,8 @@ public final class HealthService {
   }
 
   /**
-   * The handlers by path. If /livez fails, restart the process; if /readyz fails, send no requests
-   * here.
+   * Returns the handlers by path. If /livez fails, restart the process; if /readyz fails, route
+   * requests elsewhere.
    */
   public Map<String, Consumer<HttpExchange>> pages() {
     Map<String, Consumer<HttpExchange>> pages = new HashMap<>();
@@ -76,7 +76,7 @@ public final class HealthService {
             exchange.executor());
   }
 
-  /** Why the member is not healthy; empty if it is. */
+  /** Returns the reason why the member is unhealthy, or an empty string if it is healthy. */
   private CompletableFuture<String> illness(HttpExchange exchange) {
     for (Alarm alarm : member.store().view().alarms()) {
       if (!isExcluded(exchange, alarm.type().name())) {
@@ -118,7 +118,7 @@ public final class HealthService {
         : "[-]" + probe.key() + " failed: " + failure + "\n";
   }
 
-  /** Why a check fails; empty if it passes. */
+  /** Returns the reason why a check fails, or an empty string if it passes. */
   private CompletableFuture<String> failure(Probe probe) {
     NodeStatus status = member.node().status();
     return switch (probe) {
@@ -127,14 +127,14 @@ public final class HealthService {
               member.store().view().alarms().stream()
                   .anyMatch(each -> each.type() == Alarm.Type.CORRUPT),
               "alarm activated: CORRUPT");
-      // A view can always be read. Asking the applier would have a member restarted while it loads
-      // a large snapshot.
+      // A view is always readable. Probing the applier would cause restarts while a large snapshot
+      // is loading.
       case SERIALIZABLE_READ ->
           failsIf(status.phase() != NodeStatus.Phase.RUNNING, "this member has stopped");
       case LINEARIZABLE_READ ->
           status.witness()
-              ? CompletableFuture.completedFuture("this member is a witness and answers no clients")
-              : linearizableRead("no majority was seen, or this member is behind: ");
+              ? CompletableFuture.completedFuture("this member is a witness and does not serve clients")
+              : linearizableRead("no quorum, or this member is lagging: ");
       case NON_LEARNER ->
           failsIf(
               status.members().configuration().learners().contains(status.member()),
@@ -165,7 +165,7 @@ public final class HealthService {
     return isGood ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
   }
 
-  /** Responds with the version of etcd's API and with Balsa's own. */
+  /** Responds with the etcd API version and the Balsa version. */
   public static void version(HttpExchange exchange) {
     exchange.answer(
         Reply.ok(

@@ -20,11 +20,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Signs and verifies tokens (RFC 7519) with etcd's claims: username, revision and exp. The settings
- * alone choose algorithm and key; a token cannot. Immutable.
+ * Signs and verifies tokens (RFC 7519) with etcd's claims: username, revision and exp. The
+ * algorithm and key come from the settings, never from a token. Immutable.
  */
 public final class JsonWebTokens {
-  /** A verified token: who holds it, and until which second after 1970. */
+  /** The caller of a verified token, and its expiry in seconds since the epoch. */
   public record Claims(Caller.Signed caller, long expirySeconds) {}
 
   private final SignMethod method;
@@ -41,27 +41,28 @@ public final class JsonWebTokens {
   }
 
   /**
-   * Reads the keys.
+   * Loads the keys.
    *
    * @param signMethod EdDSA, or HS, RS, PS or ES with 256, 384 or 512
-   * @param privateFile PEM, or for HS the secret itself; null if another party issues the tokens
-   * @param publicFile PEM, a key or a certificate; null for HS
+   * @param privateFile a PEM file or, for HS, the secret itself; null if another party issues the
+   * tokens
+   * @param publicFile a PEM file with a key or a certificate; null for HS
    * @param ttl how long a new token is valid
-   * @throws IllegalArgumentException if a key is missing, unreadable or does not fit
+   * @throws IllegalArgumentException if a key is missing or unreadable, or the keys do not match
    */
   public static JsonWebTokens read(
       String signMethod, @Nullable Path privateFile, @Nullable Path publicFile, Duration ttl) {
     SignMethod method = new SignMethod(signMethod);
     try {
       if (method.isSymmetric()) {
-        Path file = required(privateFile, signMethod + " needs priv-key=FILE with the secret");
+        Path file = required(privateFile, signMethod + " requires priv-key=FILE with the secret");
         Key secret = new SecretKeySpec(KeyFiles.secret(file), method.keyAlgorithm());
         return new JsonWebTokens(method, secret, secret, ttl);
       }
       Path file =
           required(
               publicFile,
-              signMethod + " needs pub-key=FILE; make it with: openssl pkey -in KEY -pubout");
+              signMethod + " requires pub-key=FILE; create it with: openssl pkey -in KEY -pubout");
       PublicKey verifying = KeyFiles.publicKey(file, method.keyAlgorithm());
       Key signing = privateFile == null ? null : KeyFiles.privateKey(privateFile, verifying);
       byte[] probe = {1};
@@ -71,7 +72,7 @@ public final class JsonWebTokens {
       return new JsonWebTokens(method, signing, verifying, ttl);
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(
-          "the keys for " + signMethod + " cannot be used: " + e.getMessage(), e);
+          "cannot use the keys for " + signMethod + ": " + e.getMessage(), e);
     }
   }
 
@@ -82,7 +83,7 @@ public final class JsonWebTokens {
     return file;
   }
 
-  /** A new token, or null if there is no private key. */
+  /** Returns a new token, or null if there is no private key. */
   public @Nullable String sign(Caller.Signed caller, Instant now) {
     if (signingKey == null) {
       return null;
@@ -98,15 +99,15 @@ public final class JsonWebTokens {
     try {
       return content + "." + encode(method.sign(signingKey, content.getBytes(UTF_8)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the key could sign when it was read", e);
+      throw new IllegalStateException("cannot sign with a key that was already validated", e);
     }
   }
 
-  /** The claims, or null if the token is malformed, forged, expired or not valid yet. */
+  /** Returns the token's claims, or null if it is malformed, forged, expired or not yet valid. */
   public @Nullable Claims verify(String token, Instant now) {
     String[] parts = token.split("\\.", 4);
     try {
-      // Nothing is parsed before the signature has vouched for it.
+      // Verify the signature before parsing anything.
       if (parts.length != 3
           || !method.verifies(
               verifyingKey,

@@ -11,15 +11,15 @@ import java.security.spec.PSSParameterSpec;
 import javax.crypto.Mac;
 
 /**
- * A signature algorithm of RFC 7518 or RFC 8037, carried out by the JDK.
+ * A signature algorithm from RFC 7518 or RFC 8037, implemented by the JDK.
  *
- * @param name as in the header of a token, for example RS256
+ * @param name the name in a token's header, such as RS256
  */
 record SignMethod(String name) {
   SignMethod {
     if (!name.matches("(?:HS|RS|PS|ES)(?:256|384|512)|EdDSA")) {
       throw new IllegalArgumentException(
-          "sign-method is '"
+          "invalid sign-method '"
               + name
               + "'; use EdDSA, or HS, RS, PS or ES with 256, 384 or 512, for example RS256");
     }
@@ -29,7 +29,7 @@ record SignMethod(String name) {
     return name.startsWith("HS");
   }
 
-  /** The JDK's name for the kind of key. */
+  /** Returns the JDK's name for the key algorithm. */
   String keyAlgorithm() {
     return switch (name.substring(0, 2)) {
       case "HS" -> "HmacSHA" + bits();

@@ -16,7 +16,7 @@ import dev.balsa.server.error.ApiException;
 import dev.balsa.server.rpc.Protos;
 import java.util.List;
 
-/** Requests of etcd's API as the store's own. */
+/** Converts etcd API requests to store requests. */
 public final class KvRequests {
   private KvRequests() {}
 
@@ -85,7 +85,10 @@ public final class KvRequests {
     };
   }
 
-  /** An operand of another kind than the target counts as missing, that is, as 0 or empty. */
+  /**
+   * Converts a comparison. An operand that does not match the target is treated as missing, that
+   * is, as 0 or empty.
+   */
   private static Compare compare(dev.balsa.etcd.rpc.Compare compare) {
     return new Compare(
         Protos.bytes(compare.getKey()),
@@ -110,7 +113,7 @@ public final class KvRequests {
       case GREATER -> Compare.Relation.GREATER;
       case LESS -> Compare.Relation.LESS;
       case NOT_EQUAL -> Compare.Relation.NOT_EQUAL;
-      case UNRECOGNIZED -> throw invalid("a compare has an unknown result");
+      case UNRECOGNIZED -> throw invalid("unknown compare result");
     };
   }
 
@@ -121,7 +124,7 @@ public final class KvRequests {
       case MOD -> Compare.Target.MOD;
       case VALUE -> Compare.Target.VALUE;
       case LEASE -> Compare.Target.LEASE;
-      case UNRECOGNIZED -> throw invalid("a compare has an unknown target");
+      case UNRECOGNIZED -> throw invalid("unknown compare target");
     };
   }
 

@@ -12,9 +12,9 @@ import dev.balsa.server.rpc.Protos;
 import java.util.List;
 
 /**
- * Answers of the store as etcd's API gives them. The answer to a request has the whole header; an
- * answer inside a transaction's has the revision alone, and that of a nested transaction has an
- * empty one.
+ * Converts store responses to etcd API responses. A top-level response has a full header, a
+ * response inside a transaction has only the revision, and that of a nested transaction has an
+ * empty header.
  */
 final class KvResponses {
   private KvResponses() {}
@@ -28,7 +28,7 @@ final class KvResponses {
     };
   }
 
-  /** The bytes of the keys and values of an answer. */
+  /** Returns the total size of the keys and values in a response. */
   static long sizeBytes(ResponseOp response) {
     return switch (response) {
       case PutResponse put -> {

@@ -32,12 +32,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Etcd's KV service. */
+/** etcd's KV service. */
 public final class KvService {
-  /** A read of more keys than this goes to the workers. */
+  /** Reads of more keys than this run on the worker pool. */
   private static final int INLINE_KEYS_MAX = 64;
 
-  /** A longer request, in bytes, is checked and encoded by the workers. */
+  /** Requests larger than this are validated and encoded on the worker pool. */
   private static final int INLINE_BYTES_MAX = 64 << 10;
 
   private final ServedMember member;
@@ -90,7 +90,10 @@ public final class KvService {
         (call, compaction) -> compact(call, compaction.getRevision()));
   }
 
-  /** The history is gone when the entry is applied, so {@code physical} has nothing to wait for. */
+  /**
+   * Compacts the history. It is discarded when the entry is applied, so {@code physical} has no
+   * effect.
+   */
   private void compact(Call call, long revision) {
     store.propose(
         call,
@@ -150,7 +153,10 @@ public final class KvService {
                         () -> recent.range(view, request, budget(call), System.nanoTime()))));
   }
 
-  /** The work of a read. An old revision counts as endless, since changes must be undone for it. */
+  /**
+   * Estimates the cost of a read. A read at a past revision counts as unbounded, because it must
+   * undo changes.
+   */
   private static long visitedKeys(RangeRequest request, StoreView view) {
     if (request.revision() > 0 && request.revision() < view.revision()) {
       return Integer.MAX_VALUE;
@@ -232,7 +238,7 @@ public final class KvService {
         });
   }
 
-  /** The headers that say how old this member's state may be. */
+  /** Returns the headers that report how stale this member's state may be. */
   private Map<String, String> age() {
     NodeStatus status = member.node().status();
     return Map.of(
@@ -245,24 +251,27 @@ public final class KvService {
   }
 
   /**
-   * Bounds the time of a read, which also ends with its call. Its result is not copied, and its
-   * length is checked afterwards.
+   * Returns a budget that limits a read's work and cancels it with its call. The result is not
+   * copied, so its size is checked afterward.
    */
   private RequestBudget budget(Call call) {
     return new RequestBudget(
         member.limits().visitedKeysMax(), Long.MAX_VALUE, () -> !call.isOpen());
   }
 
-  /** A call that waits for room reads again afterwards, so that it holds no answer meanwhile. */
+  /**
+   * Reads and responds. A call that must wait for memory drops its result and reads again
+   * afterward.
+   */
   private void answerRead(Call call, Reservation room, Supplier<ResponseOp> read) {
     ResponseOp response = read.get();
     if (KvResponses.sizeBytes(response) > replyBytesMax) {
       throw new ApiException(
           ApiError.of(
               ApiError.RESOURCE_EXHAUSTED,
-              "balsa: the answer is longer than "
+              "balsa: response exceeds "
                   + replyBytesMax
-                  + " bytes; ask for a smaller range or give a limit"));
+                  + " bytes; request a smaller range or set a limit"));
     }
     answer(call, response, room, () -> run(call, true, () -> answerRead(call, room, read)));
   }

@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code KV.RangeStream}: the pairs of one revision, in pieces, as fast as the client
- * reads. It runs on the event loop of the call.
+ * One {@code KV.RangeStream} call. Sends the key-value pairs of one revision in chunks, as fast as
+ * the client reads them. Runs on the call's event loop.
  */
 final class RangeStream {
-  /** A piece ends with the pair that takes it above so many bytes. */
+  /** The target chunk size. The last pair of a chunk may exceed it. */
   static final int PIECE_BYTES = 256 << 10;
 
   private final Call call;
@@ -39,8 +39,8 @@ final class RangeStream {
   private long pieceBytes;
 
   /**
-   * A stream that ends if its client reads nothing for {@code stallMillis}, since the view keeps
-   * replaced pairs in memory.
+   * Creates a stream that fails if the client reads nothing for {@code stallMillis}, because the
+   * view keeps replaced pairs in memory.
    */
   RangeStream(
       Call call,
@@ -61,7 +61,7 @@ final class RangeStream {
     this.wanted = request.countOnly() ? 0 : limit;
   }
 
-  /** Refuses what cannot be answered in the order of the keys, in etcd's words. */
+  /** Rejects requests that cannot be served in key order, with etcd's messages. */
   static void check(RangeRequest request) {
     boolean ascending =
         request.sortTarget() == RangeRequest.SortTarget.KEY
@@ -106,7 +106,7 @@ final class RangeStream {
     } else {
       cancelStall();
       stall = call.executor().schedule(this::stalled, stallMillis, TimeUnit.MILLISECONDS);
-      // Other calls of this event loop come between two pieces.
+      // Yield to other calls on this event loop between chunks.
       call.executor().execute(() -> call.run(this::sendPiece));
     }
   }
@@ -128,7 +128,7 @@ final class RangeStream {
     call.answer(
         ApiError.of(
             ApiError.UNAVAILABLE,
-            "balsa: the client read nothing of this range for " + stallMillis + " ms; ask again"));
+            "balsa: range stream closed because the client read nothing for " + stallMillis + " ms; retry the request"));
   }
 
   private void release() {

@@ -1,4 +1,4 @@
-/** Etcd's KV service. */
+/** etcd's KV service. */
 @NullMarked
 package dev.balsa.server.kv;
 

@@ -9,9 +9,12 @@ import dev.balsa.server.rpc.RequestListener;
 import dev.balsa.server.rpc.StoreAccess;
 import java.util.function.Consumer;
 
-/** One call of {@code LeaseKeepAlive}. */
+/** One {@code LeaseKeepAlive} call. */
 final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, RenewalQueue.Listener {
-  /** Bounds the answers that a client that does not read can leave in the buffer of its stream. */
+  /**
+   * Limits the responses that can accumulate in the stream's buffer if the client does not read
+   * them.
+   */
   private static final int UNANSWERED_MAX = 1024;
 
   private final Call call;
@@ -20,7 +23,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   private int unanswered;
   private boolean halfClosed;
 
-  /** Whether a request waits for its permission; later ones must not overtake it. */
+  /** Whether a request is being authorized. Later requests must not overtake it. */
   private boolean authorizing;
 
   KeepAliveCall(Call call, StoreAccess store, RenewalQueue renewals) {

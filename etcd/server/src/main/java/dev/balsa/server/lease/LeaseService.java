@@ -30,12 +30,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** etcd's Lease service. Every member serves all of it. Safe for use by many threads. */
+/** etcd's Lease service. Any member can serve all of its methods. Thread-safe. */
 public final class LeaseService {
-  /** Bounds the time for which one entry of renewals occupies the applier. */
+  /** Limits how long one renewal entry occupies the applier. */
   private static final int RENEWALS_PER_ENTRY_MAX = 4096;
 
-  /** More than an id and its share of the command's header take, in bytes. */
+  /** An upper bound on the size of a lease ID plus its share of the command header. */
   private static final int ID_BYTES = 32;
 
   private static final int LEASES_PER_PAUSE_MILLI = 2000;
@@ -114,7 +114,8 @@ public final class LeaseService {
   }
 
   /**
-   * With many leases a fast disk would sync thousands of tiny entries a second, on every member.
+   * Delays the next batch. Otherwise, with many leases and a fast disk, every member would sync
+   * thousands of tiny entries per second.
    */
   private void pause(EventExecutor loop, Runnable then) {
     int millis = member.store().view().leases().size() / LEASES_PER_PAUSE_MILLI;
@@ -134,7 +135,10 @@ public final class LeaseService {
         });
   }
 
-  /** A call that waits for room makes its answer again afterwards, and holds none meanwhile. */
+  /**
+   * Builds and sends a large response. A call that must wait for memory drops it and rebuilds it
+   * afterward.
+   */
   private void answerLong(Call call, Reservation room, Supplier<Message> answer) {
     Runnable work =
         () -> {

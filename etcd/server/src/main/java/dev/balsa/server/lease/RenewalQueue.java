@@ -14,17 +14,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Gathers the keepalives of one event loop. One entry is under way at a time, and the next one
- * takes all that came meanwhile. Answers come in the order of the requests. Only that loop may use
- * it.
+ * Batches the keepalives of one event loop. One entry is in flight at a time, and the next one
+ * contains the renewals that arrived in the meantime. Responses are in request order. Confined to
+ * that event loop.
  */
 final class RenewalQueue {
-  /** The renewals that may wait before streams are paused. */
+  /** The number of queued renewals at which streams are paused. */
   private static final int WAITING_MAX = 16_384;
 
-  /** Gets one call for each renewal. */
+  /** Receives exactly one callback per renewal. */
   interface Listener {
-    /** The entry is applied. A time to live of 0 means that there is no such lease. */
+    /**
+     * Called when the renewal has been applied. A TTL of 0 means that the lease does not exist.
+     */
     void onRenewed(long id, long ttlSeconds, long revision);
 
     void onFailure(Throwable failure);
@@ -40,10 +42,10 @@ final class RenewalQueue {
   private boolean busy;
 
   /**
-   * An empty queue.
+   * Creates an empty queue.
    *
-   * @param afterPause runs a task on the loop when the next entry may follow one that was not full
-   * @param idsMax the ids in one entry
+   * @param afterPause runs a task on the loop after the delay that follows a partial batch
+   * @param idsMax the maximum number of lease IDs per entry
    */
   RenewalQueue(
       Function<Request, CompletableFuture<Response>> proposer,
@@ -94,7 +96,10 @@ final class RenewalQueue {
             loop);
   }
 
-  /** A second renewal does no harm, so a change of the leader need not end the streams. */
+  /**
+   * Retries a renewal whose outcome is unknown. A duplicate is harmless, so streams can survive a
+   * leader change.
+   */
   private CompletableFuture<Response> repeat(Request request, Throwable failure) {
     return failure.getCause() instanceof RequestException.Unknown
         ? proposer.apply(request)

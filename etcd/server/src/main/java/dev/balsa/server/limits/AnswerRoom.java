@@ -15,23 +15,23 @@ import dev.balsa.kv.requests.TxnRequest;
 import java.util.stream.Stream;
 
 /**
- * Room for the long answer of one request. A write with a likely long answer takes it before it is
- * proposed: a refusal then comes while nothing has happened.
+ * Estimates the memory needed for a large response. A write reserves it before it is proposed, so
+ * that a rejection happens before the write has any effect.
  */
 public final class AnswerRoom {
-  /** An answer of fewer bytes needs no room. */
+  /** The size above which a response needs a reservation. */
   public static final int LONG_BYTES = 64 << 10;
 
-  /** A range over more keys than this is taken for endless without a look at them. */
+  /** Ranges with more keys than this are treated as unbounded, without reading them. */
   private static final int KEYS_LOOKED_AT_MAX = 64;
 
   private AnswerRoom() {}
 
   /**
-   * The room for the answer of a write: nothing if its answer would be short now, else twice its
-   * present length, since values may grow until the write is applied.
+   * Returns the number of bytes to reserve for a write's response: 0 if it would currently be
+   * small, otherwise twice its current size, because values may grow before the write is applied.
    *
-   * @param most the longest possible answer
+   * @param most the maximum response size
    */
   public static long needed(Request write, StoreView now, long most) {
     long bytes = bytes(write, now);
@@ -56,7 +56,10 @@ public final class AnswerRoom {
     };
   }
 
-  /** The first keys stand for those that another order would select: a sort takes too long here. */
+  /**
+   * Estimates a range's size from its first keys, regardless of the sort order, because sorting is
+   * too slow here.
+   */
   private static long bytes(Bytes key, Bytes rangeEnd, long limit, StoreView now) {
     long count = Math.min(now.count(key, rangeEnd), limit > 0 ? limit : Long.MAX_VALUE);
     return count > KEYS_LOOKED_AT_MAX

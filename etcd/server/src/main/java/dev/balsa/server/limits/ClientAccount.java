@@ -2,19 +2,18 @@ package dev.balsa.server.limits;
 
 import org.jspecify.annotations.Nullable;
 
-/** The rates of one client, and its share of the quotas. Safe for use by many threads. */
+/** One client's rate limits and its shares of the quotas. Thread-safe. */
 public final class ClientAccount {
-  /** The rates that a client can exceed. */
   enum Rate {
     REQUESTS,
     BYTES
   }
 
   /**
-   * A client must wait.
+   * The delay imposed on a rate-limited client.
    *
-   * @param rate the exceeded rate
-   * @param nanos time until its next request is accepted
+   * @param rate the rate that was exceeded
+   * @param nanos the time until the next request is accepted
    */
   record Wait(Rate rate, long nanos) {}
 
@@ -22,16 +21,16 @@ public final class ClientAccount {
   private final TokenBucket requests;
   private final TokenBucket bytes;
 
-  /** Bodies that arrive or wait for their answer. */
+  /** The bytes of request bodies in progress. */
   public final FairQuota.Share bodies = new FairQuota.Share();
 
-  /** Long answers that wait for their reader. */
+  /** The bytes of unsent large responses. */
   public final FairQuota.Share replies = new FairQuota.Share();
 
-  /** Open calls of gRPC. */
+  /** The open gRPC calls. */
   public final FairQuota.Share calls = new FairQuota.Share();
 
-  /** Work that waits for a thread. */
+  /** The tasks queued for the worker pool. */
   public final FairQuota.Share work = new FairQuota.Share();
 
   ClientAccount(String name, TokenBucket requests, TokenBucket bytes) {
@@ -40,12 +39,13 @@ public final class ClientAccount {
     this.bytes = bytes;
   }
 
-  /** As people know it. */
   String name() {
     return name;
   }
 
-  /** Counts a request, or counts nothing and says how long to wait. */
+  /**
+   * Counts a request and returns null, or returns the required delay if the client is over a limit.
+   */
   synchronized @Nullable Wait ask(long nowNanos) {
     long forBytes = bytes.waitNanos(nowNanos);
     long forRequests = requests.waitNanos(nowNanos);
@@ -59,12 +59,12 @@ public final class ClientAccount {
     return null;
   }
 
-  /** Counts requests or bytes of the client. */
+  /** Charges transferred bytes to the client. */
   public synchronized void spend(long count) {
     bytes.take(count);
   }
 
-  /** Whether forgetting it changes nothing. */
+  /** Returns whether the account is idle, so that it can be evicted without losing state. */
   synchronized boolean isAtRest(long nowNanos) {
     return bodies.held() == 0
         && replies.held() == 0

@@ -13,12 +13,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of a member, with the limits of each. Safe for use by many threads.
+ * Tracks a member's clients and enforces their limits. Thread-safe.
  *
- * <p>Up to {@link RateLimits#clientsMax} clients have an account each. A further client replaces
- * the one that was silent for the longest time, if that one is below its rate. If it is not, no
- * other is either, and all further clients share one account. So a client that uses many names gets
- * no more than that number of accounts.
+ * <p>Up to {@link RateLimits#clientsMax} clients have their own account. A new client evicts the
+ * least recently used account if that account is idle. Otherwise, it shares one overflow account
+ * with all other new clients. A client therefore cannot obtain an unlimited number of accounts by
+ * using many names.
  */
 public final class ClientLimits {
   private final RateLimits limits;
@@ -34,20 +34,20 @@ public final class ClientLimits {
   private final LineRate lines = new LineRate();
 
   /**
-   * Knows no clients yet.
+   * Creates limits with no tracked clients.
    *
-   * @param nanoClock monotonic
-   * @param log gets a line about clients over a limit, at most one in ten seconds
+   * @param nanoClock a monotonic clock
+   * @param log receives messages about clients that exceed a limit, at most one every ten seconds
    */
   public ClientLimits(RateLimits limits, LongSupplier nanoClock, Consumer<String> log) {
     this.limits = limits;
     this.nanoClock = nanoClock;
     this.log = log;
     long now = nanoClock.getAsLong();
-    this.others = account("above the " + limits.clientsMax() + " remembered", now);
+    this.others = account("beyond the " + limits.clientsMax() + " tracked", now);
     this.exempt =
         new ClientAccount(
-            "of pages without limit", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
+            "of exempt paths", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
   }
 
   private ClientAccount account(String name, long now) {
@@ -57,7 +57,7 @@ public final class ClientLimits {
         new TokenBucket(limits.bytesPerSecond(), limits.bytesBurst(), now));
   }
 
-  /** The account of a client. */
+  /** Returns the account of the given client, creating it if needed. */
   public ClientAccount of(String name) {
     synchronized (known) {
       ClientAccount found = known.get(name);
@@ -83,12 +83,12 @@ public final class ClientLimits {
     return true;
   }
 
-  /** The one account of all requests without a rate, from all clients. */
+  /** Returns the account that is shared by all requests that are exempt from rate limits. */
   public ClientAccount exempt() {
     return exempt;
   }
 
-  /** Counts a request; answers why it is refused, or null. */
+  /** Counts a request. Returns an error if it is rate-limited, otherwise null. */
   public @Nullable ApiError ask(ClientAccount client) {
     if (client == exempt) {
       return null;
@@ -112,14 +112,14 @@ public final class ClientLimits {
         };
     int seconds = seconds(wait.nanos());
     String over = "client " + client.name() + " is over its limit of " + limit;
-    say(over + "; it was told to wait " + seconds + " s");
+    say(over + "; retry allowed in " + seconds + " s");
     return ApiError.of(
             ApiError.RESOURCE_EXHAUSTED,
             "balsa: "
                 + over
-                + "; try again in "
+                + "; retry in "
                 + seconds
-                + " s, ask less often, or raise it on this member")
+                + " s, reduce the request rate, or raise the limit on this member")
         .retryAfter(seconds);
   }
 
@@ -127,7 +127,7 @@ public final class ClientLimits {
     return (int) Math.min(86_400, Math.ceilDiv(nanos, TimeUnit.SECONDS.toNanos(1)));
   }
 
-  /** Why a client gets nothing of a budget, or null if it got some. */
+  /** Returns the error for a quota result, or null if the quota was granted. */
   public @Nullable ApiError refusal(ClientAccount client, FairQuota.Answer answer, String what) {
     return switch (answer) {
       case TAKEN -> null;
@@ -135,13 +135,13 @@ public final class ClientLimits {
       case OVER_SHARE -> {
         overShare.increment();
         String over =
-            "client " + client.name() + " has more " + what + " than is left for all others";
-        say(over + "; it was refused more");
+            "client " + client.name() + " holds more than its fair share of " + what;
+        say(over + "; request rejected");
         yield ApiError.of(
                 ApiError.RESOURCE_EXHAUSTED,
                 "balsa: this member is busy, and "
                     + over
-                    + "; try again in 1 s, with fewer requests at a time")
+                    + "; retry in 1 s with fewer concurrent requests")
             .retryAfter(1);
       }
     };
@@ -154,29 +154,31 @@ public final class ClientLimits {
     }
   }
 
-  /** How many are remembered apart. */
+  /** Returns the number of individually tracked clients. */
   public int count() {
     synchronized (known) {
       return known.size();
     }
   }
 
-  /** Requests that a rate applied to. */
+  /** Returns the number of requests that were subject to rate limits. */
   public long requests() {
     return requests.sum();
   }
 
-  /** Of them those refused because the client was over its requests per second. */
+  /** Returns the number of requests rejected by the request rate limit. */
   public long overRequests() {
     return overRequests.sum();
   }
 
-  /** Of them those refused because the client was over its bytes per second. */
+  /** Returns the number of requests rejected by the byte rate limit. */
   public long overBytes() {
     return overBytes.sum();
   }
 
-  /** Requests refused because the client held more than its share of the rest. */
+  /**
+   * Returns the number of requests rejected because the client exceeded its fair share of a quota.
+   */
   public long overShare() {
     return overShare.sum();
   }

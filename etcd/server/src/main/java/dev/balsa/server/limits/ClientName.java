@@ -9,16 +9,18 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** The identity under which a client's limits are counted. */
+/** Determines the identity to which a client's limits apply. */
 public final class ClientName {
-  /** A subject longer than this, in characters, is not kept; no real one is. */
+  /**
+   * The maximum length of a certificate subject that is used as a name. Real subjects are shorter.
+   */
   public static final int SUBJECT_CHARS_MAX = 256;
 
   private ClientName() {}
 
   /**
-   * The subject of the certificate that the client has shown, else its address. Behind a proxy all
-   * are one: any client could forge the headers in which a proxy names them.
+   * Returns the subject of the client's certificate, or its address if it has none. All clients
+   * behind a proxy share one name, because forwarding headers can be forged.
    */
   public static String of(Channel channel) {
     X509Certificate shown = certificate(channel);
@@ -27,7 +29,9 @@ public final class ClientName {
         : of(shown.getSubjectX500Principal().getName(), shown.getSerialNumber());
   }
 
-  /** The name that a certificate gives, if it is one that can be kept, else its number. */
+  /**
+   * Returns the subject, or a name based on the serial number if the subject is empty or too long.
+   */
   public static String of(String subject, BigInteger serialNumber) {
     return subject.isEmpty() || subject.length() > SUBJECT_CHARS_MAX
         ? "certificate " + serialNumber.toString(16)
@@ -44,7 +48,7 @@ public final class ClientName {
     return ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
   }
 
-  /** The common name in the certificate that the client has shown, or null. */
+  /** Returns the common name in the client's certificate, or null. */
   public static @Nullable String commonName(Channel channel) {
     X509Certificate shown = certificate(channel);
     return shown == null ? null : CertificateNames.commonName(shown);

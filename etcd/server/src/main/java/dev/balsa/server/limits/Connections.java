@@ -15,12 +15,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the connections of a port, in total and for one address. Above the limit, the connection
- * that has been idle for the longest time is closed, so that idle connections keep out no client.
- * Safe for use by many threads.
+ * Limits the connections of a port, in total and per address. At the limit, the connection that has
+ * been idle longest is closed, so that idle connections cannot lock out clients. Thread-safe.
  */
 public final class Connections {
-  /** A connection that was let in, as long as it is open. */
+  /** An open connection that has been admitted. */
   public static final class Admitted {
     private final Channel channel;
     private final InetAddress address;
@@ -35,13 +34,13 @@ public final class Connections {
       this.sinceNanos = nanoClock.getAsLong();
     }
 
-    /** From now on the server waits for the client: for a request, or for the rest of one. */
+    /** Marks the connection as idle, that is, waiting for all or part of a request. */
     public void waits() {
       sinceNanos = nanoClock.getAsLong();
       served = false;
     }
 
-    /** A request is being answered: this connection makes room for no other. */
+    /** Marks the connection as busy with a request, which protects it from eviction. */
     public void serves() {
       served = true;
     }
@@ -53,14 +52,16 @@ public final class Connections {
   private final Map<InetAddress, Set<Admitted>> byAddress = new HashMap<>();
   private int count;
 
-  /** For a port without connections. */
+  /** Creates a tracker with the given limits. */
   public Connections(int most, int mostPerAddress, LongSupplier nanoClock) {
     this.most = most;
     this.mostPerAddress = mostPerAddress;
     this.nanoClock = nanoClock;
   }
 
-  /** Lets a connection in, or answers null if it is one too many and no other can make room. */
+  /**
+   * Admits a connection, or returns null if a limit is reached and no connection can be evicted.
+   */
   public @Nullable Admitted admit(Channel channel) {
     InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
     Admitted admitted = new Admitted(channel, address, nanoClock);
@@ -84,7 +85,7 @@ public final class Connections {
     return admitted;
   }
 
-  /** Those of the address that has the most. */
+  /** Returns the connections of the address that has the most. */
   private Set<Admitted> largest() {
     return byAddress.values().stream().max(Comparator.comparingInt(Set::size)).orElseGet(Set::of);
   }
@@ -111,7 +112,7 @@ public final class Connections {
     return count;
   }
 
-  /** Closes every connection. */
+  /** Closes all connections. */
   public void closeAll() {
     List<Admitted> all = new ArrayList<>();
     synchronized (this) {
@@ -121,8 +122,8 @@ public final class Connections {
   }
 
   /**
-   * Closes a connection now. The handler of HTTP/2 would wait for the end of all streams, so this
-   * goes past it.
+   * Closes a connection immediately, bypassing the HTTP/2 handler, which would wait for all streams
+   * to finish.
    */
   public static void abort(Channel channel) {
     ChannelHandlerContext first = channel.pipeline().firstContext();

@@ -2,29 +2,26 @@ package dev.balsa.server.limits;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * An amount, of bytes or of places, that clients share so that none of them takes it all. Safe for
- * use by many threads.
- */
+/** A quota of bytes or slots that is shared so that no client can exhaust it. Thread-safe. */
 public final class FairQuota {
   /*
-   * Each may hold as much as is free, the way switches share their memory between queues. One
-   * client alone comes to a half, two come to a third each, and there is always something left for
-   * one that comes anew. As it fills, the client that holds the most is the first to be over; no
-   * search is needed, and nothing has to be taken back.
+   * A client may hold at most as much as is free, which is how network switches share memory among
+   * queues. One client can reach half of the quota, two can reach a third each, and some always
+   * remains for a new client. As the quota fills, the largest holder reaches its limit first, so
+   * neither a search nor preemption is needed.
    */
 
-  /** The result of a request for a part of the quota. */
+  /** The result of an attempt to acquire part of the quota. */
   public enum Answer {
-    /** It was taken. */
+    /** The amount was acquired. */
     TAKEN,
-    /** Too little is left for any client. */
+    /** The quota does not have enough free capacity. */
     FULL,
-    /** The client holds more than is free. */
+    /** The client would hold more than is free. */
     OVER_SHARE
   }
 
-  /** The part of a quota that one client has. */
+  /** The amount of a quota that one client holds. */
   public static final class Share {
     private final AtomicLong held = new AtomicLong();
 
@@ -40,16 +37,15 @@ public final class FairQuota {
   /**
    * Creates an unused quota.
    *
-   * @param alwaysEach the part that each client gets in any case, as long as there is enough
+   * @param alwaysEach the amount that any client may hold regardless of its fair share, if enough
+   * is free
    */
   public FairQuota(long most, long alwaysEach) {
     this.most = most;
     this.alwaysEach = alwaysEach;
   }
 
-  /**
-   * Takes all of an amount or nothing; a refused client never holds a part, not even for a moment.
-   */
+  /** Atomically acquires either the whole amount or nothing. */
   public synchronized Answer take(Share share, long amount) {
     long free = most - taken;
     if (amount > free) {

@@ -5,19 +5,22 @@ import dev.balsa.net.NetLimits;
 import java.lang.management.ManagementFactory;
 
 /**
- * The number of connections that fit below the limit of open files of this process ({@code ulimit
- * -n}). The log, snapshots and other members always need some files.
+ * Derives connection limits from the process's open file limit ({@code ulimit -n}), leaving file
+ * descriptors for the log, snapshots and peers.
  */
 public final class OpenFiles {
-  /** Clients get one in this many of the free files. */
+  /** Client connections may use the free file descriptors divided by this. */
   public static final int CLIENTS_PART = 2;
 
-  /** Health checks and metrics, and strangers at the peer port, get one in this many each. */
+  /**
+   * Each metrics port, and pending peer handshakes, may use the free file descriptors divided by
+   * this.
+   */
   public static final int OTHERS_PART = 8;
 
   private OpenFiles() {}
 
-  /** How many more files this process may open, or {@link Long#MAX_VALUE} if that is not known. */
+  /** Returns the number of free file descriptors, or {@link Long#MAX_VALUE} if it is unknown. */
   public static long free() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             && unix.getMaxFileDescriptorCount() > 0
@@ -25,12 +28,15 @@ public final class OpenFiles {
         : Long.MAX_VALUE;
   }
 
-  /** As many as wanted, but no more than a part of the free files, and one at least. */
+  /** Returns {@code free / part}, clamped between 1 and {@code wanted}. */
   public static int atMost(int wanted, long free, int part) {
     return Math.clamp(free / part, 1, wanted);
   }
 
-  /** The same limits with fewer unfinished handshakes, if so few files are free. */
+  /**
+   * Returns a copy of the limits in which pending handshakes are capped to fit the free file
+   * descriptors.
+   */
   public static NetLimits fit(NetLimits limits, long free) {
     NetLimits.Handshakes wanted = limits.handshakes();
     int most = atMost(wanted.handshakesMax(), free, OTHERS_PART);

@@ -1,18 +1,18 @@
 package dev.balsa.server.limits;
 
-/** The part of a quota that one request holds. Safe for use by many threads. */
+/** The part of a quota that one request holds. Thread-safe. */
 public final class Reservation {
   private final FairQuota all;
   private final FairQuota.Share share;
   private long taken;
 
-  /** Has taken nothing yet. */
+  /** Creates an empty reservation. */
   public Reservation(FairQuota all, FairQuota.Share share) {
     this.all = all;
     this.share = share;
   }
 
-  /** Takes more room, or gives some back, until it has this amount. */
+  /** Grows or shrinks the reservation to the given amount. */
   public synchronized FairQuota.Answer resize(long amount) {
     if (amount > taken) {
       FairQuota.Answer answer = all.take(share, amount - taken);
@@ -26,7 +26,7 @@ public final class Reservation {
     return FairQuota.Answer.TAKEN;
   }
 
-  /** Gives back all of it. */
+  /** Releases the whole reservation. */
   public void giveBack() {
     resize(0);
   }

@@ -3,14 +3,14 @@ package dev.balsa.server.limits;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A token bucket: an average rate per second, and a burst. Not safe for use by many threads; the
- * caller provides the time.
+ * A token bucket with a rate per second and a burst size. The caller provides the time. Not
+ * thread-safe.
  */
 final class TokenBucket {
   /*
-   * A request needs one token to begin, and may take more in the end: the level goes below zero
-   * and has to rise again. So the length of an answer, which is not known in advance, counts too,
-   * and the average holds.
+   * A request needs one token to start, but may be charged more later, which can make the level
+   * negative. This keeps the average rate correct even though the size of a response is not known
+   * in advance.
    */
 
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -21,9 +21,9 @@ final class TokenBucket {
   private long filledNanos;
 
   /**
-   * Makes a full one.
+   * Creates a full bucket.
    *
-   * @param perSecond 0 for no limit
+   * @param perSecond the refill rate, or 0 for no limit
    */
   TokenBucket(long perSecond, long burst, long nowNanos) {
     this.perSecond = perSecond;
@@ -32,7 +32,7 @@ final class TokenBucket {
     this.filledNanos = nowNanos;
   }
 
-  /** How long to wait for a token; 0 if there is one. */
+  /** Returns the time until a token is available, or 0 if one is available now. */
   long waitNanos(long nowNanos) {
     fill(nowNanos);
     return perSecond == 0 || level >= 1
@@ -40,14 +40,13 @@ final class TokenBucket {
         : Math.max(1, (long) Math.ceil((1 - level) * NANOS_PER_SECOND / perSecond));
   }
 
-  /** Takes tokens, also those that are not there yet. */
+  /** Takes tokens, even if that makes the level negative. */
   void take(long tokens) {
     if (perSecond != 0) {
       level -= tokens;
     }
   }
 
-  /** Whether it is as if nothing had ever been taken. */
   boolean isFull(long nowNanos) {
     fill(nowNanos);
     return level >= burst;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Watches keys for a call until a change, or a compaction, means that it has to read them again.
+ * Watches keys on behalf of a call, until a change or a compaction requires it to read them again.
  */
 final class CallWatch implements WatchSink {
   private final Call call;
@@ -27,10 +27,10 @@ final class CallWatch implements WatchSink {
   private final List<Long> watchIds = new ArrayList<>();
 
   /**
-   * Opens a stream that ends with the call.
+   * Opens a stream that is closed with the call.
    *
-   * @param until sees the changes in order, and answers true to end the watch
-   * @param reread runs after the watch has ended, and may start it again
+   * @param until receives the changes in order, and returns true to stop the watch
+   * @param reread runs after the watch has stopped, and may restart it
    */
   CallWatch(Call call, WatchService watches, Predicate<Change> until, Runnable reread) {
     this.call = call;

@@ -24,14 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code Lock} or {@code Campaign}. It writes its key and waits until no older key is
- * left. It watches only its own key and the one before, so a release wakes one waiter.
+ * One {@code Lock} or {@code Campaign} call. It writes its key and waits until no older key
+ * remains. It watches only its own key and its predecessor, so a release wakes only one waiter.
  */
 final class Candidacy {
-  /** etcd's time to live for a call that brings no lease. Nothing renews that lease. */
+  /** etcd's TTL for a call without a lease. The lease that is created for it is never renewed. */
   private static final long TTL_SECONDS = 60;
 
-  /** Makes the answer of a call whose key is the oldest at a revision. */
+  /** Builds the response for a call whose key has become the oldest at the given revision. */
   interface Answer {
     Message of(KeyValue own, long revision);
   }
@@ -44,7 +44,7 @@ final class Candidacy {
   private final Answer answer;
   private @Nullable CallWatch watch;
 
-  /** Whether the key stays when the call ends. */
+  /** Whether to skip deleting the key when the call finishes. */
   private boolean settled;
 
   Candidacy(
@@ -73,7 +73,7 @@ final class Candidacy {
     }
     call.endWithConnection();
     Bytes key = keys.keyOf(lease);
-    // An existing key keeps its place. Writing it again takes it from an earlier call: see
+    // An existing key keeps its position. Rewriting it takes it over from an earlier call; see
     // withdraw.
     List<RequestOp> putAndRead =
         List.of(new PutRequest(key, value, lease, false, false, false), RangeRequest.of(key));
@@ -83,7 +83,7 @@ final class Candidacy {
             new TxnRequest(List.of(), putAndRead, List.of()),
             TxnResponse.class,
             txn -> check(ownKey(txn)));
-    // The client may leave while its key is being written.
+    // The client may disconnect while its key is being written.
     call.onEnd(() -> written.thenAcceptAsync(this::withdraw, call.executor()));
   }
 
@@ -92,7 +92,8 @@ final class Candidacy {
   }
 
   /**
-   * This member has applied the call's own write, so each of its views is one from during the call.
+   * Checks whether the key is the oldest. A local view suffices, because this member has applied
+   * the call's write.
    */
   private void check(KeyValue own) {
     store.view(
@@ -130,9 +131,9 @@ final class Candidacy {
   }
 
   /**
-   * Deletes the key of a call that ended without the lock, unless another call with the same lease
-   * may hold it: a later one, which has written the key again, or an earlier one, if this call
-   * never had to wait. If the deletion fails, the key ends with its lease.
+   * Deletes the key of a call that finished without the lock, unless another call with the same
+   * lease may hold it: either a later call that rewrote the key or, if this call never had to wait,
+   * an earlier one. If the deletion fails, the key expires with its lease.
    */
   private void withdraw(Bytes written) {
     if (!settled && Commands.decodeResponse(written) instanceof TxnResponse txn) {

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The keys of one lock or election: its name, a slash, and a lease in hex. The key with the least
- * create revision holds the lock or leads.
+ * The keys of one lock or election. Each consists of the name, a slash and a lease ID in hex. The
+ * key with the lowest create revision holds the lock or the leadership.
  */
 final class CandidateKeys {
-  /** More keys than this are searched by the workers. */
+  /** Searches of more keys than this run on the worker pool. */
   private static final int INLINE_KEYS_MAX = 1024;
 
   private final Bytes prefix;
@@ -38,18 +38,18 @@ final class CandidateKeys {
     return KeyRange.of(prefix, prefixEnd);
   }
 
-  /** A negative id keeps its sign, as Go prints it. */
+  /** Returns the key for a lease. A negative ID keeps its sign, as in Go. */
   Bytes keyOf(long lease) {
     return Protos.bytes(
         Protos.bytes(prefix).concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
   }
 
-  /** Goes on with the oldest key, if there is one. */
+  /** Passes the oldest key, if any, to the callback. */
   void first(Call call, StoreView view, Consumer<Optional<KeyValue>> then) {
     search(call, view, SortOrder.ASCEND, 0, then);
   }
 
-  /** Goes on with the youngest key that is older than a given one, if there is one. */
+  /** Passes the newest key that is older than the given one, if any, to the callback. */
   void predecessor(Call call, StoreView view, KeyValue own, Consumer<Optional<KeyValue>> then) {
     search(call, view, SortOrder.DESCEND, own.createRevision() - 1, then);
   }

@@ -26,7 +26,7 @@ import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.watch.WatchService;
 import java.util.List;
 
-/** etcd's v3election service. Safe for use by many threads. */
+/** etcd's v3election service. Thread-safe. */
 public final class ElectionService {
   private static final ApiError NO_LEADER = ApiError.of(ApiError.UNKNOWN, "election: no leader");
   private static final ApiError NOT_LEADER = ApiError.of(ApiError.UNKNOWN, "election: not leader");
@@ -80,7 +80,7 @@ public final class ElectionService {
       throw new ApiException(NO_LEADER_KEY);
     }
     LeaderKey leader = request.getLeader();
-    // A key that lost its lease would lead for ever.
+    // Without a lease, the key would hold the leadership forever.
     boolean keepsLease = leader.getLease() == 0;
     PutRequest put =
         new PutRequest(

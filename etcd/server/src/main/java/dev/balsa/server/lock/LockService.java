@@ -16,7 +16,7 @@ import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.watch.WatchService;
 
-/** etcd's v3lock service. Safe for use by many threads. */
+/** etcd's v3lock service. Thread-safe. */
 public final class LockService {
   private static final ApiError EXPIRED =
       ApiError.of(ApiError.UNKNOWN, "mutex: session is expired");

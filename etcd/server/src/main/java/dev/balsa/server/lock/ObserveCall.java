@@ -10,8 +10,8 @@ import dev.balsa.server.watch.WatchService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code Observe}: it sends the leader, and each value that the leader proclaims. As in
- * etcd, an observer that is behind may miss a leader that has resigned already.
+ * One {@code Observe} call. Sends the current leader and each value that it proclaims. As in etcd,
+ * a lagging observer may miss a leader that has already resigned.
  */
 final class ObserveCall {
   private final Call call;

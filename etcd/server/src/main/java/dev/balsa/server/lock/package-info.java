@@ -1,6 +1,6 @@
 /**
- * etcd's v3lock and v3election services, with the keys that etcd's clients use for the same
- * purpose.
+ * etcd's v3lock and v3election services. They use the same keys as etcd's client-side locks and
+ * elections.
  */
 @NullMarked
 package dev.balsa.server.lock;

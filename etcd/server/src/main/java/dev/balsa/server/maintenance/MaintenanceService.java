@@ -28,7 +28,7 @@ import dev.balsa.server.rpc.StoreAccess;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** etcd's Maintenance service, but for hashes and snapshots. Safe for use by many threads. */
+/** etcd's Maintenance service, except for hashes and snapshots. Thread-safe. */
 public final class MaintenanceService {
   private static final System.Logger LOG = AsyncLogger.of(MaintenanceService.class);
   private static final ApiError NOT_LEADER =
@@ -56,7 +56,7 @@ public final class MaintenanceService {
         "Maintenance/Downgrade",
         DowngradeRequest.getDefaultInstance(),
         (call, request) -> call.answer(downgrade(request)));
-    // The collector frees memory, and the next snapshot replaces the files.
+    // A no-op: the garbage collector frees memory, and the next snapshot replaces the files.
     methods.add(
         "Maintenance/Defragment",
         DefragmentRequest.getDefaultInstance(),
@@ -99,13 +99,13 @@ public final class MaintenanceService {
   private void alarm(Call call, AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
         || request.getAlarm() == AlarmType.UNRECOGNIZED) {
-      call.answer(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: unknown action or type of alarm"));
+      call.answer(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: unknown alarm action or type"));
       return;
     }
     Action action = Action.valueOf(request.getAction().name());
     Alarm.Type type = Alarm.Type.valueOf(request.getAlarm().name());
     if (action == Action.GET) {
-      // Health checks ask for this, so it writes no entry and works with a full disk.
+      // Health checks call this, so it writes no entry and works even if the disk is full.
       store.view(
           call,
           false,
@@ -132,7 +132,9 @@ public final class MaintenanceService {
         .build();
   }
 
-  /** The alarm of the quota concerns every member, so each shows it as its own. */
+  /**
+   * Converts alarms. The quota alarm applies to all members, so each reports it with its own ID.
+   */
   private List<AlarmMember> describe(List<Alarm> alarms) {
     long self = member.identity().memberId();
     return alarms.stream()
@@ -161,7 +163,10 @@ public final class MaintenanceService {
     }
   }
 
-  /** Clients match etcd's texts, so the advice goes to the log. */
+  /**
+   * Rejects a downgrade. Clients match etcd's messages, so the advice is logged instead of
+   * returned.
+   */
   private ApiError downgrade(DowngradeRequest request) {
     if (request.getAction() == DowngradeRequest.DowngradeAction.CANCEL) {
       return ApiError.of(ApiError.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job");
@@ -173,7 +178,7 @@ public final class MaintenanceService {
     if (!downgradeExplained.getAndSet(true)) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "a downgrade was refused; to go to a release of etcd, use 'etcdctl snapshot "
+          "rejected a downgrade request; to migrate to etcd, use 'etcdctl snapshot "
               + "save' and 'etcdutl snapshot restore'");
     }
     return ApiError.of(ApiError.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version");

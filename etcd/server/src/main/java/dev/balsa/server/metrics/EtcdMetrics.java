@@ -22,10 +22,10 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The metrics that dashboards and alerts for etcd read, with etcd's names, labels and buckets. */
+/** The metrics that etcd's dashboards and alerts use, with etcd's names, labels and buckets. */
 public record EtcdMetrics(
     ServedMember member, StoreAccess store, WatchService watches, GrpcMetrics calls) {
-  /** The first bound of a bucket above etcd's 100 ms. */
+  /** The first bucket boundary above etcd's threshold of 100 ms. */
   private static final long SLOW_APPLY_NANOS = 128_000_000;
 
   private static final Pattern RESIDENT_KIB = Pattern.compile("VmRSS:\\s*(\\d+) kB");
@@ -42,70 +42,70 @@ public record EtcdMetrics(
   private void server(PrometheusText out, NodeStatus status) {
     out.info(
         "etcd_server_version",
-        "The release whose API is served.",
+        "The etcd version whose API is served.",
         label("server_version", Version.ETCD));
     out.info(
         "etcd_cluster_version",
-        "The same without the patch.",
+        "The etcd major and minor version whose API is served.",
         label("cluster_version", Version.ETCD.substring(0, Version.ETCD.lastIndexOf('.'))));
     out.info(
         "etcd_server_id",
-        "The id of the member.",
+        "The ID of this member.",
         label("server_id", Long.toHexString(status.member())));
     out.gauge(
         "etcd_server_has_leader",
-        "1 if it knows a leader.",
+        "1 if this member has a leader, otherwise 0.",
         truth(status.leader() != HardState.NONE));
-    out.gauge("etcd_server_is_leader", "1 if it leads.", truth(status.role() == RoleName.LEADER));
+    out.gauge("etcd_server_is_leader", "1 if this member is the leader, otherwise 0.", truth(status.role() == RoleName.LEADER));
     out.gauge(
         "etcd_server_is_learner",
-        "1 if it is a learner.",
+        "1 if this member is a learner, otherwise 0.",
         truth(status.members().configuration().learners().contains(status.member())));
     out.counter(
         "etcd_server_leader_changes_seen_total",
-        "Times it learned of a new leader.",
+        "Leader changes seen by this member.",
         member.node().count(Counter.LEADERS_SEEN));
-    out.gauge("etcd_server_proposals_committed_total", "Its commit index.", status.commitIndex());
-    out.gauge("etcd_server_proposals_applied_total", "Its applied index.", status.appliedIndex());
+    out.gauge("etcd_server_proposals_committed_total", "The commit index.", status.commitIndex());
+    out.gauge("etcd_server_proposals_applied_total", "The applied index.", status.appliedIndex());
     out.gauge(
         "etcd_server_proposals_pending",
-        "Writes of its clients that wait.",
+        "Client writes in progress.",
         store.pendingProposals());
     out.counter(
         "etcd_server_proposals_failed_total",
-        "Writes that got no result.",
+        "Client writes that failed or have an unknown outcome.",
         store.failedProposals());
     out.gauge(
         "etcd_server_quota_backend_bytes",
-        "Its quota.",
+        "The storage quota in bytes.",
         member.store().view().quotaBytes(member.limits()));
   }
 
   private static void durations(PrometheusText out, NodeTimings timings) {
-    out.histogram("etcd_disk_wal_fsync_duration_seconds", "Syncs of the log.", timings.logSyncs());
+    out.histogram("etcd_disk_wal_fsync_duration_seconds", "Latency of log syncs.", timings.logSyncs());
     out.histogram(
-        "etcd_disk_backend_commit_duration_seconds", "Turns of the applier.", timings.applies());
+        "etcd_disk_backend_commit_duration_seconds", "Latency of applying a batch of entries.", timings.applies());
     NavigableMap<Long, Long> applies = timings.applies().cumulativeCounts();
     out.counter(
         "etcd_server_slow_apply_total",
-        "Turns of the applier above 128 ms.",
+        "Batches of entries that took more than 128 ms to apply.",
         applies.lastEntry().getValue() - applies.getOrDefault(SLOW_APPLY_NANOS, 0L));
   }
 
   private void state(PrometheusText out, StoreView view) {
-    out.gauge("etcd_mvcc_db_total_size_in_bytes", "The store with its history.", view.sizeBytes());
-    out.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "The same.", view.sizeBytes());
+    out.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store, including its history.", view.sizeBytes());
+    out.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the store in use; always equal to the total size.", view.sizeBytes());
     out.gauge("etcd_debugging_mvcc_keys_total", "Keys in the store.", view.keyCount());
-    out.gauge("etcd_debugging_mvcc_current_revision", "Its revision.", view.revision());
+    out.gauge("etcd_debugging_mvcc_current_revision", "The current revision.", view.revision());
     out.gauge(
-        "etcd_debugging_mvcc_compact_revision", "Its last compaction.", view.compactRevision());
-    out.gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.", watches.streamCount());
+        "etcd_debugging_mvcc_compact_revision", "The revision of the last compaction.", view.compactRevision());
+    out.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", watches.streamCount());
     out.gauge("etcd_debugging_mvcc_watcher_total", "Watchers.", watches.watcherCount());
     out.gauge(
         "etcd_debugging_mvcc_slow_watcher_total",
-        "Watchers that are behind.",
+        "Lagging watchers.",
         watches.slowWatcherCount());
-    out.counter("etcd_debugging_mvcc_events_total", "Events sent.", watches.sentEventCount());
+    out.counter("etcd_debugging_mvcc_events_total", "Watch events sent.", watches.sentEventCount());
     successes(out, "etcd_mvcc_put_total", "KV/Put");
     successes(out, "etcd_mvcc_delete_total", "KV/DeleteRange");
     successes(out, "etcd_mvcc_range_total", "KV/Range");
@@ -123,13 +123,13 @@ public record EtcdMetrics(
     byPeer(
         out,
         "etcd_network_peer_sent_bytes_total",
-        "Bytes to a member.",
+        "Bytes sent to a peer.",
         "To",
         PeerConnectionStatus::bytesOut);
     byPeer(
         out,
         "etcd_network_peer_received_bytes_total",
-        "Bytes from a member.",
+        "Bytes received from a peer.",
         "From",
         PeerConnectionStatus::bytesIn);
     byPeer(
@@ -139,7 +139,7 @@ public record EtcdMetrics(
         "To",
         PeerConnectionStatus::dropped);
     String name = "etcd_network_peer_round_trip_time_seconds";
-    out.family(name, "histogram", "Round trips of pings.");
+    out.family(name, "histogram", "Round-trip time of pings to a peer.");
     member
         .links()
         .get()
@@ -166,21 +166,21 @@ public record EtcdMetrics(
     info.startInstant()
         .ifPresent(start ->
             out.gauge(
-                "process_start_time_seconds", "Its start, since 1970.", start.getEpochSecond()));
+                "process_start_time_seconds", "Process start time, in seconds since the epoch.", start.getEpochSecond()));
     info.totalCpuDuration()
         .ifPresent(cpu ->
             out.counter(
                 "process_cpu_seconds_total",
-                "Its CPU time.",
+                "CPU time used by the process.",
                 PrometheusText.seconds(cpu.toNanos())));
-    out.family("process_resident_memory_bytes", "gauge", "Its resident memory.");
+    out.family("process_resident_memory_bytes", "gauge", "Resident memory size of the process.");
     try {
       Matcher resident = RESIDENT_KIB.matcher(Files.readString(Path.of("/proc/self/status")));
       if (resident.find()) {
         out.sample("process_resident_memory_bytes", "", Long.parseLong(resident.group(1)) << 10);
       }
     } catch (IOException notLinux) {
-      // Java has no other source for it, so the metric stays without a value.
+      // Java has no portable source for this value, so omit the sample.
     }
   }
 }

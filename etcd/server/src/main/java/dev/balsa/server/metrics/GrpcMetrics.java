@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** The calls of etcd's API, as gRPC or as JSON, with etcd's names and labels. */
+/** Metrics for gRPC and JSON calls to etcd's API, with etcd's names and labels. */
 public final class GrpcMetrics {
-  /** The codes of gRPC by number, as Go writes them. */
+  /** The names of the gRPC status codes as Go spells them, indexed by code. */
   private static final List<String> CODES =
       List.of(
           "OK",
@@ -44,7 +44,9 @@ public final class GrpcMetrics {
   private final MethodTable methods;
   private final Map<RpcMethod, DurationHistogram> durations = new ConcurrentHashMap<>();
 
-  /** Adds an interceptor to the table if calls are to be timed. */
+  /**
+   * Creates the metrics, and adds a timing interceptor to the table if {@code timesCalls} is true.
+   */
   public GrpcMetrics(MethodTable methods, boolean timesCalls) {
     this.methods = methods;
     if (timesCalls) {
@@ -62,7 +64,7 @@ public final class GrpcMetrics {
     call.onEnd(() -> own.record(System.nanoTime() - startNanos));
   }
 
-  /** The calls of a method such as {@code KV/Put} that have ended without an error. */
+  /** Returns the number of successful calls to a method such as {@code KV/Put}. */
   long succeeded(String name) {
     return methods.methods().stream()
         .filter(each -> each.name().equals(name))
@@ -73,20 +75,21 @@ public final class GrpcMetrics {
   void writeTo(PrometheusText out) {
     out.counter(
         "etcd_network_client_grpc_sent_bytes_total",
-        "Bytes to gRPC clients.",
+        "Bytes sent to gRPC clients.",
         methods.sentBytes().sum());
     out.counter(
         "etcd_network_client_grpc_received_bytes_total",
-        "Bytes from gRPC clients.",
+        "Bytes received from gRPC clients.",
         methods.receivedBytes().sum());
-    out.family("grpc_server_started_total", "counter", "Calls that have begun.");
+    out.family("grpc_server_started_total", "counter", "Calls started.");
     methods
         .methods()
         .forEach(each -> out.sample("grpc_server_started_total", labels(each), each.started()));
-    out.family("grpc_server_handled_total", "counter", "Calls that have ended, by their code.");
+    out.family("grpc_server_handled_total", "counter", "Calls completed, by status code.");
     for (RpcMethod method : methods.methods()) {
       String labels = labels(method);
-      // A rate shows the first error only if its series was 0 before.
+      // Export zeros too, because rate() misses the first error of a series that did not exist
+      // before.
       for (int code = 0; code < (method.started() == 0 ? 1 : CODES.size()); code++) {
         out.sample(
             "grpc_server_handled_total",
@@ -95,7 +98,7 @@ public final class GrpcMetrics {
       }
     }
     if (!durations.isEmpty()) {
-      out.family("grpc_server_handling_seconds", "histogram", "Durations of calls.");
+      out.family("grpc_server_handling_seconds", "histogram", "Latency of calls.");
       durations.forEach(
           (method, own) -> out.buckets("grpc_server_handling_seconds", labels(method), own));
     }

@@ -22,7 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The metrics of a member, in the text format of Prometheus. */
+/** Serves a member's metrics in the Prometheus text format. */
 public final class MetricsService {
   static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -31,7 +31,11 @@ public final class MetricsService {
   private final EtcdMetrics etcd;
   private final List<Certificates> clientCertificates;
 
-  /** Takes a live view of the certificates of the client listeners. */
+  /**
+   * Creates the service.
+   *
+   * @param clientCertificates a live view of the certificates of the client ports
+   */
   public MetricsService(
       ServedMember member,
       ClientLimits clientLimits,
@@ -69,54 +73,54 @@ public final class MetricsService {
     }
     out.counter(
         "balsa_messages_dropped_total",
-        "Messages of members it could not take.",
+        "Incoming peer messages that were dropped.",
         status.messagesDropped());
-    out.family("balsa_follower_match_index", "gauge", "On the leader: how far another one is.");
+    out.family("balsa_follower_match_index", "gauge", "The match index of a follower; reported by the leader.");
     for (FollowerStatus each : status.followers()) {
       out.sample("balsa_follower_match_index", label(each.member()), each.matchIndex());
     }
   }
 
   private void links(PrometheusText out) {
-    out.family("balsa_peer_connected", "gauge", "1 if it is connected with another member.");
+    out.family("balsa_peer_connected", "gauge", "1 if connected to the peer, otherwise 0.");
     for (PeerConnectionStatus link : member.links().get()) {
       long connected = truth(link.state() == PeerConnectionStatus.State.CONNECTED);
       out.sample("balsa_peer_connected", label(link.member()), connected);
     }
-    out.family("balsa_peer_sent_bytes_total", "counter", "Bytes sent to another member.");
+    out.family("balsa_peer_sent_bytes_total", "counter", "Bytes sent to a peer.");
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample("balsa_peer_sent_bytes_total", label(link.member()), link.bytesOut());
     }
-    out.family("balsa_peer_received_bytes_total", "counter", "Bytes from another member.");
+    out.family("balsa_peer_received_bytes_total", "counter", "Bytes received from a peer.");
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample("balsa_peer_received_bytes_total", label(link.member()), link.bytesIn());
     }
-    out.family("balsa_peer_dropped_total", "counter", "Messages it did not send: too much waited.");
+    out.family("balsa_peer_dropped_total", "counter", "Outgoing messages dropped because the send queue was full.");
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample("balsa_peer_dropped_total", label(link.member()), link.dropped());
     }
-    out.family("balsa_peer_round_trip_micros", "gauge", "Last round trip of a ping.");
+    out.family("balsa_peer_round_trip_micros", "gauge", "Round-trip time of the last ping.");
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample("balsa_peer_round_trip_micros", label(link.member()), link.roundTripMicros());
     }
   }
 
-  /** Sums only: one line for each client would be as many as there are clients. */
+  /** Writes totals only, because a series per client would have unbounded cardinality. */
   private void clients(PrometheusText out) {
-    out.gauge("balsa_clients", "Clients with an account of their own.", clientLimits.count());
+    out.gauge("balsa_clients", "Individually tracked clients.", clientLimits.count());
     out.counter(
-        "balsa_client_requests_total", "Requests that a rate applied to.", clientLimits.requests());
+        "balsa_client_requests_total", "Requests subject to rate limits.", clientLimits.requests());
     out.counter(
         "balsa_client_over_requests_total",
-        "Requests refused because their client was over its requests per second.",
+        "Requests rejected by a client's request rate limit.",
         clientLimits.overRequests());
     out.counter(
         "balsa_client_over_bytes_total",
-        "Requests refused because their client was over its bytes per second.",
+        "Requests rejected by a client's byte rate limit.",
         clientLimits.overBytes());
     out.counter(
         "balsa_client_over_share_total",
-        "Requests refused because their client held more than was left for others.",
+        "Requests rejected because a client exceeded its fair share of a quota.",
         clientLimits.overShare());
   }
 
@@ -126,7 +130,7 @@ public final class MetricsService {
     clientCertificates.forEach(each -> addExpiries(expiries, "client", each.poll()));
     member.peerCertificates().get().ifPresent(peer -> addExpiries(expiries, "peer", peer));
     String name = "balsa_certificate_expiry_timestamp_seconds";
-    out.family(name, "gauge", "When a certificate in use expires, in seconds since the epoch.");
+    out.family(name, "gauge", "Expiry time of a certificate in use, in seconds since the epoch.");
     expiries.forEach((labels, seconds) -> out.sample(name, labels, seconds));
   }
 

@@ -4,7 +4,7 @@ import dev.balsa.node.timing.DurationHistogram;
 import java.math.BigDecimal;
 import java.util.NavigableMap;
 
-/** Writes the text format of Prometheus. Names, helps and labels must need no escaping. */
+/** Writes the Prometheus text format. Names, help texts and labels are not escaped. */
 final class PrometheusText {
   private final StringBuilder out = new StringBuilder(32 << 10);
 
@@ -12,7 +12,7 @@ final class PrometheusText {
     return value ? 1 : 0;
   }
 
-  /** One label; commas join several. */
+  /** Formats one label. Join multiple labels with commas. */
   static String label(String name, Object value) {
     return name + "=\"" + value + "\"";
   }
@@ -31,7 +31,7 @@ final class PrometheusText {
     sample(name, "", value);
   }
 
-  /** A gauge that is 1 and has its information in a label. */
+  /** Writes an info metric: a gauge with the value 1 whose data is in its label. */
   void info(String name, String help, String label) {
     family(name, "gauge", help);
     sample(name, label, 1);

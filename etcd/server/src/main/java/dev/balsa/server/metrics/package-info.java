@@ -1,4 +1,4 @@
-/** The page /metrics, with Balsa's names and with etcd's. */
+/** The /metrics endpoint, with Balsa's and etcd's metrics. */
 @NullMarked
 package dev.balsa.server.metrics;
 

@@ -15,7 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Users and roles as etcd stores them. Tokens are not in its files, so clients log in again. */
+/**
+ * Users and roles in etcd's storage format. It does not include tokens, so clients must log in
+ * again.
+ */
 final class AuthBuckets {
   private static final String AUTH = "auth";
   private static final String USERS = "authUsers";

@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A store that is made from a snapshot of etcd, with etcd's revisions. For one thread. */
+/** Builds a store from an etcd snapshot, preserving its revisions. Not thread-safe. */
 public final class EtcdImport {
   private static final int SECTOR_BYTES = 512;
 
@@ -33,8 +33,8 @@ public final class EtcdImport {
   /**
    * Reads a snapshot into memory.
    *
-   * @param checksDigest false for a file from etcd's data directory, which has no SHA-256
-   * @throws DamagedBackupException if the file is damaged, incomplete, or no snapshot of etcd
+   * @param checksDigest false for a file from etcd's data directory, which has no SHA-256 checksum
+   * @throws DamagedBackupException if the file is corrupt, incomplete or not an etcd snapshot
    */
   public static EtcdImport read(Path path, boolean checksDigest) throws IOException {
     try (FileChannel file = FileChannel.open(path)) {
@@ -43,14 +43,14 @@ public final class EtcdImport {
         checkDigest(path, file);
       }
       if (!buckets.has(KeyBucket.NAME) || !buckets.has(EtcdSchema.META)) {
-        throw new DamagedBackupException(path, "it is a bbolt file without the buckets of etcd");
+        throw new DamagedBackupException(path, "it is a bbolt file, but lacks etcd's buckets");
       }
       EtcdImport imported = new EtcdImport();
       imported.readBuckets(buckets);
       return imported;
     } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
       throw new DamagedBackupException(
-          path, "it holds a record that etcd does not write (" + e.getMessage() + ")");
+          path, "it contains an invalid record (" + e.getMessage() + ")");
     }
   }
 
@@ -58,8 +58,8 @@ public final class EtcdImport {
     if (file.size() % SECTOR_BYTES != EtcdSchema.DIGEST_BYTES) {
       throw new DamagedBackupException(
           path,
-          "it does not end with a SHA-256, so it is cut short, or it comes from a data"
-              + " directory and needs --skip-hash-check");
+          "it has no SHA-256 checksum, so it is either truncated or copied from a data "
+              + "directory, which requires --skip-hash-check");
     }
     MessageDigest digest = EtcdSchema.digest();
     InputStream in = Channels.newInputStream(file);
@@ -68,7 +68,7 @@ public final class EtcdImport {
       digest.update(buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
     }
     if (!Arrays.equals(digest.digest(), in.readNBytes(EtcdSchema.DIGEST_BYTES))) {
-      throw new DamagedBackupException(path, "its content does not match its SHA-256");
+      throw new DamagedBackupException(path, "its content does not match its SHA-256 checksum");
     }
   }
 
@@ -77,7 +77,7 @@ public final class EtcdImport {
     buckets.forEach(
         EtcdSchema.META,
         (key, value) -> {
-          // A compaction that has only begun has deleted some versions already.
+          // Even an unfinished compaction may already have deleted some versions.
           if (key.equals(EtcdSchema.SCHEDULED_COMPACTION)
               || key.equals(EtcdSchema.FINISHED_COMPACTION)) {
             compact(EtcdSchema.number(value));
@@ -101,13 +101,12 @@ public final class EtcdImport {
     var pair =
         dev.balsa.etcd.kv.KeyValue.parser()
             .parseFrom(value.sharedArray(), value.sharedOffset(), value.length());
-    // etcdutl's --bump-revision leaves a version without a key, and compacts there.
+    // etcdutl's --bump-revision writes a version without a key, and compacts at that revision.
     if (!pair.getKey().isEmpty()) {
       add(main, sub, pair, isDeletion);
     }
   }
 
-  /** Adds the next change. */
   void add(long atRevision, int sub, dev.balsa.etcd.kv.KeyValue pair, boolean isDeletion) {
     Bytes key = Protos.bytes(pair.getKey());
     if (isDeletion) {
@@ -135,7 +134,7 @@ public final class EtcdImport {
     return revision;
   }
 
-  /** The leases, which the caller may change. */
+  /** Returns the mutable map of leases. */
   Map<Long, Long> ttlSecondsByLease() {
     return ttlSecondsByLease;
   }
@@ -143,11 +142,11 @@ public final class EtcdImport {
   /**
    * An imported store.
    *
-   * @param hashKv the number that {@code etcdctl endpoint hashkv} shows for it
+   * @param hashKv the hash that {@code etcdctl endpoint hashkv} reports for it
    */
   public record Result(StoreView view, long hashKv) {}
 
-  /** Ends the import. Leases start with their full time. */
+  /** Completes the import. Leases restart with their full TTL. */
   public Result finish() {
     ttlSecondsByLease.forEach(store::lease);
     StoreView view = store.build(0);

@@ -29,14 +29,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Copies a running cluster: its snapshot, then each later revision under its own number. For one
- * thread.
+ * Copies a running cluster: first its snapshot, then each later change with its original revision.
+ * Not thread-safe.
  */
 public final class EtcdMirror {
-  /** A watch is opened anew after this time, and the operator hears how far the copy is. */
+  /** The interval at which the watch is reopened and progress is reported. */
   private static final Duration ROUND = Duration.ofSeconds(10);
 
-  /** The copy drops the history that the source has compacted. Asking for it is dear. */
+  /**
+   * The interval at which the copy adopts the source's compaction revision, which is expensive to
+   * query.
+   */
   private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(5);
 
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
@@ -51,9 +54,9 @@ public final class EtcdMirror {
   }
 
   /**
-   * Fetches a snapshot through a temporary file, and reads it.
+   * Downloads a snapshot to a temporary file and reads it.
    *
-   * @throws ClientException if the cluster refuses or does not answer
+   * @throws ClientException if the cluster rejects the request or does not respond
    */
   public static EtcdImport fetch(SourceCluster source) throws IOException {
     Path file = Files.createTempFile("balsa-import-", ".db");
@@ -68,7 +71,7 @@ public final class EtcdMirror {
   }
 
   private static long download(EtcdClient member, Path file) throws IOException {
-    // After this read the member has every write that was answered.
+    // After this read, the member has applied every acknowledged write.
     revision(member);
     try (OutputStream out = Files.newOutputStream(file);
         var stream = member.stream(Rpc.SNAPSHOT, SnapshotRequest.getDefaultInstance())) {
@@ -78,19 +81,19 @@ public final class EtcdMirror {
         piece.getBlob().writeTo(out);
       }
       if (!stream.hasEnded()) {
-        throw ClientException.unavailable("the snapshot has stalled");
+        throw ClientException.unavailable("the snapshot download has stalled");
       }
     }
     return Files.size(file);
   }
 
   /**
-   * Adds the cluster's writes to a copy until there were none for some time. Then it takes over the
-   * cluster's leases and compaction, and compares both HashKV.
+   * Applies the cluster's writes to a copy until the cluster has been idle for the given time. Then
+   * copies its leases and compaction revision, and compares the HashKV of both.
    *
    * @throws IOException if the hashes differ, or the cluster has compacted revisions that the copy
-   *     lacks
-   * @throws ClientException if the cluster refuses or does not answer
+   * lacks
+   * @throws ClientException if the cluster rejects a request or does not respond
    */
   public static EtcdImport.Result follow(SourceCluster source, EtcdImport copy, Duration idle)
       throws IOException {
@@ -142,7 +145,7 @@ public final class EtcdMirror {
         WatchResponse answer = stream.next(idle.minusNanos(System.nanoTime() - lastWriteNanos));
         if (answer == null) {
           if (stream.hasEnded()) {
-            throw ClientException.unavailable("the watch has ended");
+            throw ClientException.unavailable("the watch was closed");
           }
           if (revision(member) <= copy.revision()) {
             return true;
@@ -156,17 +159,20 @@ public final class EtcdMirror {
     }
   }
 
-  /** An answer has whole revisions, and a watch of all keys has all their changes in order. */
+  /**
+   * Applies a watch response. It contains whole revisions and, since all keys are watched, all
+   * their changes in order.
+   */
   private void add(WatchResponse answer) throws IOException {
     if (answer.getCompactRevision() > 0) {
       throw new IOException(
-          ("the cluster has compacted its history at revision %s, and the copy is at %s."
-                  + " Let it compact less often, and import again")
+          ("the cluster has compacted its history at revision %s, but the copy is only "
+              + "at %s. Increase the compaction interval and import again")
               .formatted(answer.getCompactRevision(), copy.revision()));
     }
     if (answer.getCanceled()) {
       throw new IOException(
-          "the cluster has refused to watch all keys: " + answer.getCancelReason());
+          "the cluster rejected the watch on all keys: " + answer.getCancelReason());
     }
     int sub = 0;
     for (Event event : answer.getEventsList()) {
@@ -177,7 +183,7 @@ public final class EtcdMirror {
     }
   }
 
-  /** The cluster's HashKV, unless it has written again. */
+  /** Returns the cluster's HashKV, or nothing if there has been another write. */
   private OptionalLong finalHash(EtcdClient member) {
     copyLeases(member);
     HashKVResponse hash = hashAndCompact(member);
@@ -192,7 +198,7 @@ public final class EtcdMirror {
     return hash;
   }
 
-  /** A watch does not show grants. */
+  /** Copies the leases, because a watch does not report lease grants. */
   private void copyLeases(EtcdClient member) {
     LeaseLeasesResponse all =
         member.call(Rpc.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance());
@@ -211,7 +217,7 @@ public final class EtcdMirror {
     }
   }
 
-  /** The cluster's revision, by a linearizable read. */
+  /** Returns the cluster's revision, using a linearizable read. */
   private static long revision(EtcdClient member) {
     RangeRequest request = RangeRequest.newBuilder().setKey(FIRST_KEY).build();
     return member.call(Rpc.RANGE, request).getHeader().getRevision();
@@ -228,8 +234,8 @@ public final class EtcdMirror {
       if (e.code() != Status.Code.UNIMPLEMENTED) {
         throw e;
       }
-      return "Users and roles are those of the snapshot; an etcd before 3.5 does not tell"
-          + " whether they have changed since.";
+      return "Users and roles were copied from the snapshot; etcd before 3.5 does not report "
+          + "whether they have changed since.";
     }
   }
 }

@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The names and numbers in etcd's buckets. Numbers have 8 bytes, big-endian. */
+/**
+ * The bucket names, keys and number format of etcd's database. Numbers are 8 bytes, big-endian.
+ */
 final class EtcdSchema {
   static final String META = "meta";
   static final String LEASE = "lease";
@@ -14,7 +16,7 @@ final class EtcdSchema {
   static final Bytes SCHEDULED_COMPACTION = Bytes.utf8("scheduledCompactRev");
   static final Bytes FINISHED_COMPACTION = Bytes.utf8("finishedCompactRev");
 
-  /** A snapshot is a bbolt file with its SHA-256 behind it. */
+  /** The size of the SHA-256 checksum that follows the bbolt file in a snapshot. */
   static final int DIGEST_BYTES = 32;
 
   private EtcdSchema() {}
@@ -24,8 +26,9 @@ final class EtcdSchema {
   }
 
   /**
-   * Reads the number at the start of some bytes; throws an IllegalArgumentException if they are too
-   * few.
+   * Reads a number from the start of the given bytes.
+   *
+   * @throws IllegalArgumentException if there are too few bytes
    */
   static long number(Bytes bytes) {
     return new ByteReader("a number", bytes).anyLong("value");
@@ -35,7 +38,7 @@ final class EtcdSchema {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -17,22 +17,24 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kept versions of all keys as etcd stores them: by revision and sub, each as a protobuf pair.
+ * The retained versions of all keys in etcd's storage format: protobuf key-value pairs, ordered by
+ * revision and sub-revision.
  */
 final class KeyBucket implements Bucket {
   static final String NAME = "key";
 
-  /** A key of this bucket: the revision, '_', and the sub. A deletion has a 't' behind them. */
+  /**
+   * The length of a key: the revision, '_' and the sub-revision. A tombstone has an additional 't'.
+   */
   static final int REVISION_BYTES = 17;
 
   private final StoreView view;
 
-  /** The pairs from before the history, which compaction has kept. */
+  /** The pairs that predate the history and survived compaction. */
   private final List<KeyValue> older = new ArrayList<>();
 
   private final List<Change> changes;
 
-  /** Sorts references to the pairs of a store. */
   KeyBucket(StoreView view) {
     this.view = view;
     this.changes = view.history().from(0);
@@ -95,12 +97,12 @@ final class KeyBucket implements Bucket {
   }
 
   /**
-   * The number that etcd's HashKV gives for the same history.
+   * Returns the hash that etcd's HashKV computes for the same history.
    *
-   * @param revision from the latest compaction to the store's revision
+   * @param revision between the latest compaction and the store's revision
    */
   int hash(long revision) {
-    // etcd leaves out a compacted version that was replaced by then, unless no key is left at all.
+    // etcd skips a compacted version that was replaced by that revision, unless no keys remain.
     long compacted = view.compactRevision();
     Set<KeyValue> replaced = new HashSet<>();
     long keys = view.keyCount();

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 
 /**
- * A store as a snapshot that etcd's tools restore: the pieces of a bbolt file, then its SHA-256. It
- * has keys, history, leases, users and roles, and no members or alarms. For one thread at a time.
+ * Exports a store as a snapshot that etcd's tools can restore: the chunks of a bbolt file, followed
+ * by its SHA-256 checksum. Includes keys, history, leases, users and roles, but not members or
+ * alarms. Not thread-safe.
  */
 public final class SnapshotExport implements Iterator<SnapshotResponse> {
   private static final int PIECE_BYTES = 32 << 10;
@@ -28,7 +29,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
   private long remainingBytes;
   private boolean ended;
 
-  /** Plans the file, which takes a pass over all pairs. */
+  /** Computes the file layout, which requires a pass over all key-value pairs. */
   public SnapshotExport(StoreView view) {
     Map<String, Bucket> buckets = new HashMap<>(AuthBuckets.of(view.auth()));
     buckets.put(KeyBucket.NAME, new KeyBucket(view));
@@ -41,7 +42,10 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
     remainingBytes = file.sizeBytes();
   }
 
-  /** Names no version of the storage: an etcd refuses a file of a newer one. */
+  /**
+   * Returns the meta bucket. It omits the storage version, because etcd rejects files from newer
+   * versions.
+   */
   private static Bucket meta(StoreView view) {
     Map<Bytes, Bytes> meta = new HashMap<>();
     meta.put(Bytes.utf8("consistent_index"), EtcdSchema.number(view.appliedIndex()));

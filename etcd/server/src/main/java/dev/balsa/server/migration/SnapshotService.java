@@ -21,15 +21,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** The methods of Maintenance that read this member's whole store. They need no leader. */
+/** The Maintenance methods that read this member's entire store. They do not require a leader. */
 public final class SnapshotService {
-  /** A snapshot under way keeps its state in memory, also the pairs that were compacted since. */
+  /**
+   * The maximum number of concurrent snapshots. Each retains its view, including pairs compacted in
+   * the meantime.
+   */
   static final int SNAPSHOTS_MAX = 4;
 
-  /** A client that takes no piece for this long loses its snapshot. */
+  /** A snapshot is aborted if its client reads nothing for this long. */
   private static final Duration STALL_MAX = Duration.ofMinutes(1);
 
-  /** Other calls of the event loop get their turn after this many pieces. */
+  /** The number of chunks to send before yielding to other calls on the event loop. */
   private static final int PIECES_PER_TURN = 8;
 
   private final StoreAccess store;
@@ -58,7 +61,10 @@ public final class SnapshotService {
         (call, request) -> store.view(call, true, view -> snapshot(call, view)));
   }
 
-  /** etcd hashes its whole file here, so only members of one kind can compare this number. */
+  /**
+   * Responds with the state hash. etcd hashes its whole file instead, so the two cannot be
+   * compared.
+   */
   private void hash(Call call, StoreView view) {
     call.answer(
         HashResponse.newBuilder()
@@ -90,7 +96,7 @@ public final class SnapshotService {
       call.answer(
           ApiError.of(
               ApiError.RESOURCE_EXHAUSTED,
-              "balsa: this member sends " + SNAPSHOTS_MAX + " snapshots already; try again later"));
+              "balsa: this member is already sending " + SNAPSHOTS_MAX + " snapshots; retry later"));
       return;
     }
     call.onEnd(snapshots::release);
@@ -99,7 +105,7 @@ public final class SnapshotService {
     workers.run(call, () -> planned.complete(new SnapshotExport(view)));
   }
 
-  /** Sends one snapshot as fast as its client reads. For the event loop of the call. */
+  /** Sends one snapshot as fast as its client reads it. Confined to the call's event loop. */
   private final class Transfer {
     private final Call call;
     private Iterator<SnapshotResponse> pieces;

@@ -15,17 +15,17 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running cluster that an import reads. It asks one member, and the next one after a failure.
- * For one thread.
+ * The running cluster that an import reads from. Uses one member at a time, and fails over to the
+ * next. Not thread-safe.
  */
 public final class SourceCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Failures in a row, a second apart, after which the import gives up. */
+  /** The number of consecutive failures, one second apart, after which the import fails. */
   private static final int FAILURES_MAX = 15;
 
-  /** Work with one member that may be repeated. */
+  /** A retryable operation on one member. */
   interface Attempt<T> {
     T run(EtcdClient member) throws IOException;
   }
@@ -37,10 +37,10 @@ public final class SourceCluster implements AutoCloseable {
   private boolean hasAnswered;
 
   /**
-   * Connects when it is used.
+   * Creates a source that connects on first use.
    *
    * @param user {@code NAME:PASSWORD}, or null
-   * @param progress receives lines for the operator
+   * @param progress receives progress messages
    * @throws IllegalArgumentException if the user has no password
    */
   public SourceCluster(
@@ -62,7 +62,7 @@ public final class SourceCluster implements AutoCloseable {
   private static AuthenticateRequest login(String user) {
     String[] parts = user.split(":", 2);
     if (parts.length < 2) {
-      throw new IllegalArgumentException("the user has no password; write NAME:PASSWORD");
+      throw new IllegalArgumentException("the user has no password; use NAME:PASSWORD");
     }
     return AuthenticateRequest.newBuilder().setName(parts[0]).setPassword(parts[1]).build();
   }
@@ -72,9 +72,9 @@ public final class SourceCluster implements AutoCloseable {
   }
 
   /**
-   * Runs an attempt until a member has served it.
+   * Runs an attempt until it succeeds on some member.
    *
-   * @throws ClientException if a member refuses it, or none answers
+   * @throws ClientException if a member rejects it, or no member responds
    */
   <T> T withMember(Attempt<T> attempt) throws IOException {
     for (int failures = 1; ; failures++) {
@@ -87,12 +87,12 @@ public final class SourceCluster implements AutoCloseable {
         hasAnswered = true;
         return result;
       } catch (ClientException e) {
-        // If no member has ever answered, the addresses are wrong more likely than not.
+        // If no member has ever responded, the addresses are probably wrong.
         if (!e.isTransient() || failures >= (hasAnswered ? FAILURES_MAX : members.size())) {
           throw e;
         }
         current = (current + 1) % members.size();
-        tell("A member has failed (" + e.reason() + "); trying endpoint " + (current + 1) + ".");
+        tell("The request failed (" + e.reason() + "); trying endpoint " + (current + 1) + ".");
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       }
     }

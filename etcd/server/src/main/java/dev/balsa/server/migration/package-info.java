@@ -1,4 +1,4 @@
-/** etcd's snapshot files and hashes: the way from etcd to Balsa, and back. */
+/** Migration between etcd and Balsa: etcd's snapshot files and hashes. */
 @NullMarked
 package dev.balsa.server.migration;
 

@@ -65,7 +65,7 @@ public enum ExitCode {
     };
   }
 
-  /** The code for a member that ran and has stopped by itself. */
+  /** Returns the code for a running member that stopped with the given cause. */
   public static ExitCode stopped(Throwable cause) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof UnsupportedFormatException) {
@@ -83,7 +83,7 @@ public enum ExitCode {
     };
   }
 
-  /** The code with a number, or {@link #FAILED}. */
+  /** Returns the code with the given number, or {@link #FAILED} if there is none. */
   public static ExitCode of(int number) {
     for (ExitCode code : values()) {
       if (code.number == number) {

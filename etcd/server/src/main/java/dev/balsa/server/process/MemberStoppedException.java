@@ -2,19 +2,19 @@ package dev.balsa.server.process;
 
 import java.util.Objects;
 
-/** Thrown when a running member stops without being asked to; {@link #reason} says why. */
+/** Thrown when a running member stops unexpectedly. */
 public final class MemberStoppedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final long member;
 
-  /** Creates an exception for the member with the given number. */
+  /** Creates an exception for the member with the given ID. */
   public MemberStoppedException(long member, Throwable reason) {
     super(reason.getMessage(), reason);
     this.member = member;
   }
 
-  /** Returns the number of the member. */
+  /** Returns the ID of the member. */
   public long member() {
     return member;
   }

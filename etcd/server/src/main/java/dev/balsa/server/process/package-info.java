@@ -1,4 +1,4 @@
-/** How a server's process exits. */
+/** The exit codes of a server process, and the failures that cause them. */
 @NullMarked
 package dev.balsa.server.process;
 

@@ -17,18 +17,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a method of etcd's API, as gRPC or as JSON. A unary call ends with {@link
- * #answer(Message)}; a stream has any number of {@link #send} and ends with {@link #finish}; both
- * can end with an error.
+ * One call to a method of etcd's API, over gRPC or JSON. A unary call completes with {@link
+ * #answer(Message)}. A stream calls {@link #send} any number of times and completes with {@link
+ * #finish}. Either can fail with an error.
  *
- * <p>Any thread may end a call and use {@link #run}, {@link #when} and {@link #onEnd}. All other
- * methods and all callbacks belong to its {@linkplain #executor event loop}.
+ * <p>Any thread may complete a call and use {@link #run}, {@link #when} and {@link #onEnd}. All
+ * other methods, and all callbacks, are confined to its {@linkplain #executor event loop}.
  */
 public abstract class Call extends Exchange {
-  /** A stream with this many bytes on their way is not ready. */
+  /** The number of unsent bytes at which a stream stops being ready. */
   public static final int UNSENT_BYTES_MAX = 64 << 10;
 
-  /** The metadata with which a gRPC client requests Balsa's extensions. */
+  /** The metadata key with which a gRPC client enables Balsa's extensions. */
   protected static final String EXTENSIONS = "x-balsa-extensions";
 
   private static final String BEARER = "Bearer ";
@@ -61,10 +61,13 @@ public abstract class Call extends Exchange {
     return method;
   }
 
-  /** Returns the metadata named token, authorization, hasleader or {@link #EXTENSIONS}, or null. */
+  /**
+   * Returns the value of the metadata key token, authorization, hasleader or {@link #EXTENSIONS},
+   * or null if it is absent.
+   */
   public abstract @Nullable String metadata(String name);
 
-  /** The auth token of the client, or null. */
+  /** Returns the client's auth token, or null. */
   public final @Nullable String token() {
     String token = metadata("token");
     token = token == null ? metadata("authorization") : token;
@@ -72,11 +75,12 @@ public abstract class Call extends Exchange {
   }
 
   /**
-   * The common name of the client's verified certificate; null without one, and always with JSON.
+   * Returns the common name in the client's verified certificate, or null if there is none or this
+   * is a JSON call.
    */
   public abstract @Nullable String commonName();
 
-  /** Whether the call came through the JSON gateway. */
+  /** Returns whether the call arrived through the JSON gateway. */
   public abstract boolean isJson();
 
   /** Returns whether the client connected from a loopback address. */
@@ -87,20 +91,20 @@ public abstract class Call extends Exchange {
     return isJson() || method.isAdmin() || metadata(EXTENSIONS) != null;
   }
 
-  /** Sets who calls, and the checks that each view must pass before the call may read it. */
+  /** Sets the caller, and the rule that each view must pass before the call may read it. */
   public final void identified(Supplier<Caller> newCaller, Consumer<Access> newRule) {
     caller = newCaller;
     rule = newRule;
   }
 
-  /** The client's credentials as of now. Asking counts as a use of its token. */
+  /** Returns the client's current credentials. This counts as a use of its token. */
   public final Caller caller() {
     return caller.get();
   }
 
   /**
-   * Throws a {@link KvException} if the call may not read this view. A lock may wait for longer
-   * than its token lives, so only the first view checks the token.
+   * Throws a {@link KvException} if the call may not read the given view. The token is validated
+   * only against the first view, because a lock call may outlive it.
    */
   public final void checkAccess(StoreView view) {
     Access access = new Access(view, admitted == null ? caller() : admitted);
@@ -113,41 +117,45 @@ public abstract class Call extends Exchange {
   /** Sets the HTTP headers or gRPC trailers of a unary response. */
   public void responseMetadata(Map<String, String> metadata) {}
 
-  /** Ends a unary call with its answer. */
+  /** Completes a unary call with the given response. */
   public abstract void answer(Message response);
 
-  /** Lets a unary call wait as long as its client does, as a lock must. Streams have no timeout. */
+  /**
+   * Removes the timeout of a unary call, such as a lock call, that may wait indefinitely. Streams
+   * have no timeout.
+   */
   public abstract void clearTimeout();
 
   /**
-   * Sends a message of a stream, unless the call is over. It buffers without a limit: see {@link
-   * #isReady}.
+   * Sends a stream message, unless the call has completed. The buffer is unbounded, so check {@link
+   * #isReady} first.
    */
   public abstract void send(Message response);
 
-  /** As {@link #send}, for the protobuf bytes of a message, which many streams may share. */
+  /** Like {@link #send}, but takes a serialized message, which many streams can share. */
   public abstract void sendEncoded(ByteString response);
 
-  /** Ends a stream without an error. */
+  /** Completes a stream successfully. */
   public abstract void finish();
 
   /**
-   * Closes the connection, which frees the bytes that a client does not read. Clients of etcd
-   * resume their streams after that, but not after the reset of one stream.
+   * Closes the connection, freeing any unsent data. etcd clients resume their streams after a
+   * closed connection, but not after a stream reset.
    */
   public abstract void abort();
 
-  /** Whether the stream is open and its client takes more. */
+  /** Returns whether the stream is open and can accept more messages. */
   public abstract boolean isReady();
 
-  /** Sets the action that runs when {@link #isReady} has become true again. */
+  /** Sets the action to run when {@link #isReady} becomes true again. */
   public final void onReady(Runnable action) {
     readyAction = action;
   }
 
   /**
-   * Adds an action that runs once when the call is over: its end has left, or the client has
-   * cancelled it or is gone. If that is so already, it runs now.
+   * Adds an action to run once the call is over, that is, when its final message has been sent or
+   * the client has canceled or disconnected. If the call is already over, the action runs
+   * immediately.
    */
   public final void onEnd(Runnable action) {
     onLoop(() -> {
@@ -160,8 +168,8 @@ public abstract class Call extends Exchange {
   }
 
   /**
-   * Within {@link RequestListener#onRequest}: holds further requests back until {@link
-   * #resumeRequests}.
+   * Suspends the delivery of requests until {@link #resumeRequests}. Call it from {@link
+   * RequestListener#onRequest}.
    */
   public final void pauseRequests() {
     paused = true;
@@ -188,7 +196,7 @@ public abstract class Call extends Exchange {
     }
   }
 
-  /** Asks the transport for one {@link #received}. */
+  /** Requests one more message from the transport, which delivers it to {@link #received}. */
   protected abstract void requestNext();
 
   protected final void received(Message request) {
@@ -205,12 +213,13 @@ public abstract class Call extends Exchange {
   }
 
   protected final void becameReady() {
-    // Requests come first: a service with a backlog fills the stream again at once.
+    // Read requests first, because a service with a backlog would immediately fill the stream
+    // again.
     requestIfReady();
     run(readyAction);
   }
 
-  /** The transport has finished with the call, with this code of gRPC. */
+  /** Called when the transport has finished the call with the given gRPC status code. */
   protected final void ended(int code) {
     if (!ended) {
       ended = true;

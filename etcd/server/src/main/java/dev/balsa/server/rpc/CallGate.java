@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The gate in front of every gRPC method and HTTP path. Except for {@linkplain
- * RpcMethod#isDiagnostic diagnostics} and {@link #UNGATED} routes, it lets no request pass before
- * this member has loaded its state, or after the server has begun to stop. It also rejects calls
- * that a learner does not serve and, without a leader, calls with the metadata {@code hasleader},
- * and it ends long calls for the same reasons. Thread-safe.
+ * RpcMethod#isDiagnostic diagnostics} and {@link #UNGATED} routes, it admits no request before this
+ * member has loaded its state or after the server has begun to stop. It also rejects calls that a
+ * learner does not serve and, while there is no leader, calls with the {@code hasleader} metadata.
+ * Long-running calls fail for the same reasons. Thread-safe.
  *
- * <p>The state is loaded once a linearizable read has succeeded. Until then the store may lack any
- * write, including the one that enabled authentication (decision 0047).
+ * <p>The state counts as loaded once a linearizable read has succeeded. Until then, the store may
+ * lack any write, including the one that enabled authentication (decision 0047).
  */
 public final class CallGate implements Interceptor, AutoCloseable {
   private static final ApiError LEARNER =
@@ -35,7 +35,9 @@ public final class CallGate implements Interceptor, AutoCloseable {
       Set.of(
           "Health/Check", "Health/Watch", "/livez", "/readyz", "/health", "/metrics", "/version");
 
-  /** Streams end after so many election timeouts without a leader, as in etcd. */
+  /**
+   * Streams that require a leader fail after this many election timeouts without one, as in etcd.
+   */
   private static final int LEADERLESS_TIMEOUTS = 3;
 
   private static final int RETRY_MILLIS = 100;
@@ -82,7 +84,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
   }
 
   /**
-   * Runs {@code proceed} once the route may be served, or ends the request with an error.
+   * Runs {@code proceed} once the route may be served, or fails the request.
    *
    * @param route a method such as {@code KV/Put}, or an HTTP path
    */

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a client and its end, in any protocol. The end may come from any thread, once;
- * later ones are dropped. The outcome that a client gets for its write depends on the progress of
- * the write ({@link RequestLifecycle}), not on the kind of error.
+ * One client request and its completion, independent of the protocol. Any thread may complete it,
+ * and only the first completion takes effect. The outcome reported for a write depends on how far
+ * the write has progressed ({@link RequestLifecycle}), not on the type of error.
  */
 public abstract class Exchange {
   private static final System.Logger LOG = AsyncLogger.of(Exchange.class);
@@ -31,67 +31,67 @@ public abstract class Exchange {
     this.executor = executor;
   }
 
-  /** Another face of the same request: the two end together. */
+  /** Wraps a request and shares its lifecycle. */
   protected Exchange(Exchange same) {
     this.lifecycle = same.lifecycle;
     this.client = same.client;
     this.executor = same.executor;
   }
 
-  /** The account of the client. */
+  /** Returns the client's account. */
   public final ClientAccount client() {
     return client;
   }
 
-  /** The event loop of the connection. Nothing may block it. */
+  /** Returns the connection's event loop, which must never be blocked. */
   public final EventExecutor executor() {
     return executor;
   }
 
-  /** As {@link RequestLifecycle#isOpen}. */
+  /** See {@link RequestLifecycle#isOpen}. */
   public final boolean isOpen() {
     return lifecycle.isOpen();
   }
 
-  /** As {@link RequestLifecycle#propose}. */
+  /** See {@link RequestLifecycle#propose}. */
   public final boolean propose() {
     return lifecycle.propose();
   }
 
-  /** As {@link RequestLifecycle#applied}. */
+  /** See {@link RequestLifecycle#applied}. */
   public final void applied() {
     lifecycle.applied();
   }
 
-  /** Answers that no answer came in time. */
+  /** Fails the request with a timeout. */
   public final void expire() {
     answer(ApiError.late());
   }
 
   /**
-   * Ends the request because the port cannot go on with it. After {@link #propose} the client reads
-   * of an unknown outcome instead of this error.
+   * Fails the request because the server cannot continue with it. After {@link #propose}, the
+   * client receives an unknown outcome instead of this error.
    */
   public final void answer(ApiError error) {
     end(error, lifecycle.giveUp());
   }
 
   /**
-   * Ends the request with the verdict of the state machine or the node: it has no effect. The
-   * client reads this error also after {@link #propose}.
+   * Fails a request that the state machine or the node has rejected, and that therefore had no
+   * effect. The client receives this error even after {@link #propose}.
    */
   public final void refuse(ApiError error) {
     end(error, lifecycle.answer() ? Outcome.NOT_DONE : null);
   }
 
-  /** Ends the request because the node failed to do it. */
+  /** Fails the request with a failure reported by the node. */
   public final void fail(Throwable failure) {
     end(errorOf(failure), lifecycle.fail(failure));
   }
 
   /**
-   * Runs a step here and now, unless the request is over. An exception ends the request: a {@link
-   * KvException} or an {@link ApiException} with its error.
+   * Runs a step on the current thread, unless the request has completed. If the step throws, the
+   * request fails; a {@link KvException} or an {@link ApiException} determines the error.
    */
   public final void run(Runnable step) {
     if (!isOpen()) {
@@ -103,21 +103,23 @@ public abstract class Exchange {
       fail(refused);
     } catch (RuntimeException failure) {
       if (isOpen()) {
-        LOG.log(Level.ERROR, "a request of a client failed", failure);
+        LOG.log(Level.ERROR, "a client request failed", failure);
         fail(failure);
       }
     }
   }
 
   /**
-   * Goes on with the result of a future, on the event loop and as by {@link #run}. If the future
-   * fails, so does the request.
+   * Passes the result of a future to {@code then} on the event loop, as if by {@link #run}. If the
+   * future fails, the request fails.
    */
   public final <T> void when(CompletableFuture<T> future, Consumer<T> then) {
     future.whenCompleteAsync((result, failure) -> resume(result, failure, then), executor());
   }
 
-  /** As {@link #when}, for a future that has ended and on this thread. */
+  /**
+   * Like {@link #when}, but takes the result of a completed future and runs on the current thread.
+   */
   public final <T> void resume(T result, @Nullable Throwable failure, Consumer<T> then) {
     if (failure == null) {
       run(() -> then.accept(result));
@@ -136,9 +138,9 @@ public abstract class Exchange {
     }
   }
 
-  /** Called once at most, from any thread. */
+  /** Sends an error to the client. Called at most once, from any thread. */
   protected abstract void sendError(ApiError error, Outcome outcome);
 
-  /** Makes sure that the request ends when its connection does; for requests that wait long. */
+  /** Ensures that a long-running request is canceled when its connection closes. */
   public abstract void endWithConnection();
 }

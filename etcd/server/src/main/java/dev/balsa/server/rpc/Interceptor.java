@@ -2,13 +2,13 @@ package dev.balsa.server.rpc;
 
 import com.google.protobuf.Message;
 
-/** Sees every call before its service does, on the event loop of the call. */
+/** Intercepts every call before it reaches its service. Runs on the call's event loop. */
 public interface Interceptor {
   /**
-   * Ends the call or lets it proceed, now or later.
+   * Fails the call or lets it proceed, either immediately or later.
    *
-   * @param request the empty request for a bidirectional stream
-   * @param proceed to be run on the event loop of the call, once at most
+   * @param request the request; empty for a bidirectional stream
+   * @param proceed must be run at most once, on the call's event loop
    */
   void intercept(Call call, Message request, Runnable proceed);
 }

@@ -8,8 +8,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The methods that a server serves. It is filled before the server listens; then many threads may
- * read it.
+ * The methods that a server exposes. It is populated before the server starts listening, and may
+ * then be read concurrently.
  */
 public final class MethodTable {
   private final List<RpcMethod> methods = new ArrayList<>();
@@ -18,27 +18,27 @@ public final class MethodTable {
   private final LongAdder sentBytes = new LongAdder();
 
   /**
-   * Adds a method with one request, and one answer or a stream of them.
+   * Adds a unary or server-streaming method.
    *
-   * @param name such as {@code KV/Put}
-   * @param prototype the empty request
-   * @param handler runs on the event loop of the call, as by {@link Call#run}
+   * @param name the method name, such as {@code KV/Put}
+   * @param prototype the default instance of the request type
+   * @param handler runs on the call's event loop, as if by {@link Call#run}
    */
-  @SuppressWarnings("unchecked") // The parser of the prototype makes all requests.
+  @SuppressWarnings("unchecked") // Every request is created by the prototype's parser.
   public <Q extends Message> void add(String name, Q prototype, BiConsumer<Call, Q> handler) {
     methods.add(
         new RpcMethod(
             RpcMethod.describe(name, prototype), prototype, (BiConsumer<Call, Message>) handler));
   }
 
-  /** As {@link #add}, for a method with a stream of requests. */
-  @SuppressWarnings("unchecked") // As above.
+  /** Adds a bidirectional streaming method. See {@link #add}. */
+  @SuppressWarnings("unchecked") // Every request is created by the prototype's parser.
   public <Q extends Message> void addBidirectional(
       String name, Q prototype, Function<Call, RequestListener<Q>> open) {
     add(name, prototype, (call, empty) -> call.listen((RequestListener<Message>) open.apply(call)));
   }
 
-  /** Adds an interceptor behind those that are there. */
+  /** Appends an interceptor to the chain. */
   public void intercept(Interceptor interceptor) {
     interceptors.add(interceptor);
   }
@@ -47,17 +47,19 @@ public final class MethodTable {
     return List.copyOf(methods);
   }
 
-  /** Bytes of all messages from gRPC clients. */
+  /** Returns the counter of message bytes received from gRPC clients. */
   public LongAdder receivedBytes() {
     return receivedBytes;
   }
 
-  /** Bytes of all messages to gRPC clients. */
+  /** Returns the counter of message bytes sent to gRPC clients. */
   public LongAdder sentBytes() {
     return sentBytes;
   }
 
-  /** Gives a call to the interceptors and then to its service; on the event loop of the call. */
+  /**
+   * Passes a call through the interceptors to its service. Must be called on the call's event loop.
+   */
   public void start(Call call, Message request) {
     proceed(call, request, 0);
   }

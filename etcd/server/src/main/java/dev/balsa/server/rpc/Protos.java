@@ -8,11 +8,15 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Permission;
 
-/** Converts bytes and pairs between the store and protobuf. */
+/** Converts bytes, key-value pairs and permissions between the store's types and protobuf. */
 public final class Protos {
   private Protos() {}
 
-  /** Throws a {@link KvException} if the type is unknown. */
+  /**
+   * Converts a permission.
+   *
+   * @throws KvException if its type is unknown
+   */
   public static Permission permission(dev.balsa.etcd.auth.Permission permission) {
     if (permission.getPermType() == dev.balsa.etcd.auth.Permission.Type.UNRECOGNIZED) {
       throw new KvException(KvError.INVALID_AUTH_MANAGEMENT);
@@ -35,13 +39,13 @@ public final class Protos {
     return bytes.isEmpty() ? Bytes.EMPTY : Bytes.wrap(bytes.toByteArray());
   }
 
-  /** The store's bytes never change, so they need no copy. */
+  /** Wraps bytes without copying them, which is safe because the store never modifies them. */
   public static ByteString bytes(Bytes bytes) {
     return UnsafeByteOperations.unsafeWrap(
         bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
   }
 
-  /** Joins the chunks of a value in a rope, so that a response holds no copy of it. */
+  /** Concatenates the chunks of a value into a rope, to avoid copying them into the response. */
   private static ByteString value(KeyValue pair) {
     ByteString value = bytes(pair.valueChunk(0));
     for (int i = 1; i < pair.valueChunkCount(); i++) {

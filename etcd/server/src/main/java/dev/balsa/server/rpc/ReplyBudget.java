@@ -9,9 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The memory that all long answers share. A gRPC call waits for its part within its time, since
- * etcd's clients do not ask again after a refusal. A JSON call is refused with {@code Retry-After}.
- * Safe for use by many threads.
+ * The memory quota that all large responses share. If it is exhausted, a gRPC call waits until its
+ * timeout, because etcd clients do not retry a rejection, and a JSON call is rejected with {@code
+ * Retry-After}. Thread-safe.
  */
 public final class ReplyBudget {
   private record Waiting(Reservation room, long bytes, Runnable then) {}
@@ -25,16 +25,16 @@ public final class ReplyBudget {
     this.clientLimits = clientLimits;
   }
 
-  /** The room of a call, empty at first. */
+  /** Returns a new, empty reservation for a call. */
   public Reservation roomOf(Call call) {
     return new Reservation(replies, call.client().replies);
   }
 
   /**
-   * Grows the room of a call, which holds it until it ends.
+   * Grows a call's reservation, which is held until the call is over.
    *
-   * @param later runs on the event loop when a call that had to wait has its room
-   * @return whether the call has the room now
+   * @param later runs on the event loop once a call that had to wait has obtained the memory
+   * @return whether the memory was reserved immediately
    */
   public boolean reserve(Call call, Reservation room, long bytes, Runnable later) {
     if (bytes <= room.taken()) {
@@ -49,7 +49,7 @@ public final class ReplyBudget {
     }
     call.onEnd(() -> release(call, room));
     ApiError refused =
-        call.isJson() ? clientLimits.refusal(call.client(), answer, "in long answers") : null;
+        call.isJson() ? clientLimits.refusal(call.client(), answer, "response memory") : null;
     if (refused != null) {
       call.answer(refused);
     }

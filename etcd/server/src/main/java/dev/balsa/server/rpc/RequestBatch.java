@@ -12,9 +12,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the requests that an event loop reads in one round, and gives them to the node together.
- * The thread that brings a request turns the core, so each request alone would cost a turn, and
- * often a sync and messages of its own. It belongs to its event loop.
+ * Collects the requests that an event loop reads in one iteration, and submits them to the node
+ * together. The submitting thread steps the core, so each separate request would cost a turn, and
+ * often a sync and extra messages. Confined to its event loop.
  */
 final class RequestBatch {
   private final RaftNode node;
@@ -30,7 +30,7 @@ final class RequestBatch {
     this.loop = loop;
   }
 
-  /** As {@link RaftNode#propose}. */
+  /** Adds a command to the batch. See {@link RaftNode#propose}. */
   CompletableFuture<Bytes> propose(Bytes command) {
     if (commands.isEmpty()) {
       loop.execute(this::proposeAll);
@@ -56,8 +56,8 @@ final class RequestBatch {
   }
 
   /**
-   * Gives a reader, on the event loop, a linearizable view or the failure. The read that it shares
-   * begins after this call.
+   * Passes a linearizable view, or the failure, to a reader on the event loop. The shared read
+   * starts after this call.
    */
   void read(BiConsumer<StoreView, @Nullable Throwable> reader) {
     if (readers.isEmpty()) {

@@ -11,40 +11,49 @@ import dev.balsa.kv.requests.KvException;
 import java.io.IOException;
 
 /**
- * Counts the fields of a request before it is parsed. Two bytes on the wire can become an object of
- * a hundred, so a limit on bytes alone would let one stranger fill the heap.
+ * Counts the fields of a request before it is parsed. Two bytes on the wire can become a 100-byte
+ * object, so a limit on bytes alone would let one untrusted client fill the heap.
  *
- * @param fieldsMax the most fields of one request, nested ones included
+ * @param fieldsMax the maximum number of fields in a request, including nested ones
  */
 public record RequestFields(long fieldsMax) {
-  /** The memory of a field while the JSON parsers work on it. */
+  /** The memory used per field during JSON parsing. */
   private static final int PARSING_BYTES = 512;
 
-  /** The memory of a field in the finished message, beside its content. */
+  /** The memory used per field in a parsed message, excluding the field's content. */
   private static final int PARSED_BYTES = 96;
 
-  /** The limits on calls and connections cover so many fields. */
+  /**
+   * The number of fields that are not charged, because the call and connection limits cover them.
+   */
   private static final int FREE_FIELDS = 16;
 
-  /** The limit of protobuf's own parser. */
+  /** The recursion limit of protobuf's parser. */
   private static final int DEPTH_MAX = 100;
 
-  /** The limit with which parsing one request takes about as much memory as all bodies may. */
+  /**
+   * Returns the limit at which parsing one request takes about as much memory as the quota for all
+   * bodies.
+   */
   public static RequestFields within(long bodiesBytesMax) {
     return new RequestFields(Math.max(4096, bodiesBytesMax / PARSING_BYTES));
   }
 
   /**
-   * The memory that a protobuf message takes beside its bytes, if unknown fields are discarded.
+   * Returns the memory that a parsed message needs in addition to its bytes, if unknown fields are
+   * discarded.
    *
-   * @throws IOException if the bytes are no message
+   * @throws IOException if the message is malformed
    * @throws KvException if it has too many fields
    */
   public long overheadBytes(ByteString message, Descriptor type) throws IOException {
     return overheadBytes(count(message.newCodedInput(), type, 0));
   }
 
-  /** The same for a JSON text. Punctuation inside strings counts, too; base64 has none. */
+  /**
+   * Returns the same estimate for JSON. Punctuation inside strings is also counted, but base64
+   * contains none.
+   */
   public long overheadBytes(Bytes json) {
     long fields = 0;
     for (int i = 0; i < json.length(); i++) {

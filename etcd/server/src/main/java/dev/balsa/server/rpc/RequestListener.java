@@ -1,15 +1,16 @@
 package dev.balsa.server.rpc;
 
-/** Takes the requests of a bidirectional stream, in order, on the event loop of its call. */
+/** Receives the requests of a bidirectional stream, in order, on the call's event loop. */
 public interface RequestListener<Q> {
   /**
-   * The next request comes only while the call {@linkplain Call#isReady is ready} and not
+   * Called for each request, but only while the call {@linkplain Call#isReady is ready} and not
    * {@linkplain Call#pauseRequests paused}.
    */
   void onRequest(Q request);
 
   /**
-   * The client sends no more requests, and still reads. With JSON this follows the body at once.
+   * Called when the client has finished sending but is still reading. For JSON, this happens right
+   * after the body.
    */
   default void onHalfClose() {}
 }

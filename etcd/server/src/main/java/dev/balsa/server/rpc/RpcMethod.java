@@ -7,18 +7,16 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
-/**
- * A method of etcd's API that this server serves, with its counters. Safe for use by many threads.
- */
+/** A method that this server exposes, and its call counters. Thread-safe. */
 public final class RpcMethod {
-  /** The kinds of methods; in lower case they are the values of the label {@code grpc_type}. */
+  /** The method types. Their lowercase names are the values of the {@code grpc_type} label. */
   public enum Type {
     UNARY,
     SERVER_STREAM,
     BIDI_STREAM
   }
 
-  /** The codes of gRPC are 0 to one less than this. */
+  /** The number of gRPC status codes. */
   public static final int CODES = 17;
 
   private static final Set<String> DIAGNOSTICS =
@@ -41,7 +39,7 @@ public final class RpcMethod {
     this.handler = handler;
   }
 
-  /** The method of a name such as {@code KV/Put}, from the protobuf file of its request. */
+  /** Looks up a method such as {@code KV/Put} in the protobuf file that defines its request. */
   public static Descriptors.MethodDescriptor describe(String name, Message request) {
     return request.getDescriptorForType().getFile().getServices().stream()
         .flatMap(service -> service.getMethods().stream())
@@ -53,7 +51,7 @@ public final class RpcMethod {
                 "no method " + name + " takes a " + request.getDescriptorForType().getName()));
   }
 
-  /** Service and method without the package, such as {@code KV/Put}. */
+  /** Returns the service and method name without the package, such as {@code KV/Put}. */
   public String name() {
     return name;
   }
@@ -75,7 +73,7 @@ public final class RpcMethod {
     return descriptor;
   }
 
-  /** The empty request. */
+  /** Returns the default instance of the request type. */
   public Message prototype() {
     return prototype;
   }
@@ -87,12 +85,12 @@ public final class RpcMethod {
     return descriptor.isServerStreaming() ? Type.SERVER_STREAM : Type.UNARY;
   }
 
-  /** Calls that have begun, as gRPC or as JSON. */
+  /** Returns the number of gRPC and JSON calls that have started. */
   public long started() {
     return started.sum();
   }
 
-  /** Calls that have ended with a code of gRPC. */
+  /** Returns the number of calls that have completed with the given gRPC status code. */
   public long handled(int code) {
     return handled.get(code);
   }

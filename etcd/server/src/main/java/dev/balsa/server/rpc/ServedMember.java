@@ -15,18 +15,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The member that a server gives clients access to. The server uses all of it and closes none of
- * it.
+ * The member that a server exposes to clients. The server does not own or close any of these
+ * components.
  *
- * @param who the source of its identity, complete only once it has been let into a cluster; called
- *     from any thread
- * @param node takes its requests
- * @param store its state machine
- * @param limits what its clients may ask for
- * @param links the state of its connections to the others; called from any thread
- * @param events its events; must be among its node's observers
- * @param calls as {@link dev.balsa.net.tcp.TcpTransport#calls}
- * @param peerCertificates as {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
+ * @param who supplies its identity, which is complete only after it has joined a cluster; called
+ * from any thread
+ * @param node the node that executes requests
+ * @param store the state machine
+ * @param limits the limits on client requests
+ * @param links supplies the status of its peer connections; called from any thread
+ * @param events its events; must be registered as an observer of the node
+ * @param calls see {@link dev.balsa.net.tcp.TcpTransport#calls}
+ * @param peerCertificates see {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
  */
 public record ServedMember(
     Supplier<Identity> who,
@@ -42,9 +42,9 @@ public record ServedMember(
   }
 
   /**
-   * A member that runs.
+   * Wraps a running member.
    *
-   * @param events must have been given to its cluster as an observer before it started
+   * @param events must have been registered as an observer before the member started
    */
   public static ServedMember of(Balsa member, EventHub events) {
     return new ServedMember(

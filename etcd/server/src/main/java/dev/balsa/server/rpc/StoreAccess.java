@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/** The one way in which services write to the store and read it. Safe for use by many threads. */
+/** The single path through which services read and write the store. Thread-safe. */
 public final class StoreAccess {
   private static final ApiError CORRUPT =
       ApiError.of(ApiError.DATA_LOSS, "etcdserver: corrupt cluster");
@@ -44,12 +44,14 @@ public final class StoreAccess {
   }
 
   /**
-   * Proposes a request of a call and goes on with its response, as by {@link Call#when}. An {@link
-   * ErrorResponse} ends the call. A call may propose several requests, one after the other.
+   * Proposes a request on behalf of a call and passes the response to {@code then}, as if by {@link
+   * Call#when}. An {@link ErrorResponse} fails the call. A call may propose several requests in
+   * sequence.
    *
-   * @return the encoded response, which comes also if the call has ended meanwhile
-   * @throws KvException if the request breaks a rule of the API or a limit
-   * @throws ApiException if it changes keys or leases, and this member knows of a CORRUPT alarm
+   * @return the encoded response, which is delivered even if the call has already completed
+   * @throws KvException if the request is invalid or exceeds a limit
+   * @throws ApiException if the request changes keys or leases while this member has a CORRUPT
+   * alarm
    */
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
@@ -89,17 +91,21 @@ public final class StoreAccess {
     }
   }
 
-  /** The node's "not done" holds for the last request only, not for the call. */
+  /**
+   * Hides the node's "not done" outcome, which applies only to the last request and not to the
+   * whole call.
+   */
   private static Bytes failedMidway(Throwable failure) {
     throw new ApiException(ApiError.of(failure));
   }
 
   /**
-   * Proposes a request in the server's own name, such as the renewals of many calls. No permission
-   * is checked.
+   * Proposes a request on the server's own behalf, such as a batch of lease renewals. Permissions
+   * are not checked.
    *
-   * @return completes on a thread of the node, perhaps with an {@link ErrorResponse}
-   * @throws KvException if the request breaks a rule of the API or a limit
+   * @return a future that completes on one of the node's threads, possibly with an {@link
+   * ErrorResponse}
+   * @throws KvException if the request is invalid or exceeds a limit
    */
   public CompletableFuture<Response> propose(Request request) {
     return counted(member.node().propose(Commands.encode(request, member.limits())))
@@ -107,10 +113,10 @@ public final class StoreAccess {
   }
 
   /**
-   * Goes on with a view of the store, as by {@link Call#when}.
+   * Passes a view of the store to {@code then}, as if by {@link Call#when}.
    *
-   * @param serializable whether this member's state will do; if not, the view holds every write
-   *     that was answered before
+   * @param serializable whether this member's local state suffices; otherwise the view includes
+   * every previously acknowledged write
    */
   public void view(Call call, boolean serializable, Consumer<StoreView> then) {
     Consumer<StoreView> checked =
@@ -141,11 +147,11 @@ public final class StoreAccess {
   }
 
   /**
-   * Goes on with the state that decides about a rule: at once with this member's if the rule holds
-   * there, else with the cluster's latest. A login or a grant may just have gone through another
-   * member.
+   * Passes the state against which to check a rule to {@code then}. This is the local state if it
+   * satisfies the rule, and otherwise the cluster's latest, because a login or a grant may just
+   * have gone through another member.
    *
-   * @param rule throws a {@link KvException} to refuse; {@code then} has to check it again
+   * @param rule throws a {@link KvException} to deny access; {@code then} must check it again
    */
   public void access(
       Exchange exchange, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
@@ -157,27 +163,27 @@ public final class StoreAccess {
     }
   }
 
-  /** Throws a {@link KvException} if a long call has lost its permission. */
+  /** Throws a {@link KvException} if a long-running call has lost its permission. */
   public void checkAccess(Call call) {
     call.checkAccess(member.store().view());
   }
 
-  /** A caller's permissions as this member knows them. */
+  /** Returns a caller's permissions according to the local state. */
   public Access access(Caller caller) {
     return new Access(member.store().view(), caller);
   }
 
-  /** Goes on with a caller's permissions after a linearizable read. */
+  /** Passes a caller's permissions to {@code then} after a linearizable read. */
   public void latestAccess(Exchange exchange, Caller caller, Consumer<Access> then) {
     exchange.when(member.node().read(() -> access(caller)), then);
   }
 
-  /** The header of an answer at this member's latest revision. */
+  /** Returns a response header with this member's latest revision. */
   public ResponseHeader header() {
     return header(member.store().view().revision());
   }
 
-  /** The header of an answer; revision 0 is left out. */
+  /** Returns a response header with the given revision, which is omitted if it is 0. */
   public ResponseHeader header(long revision) {
     Identity identity = member.identity();
     return ResponseHeader.newBuilder()
@@ -200,12 +206,12 @@ public final class StoreAccess {
     return result;
   }
 
-  /** Proposals that wait for their result. */
+  /** Returns the number of proposals in progress. */
   public long pendingProposals() {
     return pending.sum();
   }
 
-  /** Proposals that have ended without a result. */
+  /** Returns the number of proposals that failed or have an unknown outcome. */
   public long failedProposals() {
     return failed.sum();
   }

@@ -19,25 +19,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads for work that would block a connection's thread: long bodies, wide ranges, long answers.
- * Clients take turns, and no client has all threads, so no client waits for the work of another to
- * end. Safe for use by many threads.
+ * Runs work that would block an event loop: large bodies, wide ranges and large responses. Clients
+ * are served round-robin and no client may occupy all threads, so one client's work cannot starve
+ * another's. Thread-safe.
  */
 public final class WorkerPool implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(WorkerPool.class);
   private static final int THREADS = 3;
 
-  /** Threads that work for one client at the same time, at most. */
+  /** The maximum number of threads that one client may occupy. */
   public static final int THREADS_EACH = 2;
 
   private static final int WAITING_MAX = 1024;
 
-  /** Tasks of one client that may always wait. */
+  /** The number of tasks that a client may queue regardless of its fair share. */
   private static final int WAITING_EACH = 16;
 
   private record Work(Exchange exchange, Runnable work, Runnable dropped) {}
 
-  /** The work of one client. */
   private static final class Line {
     private final Queue<Work> waiting = new ArrayDeque<>();
     private int running;
@@ -47,7 +46,7 @@ public final class WorkerPool implements AutoCloseable {
   private final ClientLimits clientLimits;
   private final FairQuota places = new FairQuota(WAITING_MAX, WAITING_EACH);
 
-  /** The next client comes first. Guarded by this. */
+  /** The queues in round-robin order. Guarded by {@code this}. */
   private final Map<ClientAccount, Line> lines = new LinkedHashMap<>();
 
   private int running;
@@ -56,7 +55,7 @@ public final class WorkerPool implements AutoCloseable {
     this("balsa-" + member + "-client-worker", THREADS, clientLimits);
   }
 
-  /** A pool for one kind of work, with a name for its threads. */
+  /** Creates a pool with the given thread name and number of threads. */
   public WorkerPool(String name, int threads, ClientLimits clientLimits) {
     this.clientLimits = clientLimits;
     executor =
@@ -71,15 +70,15 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /**
-   * Runs work that answers the exchange, or refuses it if too many tasks wait.
+   * Runs a task that completes the exchange, or rejects the exchange if too many tasks are queued.
    *
-   * @param dropped runs in its place if it is not to be run: too much is waiting, or the request is
-   *     over when its turn comes; runs after it if it fails
+   * @param dropped runs instead of the task if it is rejected or the request completes before it
+   * starts, and after the task if it fails
    */
   public void run(Exchange exchange, Runnable work, Runnable dropped) {
     ClientAccount client = exchange.client();
     ApiError refused =
-        clientLimits.refusal(client, places.take(client.work, 1), "work waiting for a thread");
+        clientLimits.refusal(client, places.take(client.work, 1), "queued tasks");
     if (refused != null) {
       dropped.run();
       exchange.answer(refused);
@@ -90,10 +89,7 @@ public final class WorkerPool implements AutoCloseable {
     begin();
   }
 
-  /**
-   * As {@link #run(Exchange, Runnable, Runnable)}, for work that needs no cleaning up when it is
-   * dropped.
-   */
+  /** Like {@link #run(Exchange, Runnable, Runnable)}, for a task that needs no cleanup. */
   public void run(Exchange exchange, Runnable work) {
     run(exchange, work, () -> {});
   }
@@ -102,7 +98,7 @@ public final class WorkerPool implements AutoCloseable {
     lines.computeIfAbsent(client, any -> new Line()).waiting.add(work);
   }
 
-  /** Gives waiting tasks to the free threads. */
+  /** Dispatches queued tasks to idle threads. */
   private void begin() {
     for (Work next = take(); next != null; next = take()) {
       Work work = next;
@@ -133,13 +129,13 @@ public final class WorkerPool implements AutoCloseable {
     try {
       work.work.run();
     } catch (Throwable failure) {
-      LOG.log(Level.ERROR, "the work for a request failed", failure);
+      LOG.log(Level.ERROR, "a worker task failed", failure);
       work.exchange.fail(failure);
       work.dropped.run();
     }
   }
 
-  /** The next work, or null if there is none, or no thread for it. */
+  /** Returns the next task, or null if there is none or no thread is available. */
   private synchronized @Nullable Work take() {
     if (running == executor.getMaximumPoolSize()) {
       return null;

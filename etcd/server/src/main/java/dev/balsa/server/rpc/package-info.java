@@ -1,4 +1,4 @@
-/** What the services of etcd's API see of a call, whether it came as gRPC or as JSON. */
+/** The protocol-independent view of a call that the services use, for both gRPC and JSON. */
 @NullMarked
 package dev.balsa.server.rpc;
 

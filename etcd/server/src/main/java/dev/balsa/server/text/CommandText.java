@@ -30,19 +30,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders a command of the key-value store as one line of JSON. Stateless.
+ * Renders a key-value store command as one line of JSON. Stateless.
  *
- * <p>A write is {@code {"key": value}}, a deletion {@code {"key": null}}, of a range {@code
- * {"[from, to)": null}}, a write behind a prefix {@code {"prefix+": value}}. A transaction shows
- * what it does if its conditions hold, else what it does if they do not. A value that is JSON is
- * shown as JSON, other text as a string, and other bytes as {@code "base64:…"}. A command of a
- * session is shown as the command inside, and a session that opens, lives or closes as {@code {}}.
- * A command of a program's own state machine is shown under {@code /machine/NAME}.
+ * <p>A put is {@code {"key": value}}, a deletion is {@code {"key": null}}, a range deletion is
+ * {@code {"[from, to)": null}}, and a sequential put is {@code {"prefix+": value}}. A transaction
+ * shows the writes of its success branch or, if there are none, of its failure branch. Values are
+ * shown as JSON if they are valid JSON, as a string if they are other text, and otherwise as {@code
+ * "base64:…"}. A command within a session is unwrapped; opening, renewing or closing a session is
+ * {@code {}}. A command for a custom state machine is shown under {@code /machine/NAME}.
  */
 public final class CommandText {
   private CommandText() {}
 
-  /** A command as one JSON object. */
+  /** Returns a command as one JSON object. */
   public static String json(Bytes command) {
     Map<String, String> fields = new LinkedHashMap<>();
     try {
@@ -84,7 +84,10 @@ public final class CommandText {
     };
   }
 
-  /** Returns whether a client sent a command; members send session commands and lease ticks. */
+  /**
+   * Returns whether a command came from a client. Session commands and lease ticks come from
+   * members.
+   */
   public static boolean isRequest(Bytes command) {
     try {
       Request request = request(command);
@@ -107,13 +110,13 @@ public final class CommandText {
     };
   }
 
-  /** A key as text. */
+  /** Returns a key as text. */
   public static String key(Bytes key) {
     String text = key.utf8();
     return isText(key, text) ? text : base64(key);
   }
 
-  /** A value as JSON. */
+  /** Returns a value as JSON. */
   public static String value(Bytes value) {
     String text = value.utf8();
     if (!isText(value, text)) {

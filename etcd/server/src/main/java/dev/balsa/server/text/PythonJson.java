@@ -11,15 +11,15 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * JSON on one line as Python prints it by default: a blank after each comma and each colon. Text
- * beyond ASCII stays as it is. Stateless and safe for use by many threads.
+ * Formats JSON on one line in Python's default style, with a space after each comma and colon.
+ * Non-ASCII text is not escaped. Stateless and thread-safe.
  */
 public final class PythonJson {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private PythonJson() {}
 
-  /** A text as a JSON string with its quotes. */
+  /** Returns the text as a quoted JSON string. */
   public static String quote(String text) {
     StringWriter writer = new StringWriter(text.length() + 2);
     try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), writer)) {
@@ -29,8 +29,8 @@ public final class PythonJson {
   }
 
   /**
-   * The same JSON value with the blanks where Python puts them, or null if the text is not exactly
-   * one JSON value. Numbers keep their digits.
+   * Returns the JSON value with Python's spacing, or null if the text is not exactly one JSON
+   * value. Numbers keep their original digits.
    */
   public static @Nullable String restyled(String text) {
     if (!mayBeJson(text)) {
@@ -48,7 +48,7 @@ public final class PythonJson {
     }
   }
 
-  /** Recognises most plain words without the cost of an exception. */
+  /** Rules out most plain text without the cost of an exception. */
   private static boolean mayBeJson(String text) {
     if (text.isEmpty()) {
       return false;

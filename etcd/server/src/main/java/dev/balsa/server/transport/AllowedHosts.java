@@ -15,17 +15,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Under which names a port may be asked.
+ * The host names under which a port accepts requests.
  *
- * @param names in lower case, besides {@code localhost} and addresses
- * @param any whether every name will do
+ * @param names the lowercase names that are allowed in addition to {@code localhost} and IP
+ * addresses
+ * @param any whether all names are allowed
  */
 public record AllowedHosts(Set<String> names, boolean any) {
   /*
-   * A web page can give its own name the address of this machine, and then asks this port with its
-   * visitor's browser (DNS rebinding). Browser and page agree on the name, so Host and Origin are
-   * alike; only the name itself shows that it is none of this member's. With TLS the browser
-   * notices, since the certificate does not have that name.
+   * This check prevents DNS rebinding, in which a web page points its own name at this machine and
+   * then sends requests through its visitor's browser. Host and Origin match in that case, so only
+   * the name itself reveals the attack. With TLS the browser detects it, because the certificate
+   * does not contain that name.
    */
 
   private static final String ANY = "*";
@@ -34,7 +35,9 @@ public record AllowedHosts(Set<String> names, boolean any) {
     names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
   }
 
-  /** The names of a port that listens there, with those that were configured. */
+  /**
+   * Returns the allowed hosts for a port with the given address, security and configured names.
+   */
   public static AllowedHosts of(
       InetSocketAddress listening, Security security, Set<String> configured) {
     boolean guarded = !configured.isEmpty() || listening.getAddress().isLoopbackAddress();
@@ -42,12 +45,15 @@ public record AllowedHosts(Set<String> names, boolean any) {
         configured, configured.contains(ANY) || security instanceof Security.Tls || !guarded);
   }
 
-  /** A page of another site must not reach a member through its visitor's browser. */
+  /**
+   * Returns whether a request is same-origin. Other sites must not reach a member through a
+   * visitor's browser.
+   */
   static boolean isOwn(String origin, @Nullable String host) {
     return host != null && (origin.equals("http://" + host) || origin.equals("https://" + host));
   }
 
-  /** Why a request is refused, or null if it is not. */
+  /** Returns the error with which to reject a request, or null if it is allowed. */
   @Nullable ApiError refusal(HttpRequest request) {
     return refusal(
         request.headers().getAll(HttpHeaderNames.HOST),
@@ -55,25 +61,26 @@ public record AllowedHosts(Set<String> names, boolean any) {
   }
 
   /**
-   * Why a request is refused, or null if it is not.
+   * Returns the error with which to reject a request, or null if it is allowed.
    *
-   * @param headers every {@code Host} header of the request
-   * @param required whether there must be one, as there must since HTTP/1.1
+   * @param headers all {@code Host} headers of the request
+   * @param required whether the header is mandatory, as it is in HTTP/1.1
    */
   @Nullable ApiError refusal(List<String> headers, boolean required) {
     if (headers.size() > 1 || (headers.isEmpty() && required)) {
       return ApiError.of(
           ApiError.INVALID_ARGUMENT,
-          "balsa: the request has " + headers.size() + " Host headers; it must have one");
+          "balsa: the request has " + headers.size() + " Host headers; exactly one is required");
     }
     if (any || headers.isEmpty() || isAllowed(name(headers.getFirst()))) {
       return null;
     }
     return ApiError.of(
             ApiError.PERMISSION_DENIED,
-            "balsa: this port is not asked under the name "
+            "balsa: host "
                 + name(headers.getFirst())
-                + "; use localhost or an address, or allow the name with --host-whitelist")
+                + " is not allowed; use localhost or an IP address, or add it to "
+                    + "--host-whitelist")
         .with(HttpResponseStatus.MISDIRECTED_REQUEST);
   }
 
@@ -86,7 +93,7 @@ public record AllowedHosts(Set<String> names, boolean any) {
             && NetUtil.isValidIpV6Address(name.substring(1, name.length() - 1)));
   }
 
-  /** A Host header without its port. */
+  /** Returns the host name in a Host header, without the port. */
   private static String name(String header) {
     int colon = header.lastIndexOf(':');
     boolean hasPort = colon > header.lastIndexOf(']');

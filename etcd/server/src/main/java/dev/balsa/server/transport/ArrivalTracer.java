@@ -6,8 +6,8 @@ import io.grpc.ServerStreamTracer;
 import java.util.function.LongConsumer;
 
 /**
- * Reports the bytes of a request while they arrive, so that unfinished requests count against the
- * quota, too.
+ * Reports the bytes of a request as they arrive, so that incomplete requests also count against the
+ * quota.
  */
 final class ArrivalTracer extends ServerStreamTracer {
   static final Context.Key<ArrivalTracer> CURRENT = Context.key("arrivals");

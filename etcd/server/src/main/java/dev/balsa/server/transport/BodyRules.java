@@ -8,11 +8,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Which bodies are refused before they arrive. */
+/** Rejects request bodies based on their headers, before they are read. */
 public final class BodyRules {
   private BodyRules() {}
 
-  /** The reason to refuse the body that a request announces, or null if there is none. */
+  /** Returns the error with which to reject a request's body, or null if it is acceptable. */
   public static @Nullable ApiError refusal(HttpRequest request, int bytesMax) {
     if (HttpUtil.getContentLength(request, 0L) > bytesMax) {
       return tooLarge();
@@ -22,7 +22,7 @@ public final class BodyRules {
         ? null
         : ApiError.of(
                 ApiError.INVALID_ARGUMENT,
-                "balsa: a body with Content-Encoding " + encoding + " is not accepted")
+                "balsa: Content-Encoding " + encoding + " is not supported")
             .with(HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE);
   }
 

@@ -10,11 +10,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/**
- * Passes messages as bytes, so that a call can count them, refuse them or share them with others.
- */
+/** Passes messages through as bytes, so that a call can count, reject or share them. */
 final class BytesMarshaller implements MethodDescriptor.Marshaller<ByteString> {
-  /** A message up to this length is copied whole; a longer one passes through a buffer. */
+  /** Messages up to this size are copied in one step; larger ones are copied through a buffer. */
   private static final int COPIED_BYTES_MAX = 16 << 10;
 
   @Override
@@ -25,12 +23,12 @@ final class BytesMarshaller implements MethodDescriptor.Marshaller<ByteString> {
   @Override
   public ByteString parse(InputStream in) {
     try {
-      // No message is compressed, so its length is known.
+      // Compression is disabled, so the length is known.
       byte[] bytes = new byte[in.available()];
       return UnsafeByteOperations.unsafeWrap(bytes, 0, in.readNBytes(bytes, 0, bytes.length));
     } catch (IOException e) {
       throw Status.INTERNAL
-          .withDescription("balsa: the request cannot be read")
+          .withDescription("balsa: cannot read the request")
           .withCause(e)
           .asRuntimeException();
     }

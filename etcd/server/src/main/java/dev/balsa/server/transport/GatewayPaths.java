@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The paths of etcd's gateway. */
+/** The paths of etcd's JSON gateway. */
 public final class GatewayPaths {
   private GatewayPaths() {}
 
-  /** All paths of a method such as {@code KV/Put}; none if the gateway does not serve it. */
+  /**
+   * Returns all paths of a method such as {@code KV/Put}, or an empty list if the gateway does not
+   * serve it.
+   */
   public static List<String> of(String method) {
     if (method.startsWith("Admin/")) {
       return List.of();
@@ -35,7 +38,10 @@ public final class GatewayPaths {
     };
   }
 
-  /** Lease/LeaseGrant is at lease/grant, Cluster/MemberAdd at cluster/member/add. */
+  /**
+   * Derives the conventional path, such as lease/grant for Lease/LeaseGrant and cluster/member/add
+   * for Cluster/MemberAdd.
+   */
   private static String regular(String name) {
     return name.replaceFirst("/(Lease|Auth)(?=[A-Z])", "/")
         .replaceFirst("/(Member|User|Role)", "/$1/")

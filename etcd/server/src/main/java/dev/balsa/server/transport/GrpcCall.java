@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A call that came as gRPC. */
+/** A call over gRPC. */
 final class GrpcCall extends Call {
   private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
   private static final List<String> KEPT_NAMES =
@@ -43,19 +43,23 @@ final class GrpcCall extends Call {
   private static final ApiError ANSWER_LOST =
       ApiError.of(
           ApiError.FAILED_PRECONDITION,
-          "balsa: the write was applied, but this member has no room for its answer; do not send it again");
+          "balsa: the write was applied, but this member has no memory for the "
+              + "response; do not retry");
 
-  /** The limit on calls covers answers up to this length, in bytes. */
+  /** Messages up to this size are not charged, because the call limit covers them. */
   private static final int SHORT_BYTES = 2048;
 
-  /** A client gets a millisecond more than the write timeout for so many bytes of an answer. */
+  /** The write timeout is extended by one millisecond for this many response bytes. */
   private static final int BYTES_PER_MILLI = 256;
 
   private final GrpcServer server;
   private final GrpcConnection connection;
   private final ServerCall<ByteString, ByteString> call;
 
-  /** Only the values that services read: the rest could take more memory than the whole call. */
+  /**
+   * Only the values that services read, because the rest could take more memory than the call
+   * itself.
+   */
   private final List<@Nullable String> metadata = new ArrayList<>(KEPT_KEYS.size());
 
   private final Reservation place;
@@ -118,7 +122,7 @@ final class GrpcCall extends Call {
     return new Events();
   }
 
-  /** A call with long headers counts as several. */
+  /** Returns the number of call slots to charge. A call with large headers counts as several. */
   private int places() {
     int bytes = Objects.requireNonNullElse(call.getAuthority(), "").length();
     for (String value : metadata) {
@@ -136,11 +140,11 @@ final class GrpcCall extends Call {
     }
   }
 
-  /** Counts bytes against the quota of bodies, or ends the call. */
+  /** Charges bytes to the request body quota, and fails the call if it is exhausted. */
   private void hold(long bytes) {
     if (bytes > SHORT_BYTES && isOpen()) {
       ApiError refused =
-          server.clientLimits.refusal(client(), room.resize(bytes), "bytes of requests");
+          server.clientLimits.refusal(client(), room.resize(bytes), "request memory");
       if (refused != null) {
         answer(refused);
       }
@@ -196,13 +200,13 @@ final class GrpcCall extends Call {
   public void answer(Message response) {
     ByteString encoded = response.toByteString();
     onLoop(() -> {
-      // Services take room for longer answers from the quota of replies.
+      // Services charge larger responses to the response quota.
       hold(Math.min(encoded.size(), AnswerRoom.LONG_BYTES));
       if (lifecycle.answer()) {
         write(encoded);
         close(Status.OK, trailers(responseMetadata));
         if (encoded.size() > SHORT_BYTES) {
-          // A closed call cannot be cancelled, so the connection has to free the bytes.
+          // A closed call cannot be canceled, so only closing the connection frees the bytes.
           setTimeout(
               server.timeouts.writeTimeoutMillis() + encoded.size() / BYTES_PER_MILLI, this::abort);
         }
@@ -223,7 +227,7 @@ final class GrpcCall extends Call {
     }
   }
 
-  /** The transport cancels all calls of a lost connection by itself. */
+  /** Does nothing, because gRPC cancels all calls when their connection closes. */
   @Override
   public void endWithConnection() {}
 
@@ -271,7 +275,10 @@ final class GrpcCall extends Call {
     call.request(1);
   }
 
-  /** The node says "no leader" after it has waited for one, which etcd calls a timeout. */
+  /**
+   * Maps "no leader" to a timeout, as etcd does, because the node reports it only after waiting for
+   * a leader.
+   */
   @Override
   protected ApiError errorOf(Throwable failure) {
     ApiError error = ApiError.of(failure);
@@ -301,7 +308,8 @@ final class GrpcCall extends Call {
     if (!over) {
       code = status.getCode().value();
       if (method().type() == RpcMethod.Type.SERVER_STREAM) {
-        // The end waits behind the unread messages, and the call holds its quotas until it leaves.
+        // The status is queued behind the unread messages, and the call holds its quotas until it
+        // is sent.
         setTimeout(server.timeouts.idleTimeoutMillis(), this::abort);
       }
       call.close(status, trailers);
@@ -332,7 +340,7 @@ final class GrpcCall extends Call {
         answer(
             ApiError.of(
                 ApiError.INVALID_ARGUMENT,
-                "balsa: the request is not protobuf: " + e.getMessage()));
+                "balsa: malformed protobuf request: " + e.getMessage()));
       }
     }
 

@@ -5,7 +5,7 @@ import dev.balsa.server.limits.Connections;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
-/** What the calls of one connection share. It belongs to the event loop of the connection. */
+/** The state shared by the calls of one connection. Confined to the connection's event loop. */
 final class GrpcConnection {
   final Channel channel;
   final String clientName;

@@ -43,11 +43,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives grpc-java the connections of the client port that speak HTTP/2 (decision 0029). Safe for
- * use by many threads.
+ * Passes the client port's HTTP/2 connections to grpc-java (decision 0029). Thread-safe.
  *
- * <p>grpc-java listens on a channel inside this process. A connection is passed to that channel as
- * if it had been accepted there, and stays on its event loop, behind its TLS.
+ * <p>grpc-java listens on an in-process channel. Each connection is injected into that channel as
+ * if it had been accepted there, and keeps its event loop and TLS handler.
  */
 public final class GrpcServer implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(GrpcServer.class);
@@ -56,12 +55,12 @@ public final class GrpcServer implements AutoCloseable {
       Attributes.Key.create("connection");
 
   /**
-   * A message may be so much longer than a command, as in etcd, so that a request that is a little
-   * too long gets etcd's error.
+   * The margin by which a message may exceed the command limit, as in etcd, so that a slightly
+   * oversized request fails with etcd's error.
    */
   private static final int OVERHEAD_BYTES = 512 << 10;
 
-  /** The bytes that a connection may send ahead. */
+  /** The HTTP/2 flow control window. */
   private static final int WINDOW_BYTES = 1 << 20;
 
   private static final int DRAIN_MILLIS = 2000;
@@ -80,7 +79,10 @@ public final class GrpcServer implements AutoCloseable {
   private final HandOverLoop handOver = new HandOverLoop();
   private @Nullable CompletableFuture<Server> server;
 
-  /** Loads grpc-java only with the first connection: many members never get one. */
+  /**
+   * Creates the server. grpc-java is loaded lazily, because many members never receive a gRPC
+   * connection.
+   */
   public GrpcServer(
       ServedMember member,
       ServerSettings settings,
@@ -99,10 +101,9 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Takes a connection over; on its event loop.
+   * Takes over a connection. Must be called on its event loop.
    *
-   * @param installed runs on the event loop when the handlers of gRPC are at the end of the
-   *     pipeline
+   * @param installed runs on the event loop once the gRPC handlers have been added to the pipeline
    */
   public void serve(Channel channel, Connections.Admitted admitted, Runnable installed) {
     List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
@@ -113,7 +114,7 @@ public final class GrpcServer implements AutoCloseable {
         .whenCompleteAsync(
             (running, failure) -> {
               if (failure != null) {
-                LOG.log(Level.ERROR, "gRPC cannot be served", failure);
+                LOG.log(Level.ERROR, "cannot start the gRPC server", failure);
                 channel.close();
               } else if (listener.isOpen() && channel.isActive()) {
                 listener.pipeline().fireChannelRead(channel);
@@ -142,7 +143,8 @@ public final class GrpcServer implements AutoCloseable {
             .workerEventLoopGroup(handOver)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .directExecutor()
-            // As in etcd. With gzip a stranger's kilobyte would cost the event loop a megabyte.
+            // No compression, as in etcd. With gzip, 1 KB from an untrusted client could expand to
+            // 1 MB on the event loop.
             .decompressorRegistry(
                 DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
             .flowControlWindow(WINDOW_BYTES)
@@ -198,7 +200,7 @@ public final class GrpcServer implements AutoCloseable {
     return service.build();
   }
 
-  /** Tells clients to go elsewhere, and gives open calls two seconds to end. */
+  /** Sends GOAWAY to clients, and waits up to two seconds for open calls to finish. */
   @Override
   public void close() {
     CompletableFuture<Server> starting;
@@ -231,7 +233,7 @@ public final class GrpcServer implements AutoCloseable {
     }
   }
 
-  /** Runs the listener, and leaves connections on the event loops that they have. */
+  /** Runs the listener channel, and leaves connections on their existing event loops. */
   private static final class HandOverLoop extends DefaultEventLoop {
     HandOverLoop() {
       super(new DefaultThreadFactory("balsa-grpc-accept", true));

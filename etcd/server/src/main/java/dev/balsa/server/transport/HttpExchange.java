@@ -32,15 +32,13 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One request of HTTP/1.1 and its answer, whole or in chunks. */
+/** One HTTP/1.1 request and its response, which may be chunked. */
 public final class HttpExchange extends Exchange {
   /**
-   * The request.
+   * An HTTP request.
    *
-   * @param method of HTTP
-   * @param path without the query
-   * @param query the parameters of the path; commas join the values of a repeated one
-   * @param body the whole of it
+   * @param path the path, without the query
+   * @param query the query parameters; the values of a repeated parameter are joined with commas
    */
   public record Asked(String method, String path, Map<String, String> query, Bytes body) {}
 
@@ -59,11 +57,11 @@ public final class HttpExchange extends Exchange {
   private @Nullable String allowedOrigin;
 
   /**
-   * Creates one.
+   * Creates an exchange.
    *
-   * @param client its account; the answer's length is counted there
-   * @param keepAlive what the answer says of the connection's future
-   * @param afterwards run on the connection's thread once the answer has left
+   * @param client the account that the response size is charged to
+   * @param keepAlive whether the response announces that the connection stays open
+   * @param afterwards runs on the event loop once the response has been sent
    */
   public HttpExchange(
       ChannelHandlerContext context,
@@ -86,8 +84,8 @@ public final class HttpExchange extends Exchange {
   }
 
   /**
-   * Ends the work for the request when its connection ends. This is noticed only by reading, so one
-   * read is requested; its data waits for its turn.
+   * Cancels the request when its connection closes. Detecting that requires a read, so one is
+   * requested; any data that it returns is queued.
    */
   @Override
   public void endWithConnection() {
@@ -111,13 +109,16 @@ public final class HttpExchange extends Exchange {
     timeout = newTimeout;
   }
 
-  /** Whether a web page may ask. If it belongs to another site, the answer tells the browser so. */
+  /**
+   * Returns whether the origin is allowed. If it is an allowed cross-origin request, the response
+   * gets CORS headers.
+   */
   boolean admitOrigin(String origin, ServiceSettings settings) {
     allowedOrigin = settings.allows(origin) ? origin : null;
     return allowedOrigin != null || AllowedHosts.isOwn(origin, headers.get(HttpHeaderNames.HOST));
   }
 
-  /** Whether a browser only asks if its page may send a request, and the page may. */
+  /** Returns whether this is a CORS preflight request from an allowed origin. */
   public boolean isPreflight() {
     return allowedOrigin != null && asked.method().equals("OPTIONS");
   }
@@ -132,12 +133,12 @@ public final class HttpExchange extends Exchange {
     }
   }
 
-  /** A header of the request, or null. */
+  /** Returns the value of a request header, or null. */
   public @Nullable String header(String name) {
     return headers.get(name);
   }
 
-  /** Lets the answer take as long as the client stays. */
+  /** Removes the timeout, so that the request lasts as long as the client stays connected. */
   public void clearTimeout() {
     if (timeout != null) {
       timeout.cancel(false);
@@ -146,8 +147,8 @@ public final class HttpExchange extends Exchange {
   }
 
   /**
-   * Sets the listener that gets the code of gRPC, on the event loop, when the answer has left or
-   * the client is gone.
+   * Sets a listener that receives the gRPC status code, on the event loop, once the response has
+   * been sent or the client has disconnected.
    */
   public void onEnd(IntConsumer listener) {
     endListener = listener;
@@ -168,7 +169,7 @@ public final class HttpExchange extends Exchange {
     }
   }
 
-  /** Sends a part of a JSON answer of unknown length; on the event loop. */
+  /** Sends one chunk of a streaming JSON response. Must be called on the event loop. */
   public ChannelFuture sendChunk(String contentType, Bytes json) {
     if (!chunked) {
       chunked = true;
@@ -184,7 +185,7 @@ public final class HttpExchange extends Exchange {
     return context.writeAndFlush(new DefaultHttpContent(buffer(json)));
   }
 
-  /** Ends an answer of any number of chunks; on the event loop. */
+  /** Completes a streaming response. Must be called on the event loop. */
   public void finishChunks() {
     if (lifecycle.answer()) {
       send(chunked ? LastHttpContent.EMPTY_LAST_CONTENT : response(Reply.ok("")), 0);
@@ -233,7 +234,7 @@ public final class HttpExchange extends Exchange {
     return response;
   }
 
-  /** Drops the bytes that the client has not read. */
+  /** Closes the connection and discards any unsent data. */
   public void closeConnection() {
     context.channel().close();
   }

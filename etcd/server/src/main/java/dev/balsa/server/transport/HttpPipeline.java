@@ -25,7 +25,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private static final System.Logger LOG = AsyncLogger.of(HttpPipeline.class);
   private static final int CHUNK_BYTES_MAX = 64 << 10;
 
-  /** One read brings 64 KiB at most, and a request has 18 bytes at least. */
+  /** One read returns at most 64 KiB, and a request is at least 18 bytes. */
   private static final int REQUESTS_AHEAD_MAX = 4096;
 
   private final ServerSettings settings;
@@ -38,7 +38,10 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private final @Nullable GrpcServer grpc;
   private final LineRate rejections = new LineRate();
 
-  /** Speaks TLS if there are certificates, and gRPC if there is a server for it. */
+  /**
+   * Creates an initializer. TLS is enabled if {@code certificates} is not null, and gRPC if {@code
+   * grpc} is not null.
+   */
   public HttpPipeline(
       ServerSettings settings,
       Connections connections,
@@ -66,7 +69,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     } else if (certificates == null) {
       install(channel.pipeline(), admitted);
     } else {
-      // Nothing is read before the handlers are there, for they ask for it.
+      // Auto-read is off, so no data arrives before the handlers are installed.
       certificates.fresh(
           current -> channel.eventLoop().execute(() -> secure(channel, admitted, current)));
     }
@@ -91,7 +94,10 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     }
   }
 
-  /** A null reason means that the client only disconnected, as TCP health checks do. */
+  /**
+   * Logs a failed handshake. The reason is null if the client merely disconnected, as TCP health
+   * checks do.
+   */
   private void logRejection(SocketAddress remote, @Nullable String reason) {
     if (reason != null) {
       // The reason can quote names that the client chose.

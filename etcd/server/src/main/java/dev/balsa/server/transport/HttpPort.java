@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** Addresses that are listened on, with the threads and the connections that they share. */
+/** A set of listening addresses that share event loops and connection limits. */
 public final class HttpPort implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(HttpPort.class);
   private static final int CLOSE_TIMEOUT_MILLIS = 2000;
@@ -35,7 +35,10 @@ public final class HttpPort implements AutoCloseable {
   private final Connections connections;
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
 
-  /** A port with so many event loops, whose names begin with {@code name}. */
+  /**
+   * Creates a port with the given number of event loops, whose thread names start with {@code
+   * name}.
+   */
   public HttpPort(int threads, String name, Connections connections) {
     this.name = name;
     this.acceptors = group(1, name + "-accept");
@@ -44,10 +47,10 @@ public final class HttpPort implements AutoCloseable {
   }
 
   /**
-   * Listens on one more address, and returns it with its port.
+   * Listens on an additional address, and returns the bound address.
    *
-   * @param pipeline sets up each connection
-   * @throws UncheckedIOException if the address cannot be listened on
+   * @param pipeline initializes each connection
+   * @throws UncheckedIOException if the address cannot be bound
    */
   public InetSocketAddress listen(InetSocketAddress address, ChannelHandler pipeline) {
     try {
@@ -71,7 +74,7 @@ public final class HttpPort implements AutoCloseable {
           .pipeline()
           .addLast(
               new AcceptErrors(cause ->
-                  LOG.log(Level.WARNING, name + ": no connection can be accepted now: " + cause)));
+                  LOG.log(Level.WARNING, name + ": cannot accept connections: " + cause)));
       listeners.add(listening);
       return (InetSocketAddress) listening.localAddress();
     } catch (Exception e) {
@@ -101,7 +104,7 @@ public final class HttpPort implements AutoCloseable {
         .forEach(each -> each.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS));
   }
 
-  /** Stops listening and closes every connection; waits for that, a few seconds at most. */
+  /** Stops listening and closes all connections. Blocks for at most a few seconds. */
   @Override
   public void close() {
     stopListening();

@@ -22,11 +22,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call through the JSON gateway. The body holds all its requests; a stream is answered in lines
- * of {@code {"result":…}}.
+ * A call through the JSON gateway. The body contains all of its requests, and a stream responds
+ * with one {@code {"result":…}} line per message.
  */
 public final class JsonCall extends Call {
-  /** More than this, in bytes, is parsed by the workers. */
+  /** Bodies larger than this are parsed on the worker pool. */
   private static final int INLINE_BYTES_MAX = 64 << 10;
 
   private final HttpExchange exchange;
@@ -45,7 +45,7 @@ public final class JsonCall extends Call {
     this.room = new Reservation(limits.bodies(), client().bodies);
   }
 
-  /** Reads the request and gives it to its service; a faulty body is refused. */
+  /** Parses the request and passes it to its service, or rejects an invalid body. */
   public void start(MethodTable methods) {
     exchange.onEnd(this::ended);
     onEnd(room::giveBack);
@@ -65,7 +65,7 @@ public final class JsonCall extends Call {
   private void parse(Bytes json, Consumer<Message> then) {
     long overheadBytes = limits.fields().overheadBytes(json);
     ApiError refused =
-        limits.clients().refusal(client(), room.resize(overheadBytes), "bytes of requests");
+        limits.clients().refusal(client(), room.resize(overheadBytes), "request memory");
     if (refused != null) {
       throw new ApiException(refused);
     }
@@ -164,7 +164,7 @@ public final class JsonCall extends Call {
     Bytes line = Bytes.utf8(text);
     int length = line.length();
     unsentBytes += length;
-    // The write may end at once, and the service must not be called back within its own send.
+    // The write may complete immediately, and the service must not be reentered from its own send.
     exchange
         .sendChunk(contentType, line)
         .addListener(done -> executor().execute(() -> sent(length)));
@@ -183,7 +183,7 @@ public final class JsonCall extends Call {
     try {
       send(DynamicMessage.parseFrom(method().descriptor().getOutputType(), response));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("the bytes are no answer of " + method().name(), e);
+      throw new IllegalArgumentException("malformed response for " + method().name(), e);
     }
   }
 

@@ -5,10 +5,10 @@ import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.rpc.RequestFields;
 
 /**
- * The limits that all calls of the gateway share.
+ * The limits that all gateway calls share.
  *
- * @param reader parses requests, and limits their nesting
- * @param bodies the quota against which parsed requests count
+ * @param reader parses requests and limits their nesting depth
+ * @param bodies the quota that parsed requests are charged to
  */
 public record JsonLimits(
     ProtoJson reader, RequestFields fields, FairQuota bodies, ClientLimits clients) {}

@@ -20,10 +20,9 @@ import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Messages of etcd's API as the JSON of its gateway: names as in the protobuf files, 64-bit numbers
- * as strings, bytes in base64, fields with their standard value left out. Names in camel case are
- * understood too, and names unknown to this version are passed over, as etcd does both. Safe for
- * use by many threads.
+ * Converts etcd API messages to and from the JSON of etcd's gateway: field names as in the protobuf
+ * files, 64-bit integers as strings, bytes in base64, and fields with default values omitted. As in
+ * etcd, camel case names are also accepted, and unknown fields are ignored. Thread-safe.
  */
 public final class ProtoJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
@@ -77,7 +76,7 @@ public final class ProtoJson {
   private static void checkMessage(JsonParser parser, Descriptor type)
       throws InvalidProtocolBufferException {
     if (!parser.isExpectedStartObjectToken()) {
-      throw new InvalidProtocolBufferException("an object is needed for " + type.getName());
+      throw new InvalidProtocolBufferException("expected an object for " + type.getName());
     }
     for (String name = parser.nextName(); name != null; name = parser.nextName()) {
       FieldDescriptor field = field(type, name);
@@ -90,7 +89,7 @@ public final class ProtoJson {
           checkValue(parser, field);
         }
       } else {
-        throw new InvalidProtocolBufferException("an array is needed for " + field.getName());
+        throw new InvalidProtocolBufferException("expected an array for " + field.getName());
       }
     }
   }
@@ -100,7 +99,7 @@ public final class ProtoJson {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
       checkMessage(parser, field.getMessageType());
     } else if (parser.currentToken().isStructStart()) {
-      throw new InvalidProtocolBufferException("a single value is needed for " + field.getName());
+      throw new InvalidProtocolBufferException("expected a single value for " + field.getName());
     } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM
         && parser.hasToken(JsonToken.VALUE_STRING)
         && field.getEnumType().findValueByName(parser.getString()) == null) {
@@ -141,7 +140,7 @@ public final class ProtoJson {
     try {
       return Bytes.utf8(PRINTER.print(message));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a message of our own cannot be written", e);
+      throw new IllegalStateException("cannot serialize the message as JSON", e);
     }
   }
 

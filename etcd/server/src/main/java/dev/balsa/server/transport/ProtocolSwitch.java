@@ -16,12 +16,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the first bytes of a connection, has the handlers for gRPC or for HTTP/1.1 installed, and
- * passes the bytes on to them.
+ * Reads the first bytes of a connection, installs the handlers for gRPC or HTTP/1.1, and passes the
+ * bytes to them.
  */
 public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   /**
-   * The preface of HTTP/2 begins with this method, which HTTP/1.1 reserves for it (RFC 9113, 3.4).
+   * The start of the HTTP/2 connection preface. HTTP/1.1 reserves this method for it (RFC 9113,
+   * 3.4).
    */
   private static final String PREFACE = "PRI * ";
 
@@ -33,7 +34,7 @@ public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   private @Nullable ScheduledFuture<?> timeout;
   private boolean chosen;
 
-  /** For a connection whose auto-read is off. */
+  /** Creates a handler for a connection that has auto-read disabled. */
   public ProtocolSwitch(
       GrpcServer grpc, Connections.Admitted admitted, int idleTimeoutMillis, Runnable installHttp) {
     this.grpc = grpc;
@@ -43,7 +44,7 @@ public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * The choice for ALPN. Clients of gRPC offer only h2; browsers and curl offer both, and need
+   * Selects the ALPN protocol. gRPC clients offer only h2; browsers and curl offer both, and need
    * HTTP/1.1.
    */
   public static String applicationProtocol(List<String> offered) {

@@ -36,7 +36,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads whole requests from a connection, one at a time. */
+/** Reads complete HTTP requests from a connection, one at a time. */
 public final class RequestReader extends ChannelInboundHandlerAdapter {
   /*
    * Auto-read is off, and the next request is read only after the last response was sent. So
@@ -49,17 +49,17 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
    */
 
   private enum State {
-    /** The head of a request may come. */
+    /** Waiting for a request. */
     IDLE,
-    /** Its body is coming. */
+    /** Reading the request body. */
     BODY,
-    /** Its body is coming and not wanted. */
+    /** Discarding the body of a rejected request. */
     DRAIN,
-    /** It is being answered. */
+    /** Processing the request and sending the response. */
     ANSWER,
-    /** It came too soon, and the next one has to wait. */
+    /** Pausing after a rate-limited request. */
     PAUSE,
-    /** The connection belongs to a stream, or is being closed. */
+    /** The connection is dedicated to a stream, or is closing. */
     GONE
   }
 
@@ -134,7 +134,10 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     return state == State.IDLE || state == State.BODY || state == State.DRAIN;
   }
 
-  /** An answer that leaves at once comes back here; the loop below it goes on then. */
+  /**
+   * Processes queued input. A synchronous response reenters this method, in which case the outer
+   * loop continues.
+   */
   private void takeWaiting(ChannelHandlerContext ctx) {
     if (taking) {
       return;
@@ -170,7 +173,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
       last(
           ctx,
-          ApiError.of(ApiError.UNIMPLEMENTED, "balsa: " + version + " is not spoken here")
+          ApiError.of(ApiError.UNIMPLEMENTED, "balsa: " + version + " is not supported")
               .with(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED));
       return;
     }
@@ -186,7 +189,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
         refused == null ? BodyRules.refusal(request, settings.requests().bodyBytesMax()) : refused;
     boolean waits = HttpUtil.is100ContinueExpected(request);
     if (refused != null && waits) {
-      // The client decides whether the body still comes, so the next bytes could be anything.
+      // The client may or may not still send the body, so the next bytes cannot be interpreted.
       last(ctx, refused);
     } else if (refused != null) {
       refuse(ctx, refused);
@@ -224,7 +227,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     ApiError refused =
         body.size() + length > settings.requests().bodyBytesMax()
             ? BodyRules.tooLarge()
-            : clientLimits.refusal(client, bodies.take(client.bodies, length), "bytes of requests");
+            : clientLimits.refusal(client, bodies.take(client.bodies, length), "request memory");
     if (refused != null) {
       refuse(ctx, refused);
     } else {
@@ -262,13 +265,13 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
       exchange.answer(
           ApiError.of(
-              ApiError.PERMISSION_DENIED, "balsa: pages of " + origin + " may not ask here"));
+              ApiError.PERMISSION_DENIED, "balsa: origin " + origin + " is not allowed; see --cors"));
     } else {
       routes.route(exchange);
     }
   }
 
-  /** Answers now, and discards the rest of the request. */
+  /** Responds with an error and discards the rest of the request. */
   private void refuse(ChannelHandlerContext ctx, ApiError error) {
     state = State.DRAIN;
     giveBack();
@@ -279,7 +282,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   private void malformed(ChannelHandlerContext ctx, DecoderResult result) {
     Throwable cause = result.cause();
     ApiError error =
-        ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: not HTTP: " + cause.getMessage());
+        ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: malformed HTTP request: " + cause.getMessage());
     if (cause instanceof TooLongHttpLineException) {
       error = error.with(HttpResponseStatus.REQUEST_URI_TOO_LONG);
     } else if (cause instanceof TooLongHttpHeaderException) {
@@ -291,11 +294,13 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   private void tooSlow(ChannelHandlerContext ctx) {
     last(
         ctx,
-        ApiError.of(ApiError.DEADLINE_EXCEEDED, "balsa: the request took too long to arrive")
+        ApiError.of(ApiError.DEADLINE_EXCEEDED, "balsa: timed out reading the request")
             .with(HttpResponseStatus.REQUEST_TIMEOUT));
   }
 
-  /** Answers and closes the connection, because the meaning of its next bytes is unknown. */
+  /**
+   * Responds with an error and closes the connection, because further input cannot be interpreted.
+   */
   private void last(ChannelHandlerContext ctx, ApiError error) {
     boolean answered = state == State.DRAIN;
     state = State.GONE;
@@ -308,7 +313,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** For an answer that does not depend on the request. */
+  /** Returns an exchange for a response that does not depend on the request. */
   private HttpExchange blank(ChannelHandlerContext ctx, boolean keepAlive, Runnable afterwards) {
     Asked nothing = new Asked("", "", Map.of(), Bytes.EMPTY);
     return new HttpExchange(ctx, nothing, client, HttpVersion.HTTP_1_1, keepAlive, afterwards);
@@ -327,7 +332,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   private HttpRequest head() {
     HttpRequest request = head;
     if (request == null) {
-      throw new IllegalStateException("a body without a head");
+      throw new IllegalStateException("received a body without a request head");
     }
     return request;
   }
@@ -379,7 +384,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    // The idle handler speaks when nothing has been taken from the send buffer for a while.
+    // The idle handler fires when the send buffer has made no progress for the write timeout.
     ChannelOutboundBuffer waiting = ctx.channel().unsafe().outboundBuffer();
     if (event instanceof IdleStateEvent
         && waiting != null

@@ -13,15 +13,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes events as protobuf. The watchers of one range get the same list one after the other, so
- * it remembers the last result, with and without previous pairs.
+ * Encodes watch events as protobuf. Watchers of the same range receive the same list in succession,
+ * so the last result is cached, once with and once without previous values.
  */
 final class EventEncoder {
-  /** At least the bytes of a pair's numbers, tags and lengths, and of its share of an event. */
+  /**
+   * An upper bound on the size of a pair's numbers, tags and lengths, plus its share of the event.
+   */
   private static final int PAIR_OVERHEAD_BYTES = 72;
 
   /**
-   * A message without its watch id.
+   * An encoded response, without its watch ID.
    *
    * @param end the index after its last change
    */
@@ -31,7 +33,10 @@ final class EventEncoder {
 
   private final @Nullable Cached[] cache = new Cached[2];
 
-  /** Encodes changes from an index on: at least one, and as many as fit. It marks a fragment. */
+  /**
+   * Encodes as many changes as fit, but at least one, starting at the given index. Sets the
+   * fragment flag if some remain.
+   */
   Piece encode(Events events, int from, long bytesMax, StoreAccess store) {
     List<Change> changes = events.changes();
     Piece whole = cached(events, bytesMax);
@@ -53,14 +58,17 @@ final class EventEncoder {
     return piece;
   }
 
-  /** Protobuf merges messages that follow each other, so the shared bytes need no copy. */
+  /**
+   * Adds the watch ID without copying the shared bytes, since protobuf merges concatenated
+   * messages.
+   */
   static ByteString withWatchId(Piece piece, long watchId) {
     return watchId == 0
         ? piece.bytes
         : WatchResponse.newBuilder().setWatchId(watchId).build().toByteString().concat(piece.bytes);
   }
 
-  /** Whether one message has room for all events. */
+  /** Returns whether all events fit in one message. */
   boolean fit(Events events, long bytesMax) {
     return cached(events, bytesMax) != null || end(events, 0, bytesMax) == events.changes().size();
   }
@@ -77,7 +85,7 @@ final class EventEncoder {
     return events.request().has(Option.PREV_KV) ? 1 : 0;
   }
 
-  /** The index after the last change that fits into a message. */
+  /** Returns the index after the last change that fits in one message. */
   private static int end(Events events, int from, long bytesMax) {
     List<Change> changes = events.changes();
     long bytes = 0;

@@ -6,17 +6,17 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 
 /**
- * Bounds the bytes in the buffers of all full streams of an event loop. Without it one value of 1
- * MiB for 10,000 watchers would take 10 GiB at once. While it is used up, streams wait in turn, and
- * those that have been full for too long are aborted. It reads no clock.
+ * Limits the bytes buffered by all full streams of an event loop. Without it, sending one 1 MiB
+ * value to 10,000 watchers would take 10 GiB. While the budget is exhausted, streams wait in order,
+ * and those that have been full for too long are aborted. The caller provides the time.
  */
 final class SendBudget {
-  /** A stream as the budget sees it. */
+  /** A stream that uses the budget. */
   interface Sender {
-    /** The budget has room again. */
+    /** Called when the budget has capacity again. */
     void resume();
 
-    /** Ends the stream and frees its buffers. */
+    /** Aborts the stream and frees its buffers. */
     void abort();
   }
 
@@ -33,12 +33,15 @@ final class SendBudget {
     this.stallMillis = stallMillis;
   }
 
-  /** One message must not use the budget up, or its own stream could be aborted each time. */
+  /**
+   * Returns the maximum message size. A message that exhausted the budget could get its stream
+   * aborted every time.
+   */
   long messageBytesMax() {
     return bytesMax / 2;
   }
 
-  /** Whether a stream may send. If not, it is resumed later. */
+  /** Returns whether a stream may send. If not, it is resumed later. */
   boolean admits(Sender sender) {
     if (bytes >= bytesMax) {
       waiting.add(sender);
@@ -46,14 +49,14 @@ final class SendBudget {
     return bytes < bytesMax;
   }
 
-  /** A stream has become full. */
+  /** Charges a stream that has become full. */
   void charge(Sender sender, long unsentBytes, long nowMillis) {
     release(sender);
     charges.put(sender, new Charge(unsentBytes, nowMillis));
     bytes += unsentBytes;
   }
 
-  /** A stream is ready again, or has ended. */
+  /** Releases the charge of a stream that is ready again or has closed. */
   void release(Sender sender) {
     waiting.remove(sender);
     Charge charge = charges.remove(sender);
@@ -62,7 +65,7 @@ final class SendBudget {
     }
   }
 
-  /** When {@link #turn} aborts a stream, or {@link Long#MAX_VALUE}. */
+  /** Returns the time at which {@link #turn} will abort a stream, or {@link Long#MAX_VALUE}. */
   long deadlineMillis() {
     return bytes < bytesMax || waiting.isEmpty()
         ? Long.MAX_VALUE

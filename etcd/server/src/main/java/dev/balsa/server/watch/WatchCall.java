@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/** One call of {@code Watch}: it translates between etcd's messages and a {@link WatchStream}. */
+/** One {@code Watch} call. Translates between etcd's messages and a {@link WatchStream}. */
 final class WatchCall
     implements RequestListener<dev.balsa.etcd.rpc.WatchRequest>, WatchSink, SendBudget.Sender {
   private final Call call;
@@ -36,20 +36,23 @@ final class WatchCall
   private final WatchStream stream;
 
   /**
-   * Events whose fragments are not all sent, and the answer to at most one request. Go's client
-   * drops the fragments that it has if another message comes between them.
+   * Partially sent events, and the response to at most one request. The Go client discards received
+   * fragments if another message arrives between them.
    */
   private final Deque<WatchResponse> unsent = new ArrayDeque<>(2);
 
-  /** The first change of the next fragment. */
+  /** The index of the first change in the next fragment. */
   private int nextChange;
 
   private String cancelReason = "";
 
-  /** The user who created the watchers. They outlive the token, but not the permission. */
+  /**
+   * The user who created the watchers. Watchers survive the token's expiry, but not the loss of the
+   * permission.
+   */
   private Caller reader = Caller.ANONYMOUS;
 
-  /** Whether a request waits for its permission; later ones must not overtake it. */
+  /** Whether a request is being authorized. Later requests must not overtake it. */
   private boolean authorizing;
 
   WatchCall(
@@ -102,7 +105,9 @@ final class WatchCall
     return access -> access.checkRange(Permission.Type.READ, request.keys());
   }
 
-  /** An error of gRPC as Go prints it. Clients match this text to log in again. */
+  /**
+   * Formats an error as Go's gRPC does. Clients match this text to decide when to log in again.
+   */
   private static String reason(KvError refusal) {
     String code =
         switch (refusal.code()) {
@@ -122,7 +127,7 @@ final class WatchCall
   private static WatchRequest translate(WatchCreateRequest create) {
     Set<Option> options = EnumSet.allOf(Option.class);
     options.removeIf(option -> !asks(create, option));
-    // No key is empty, and etcd takes the empty one for the least.
+    // Keys cannot be empty, so etcd treats an empty key as the smallest key.
     Bytes key = create.getKey().isEmpty() ? Bytes.wrap(new byte[1]) : Protos.bytes(create.getKey());
     return new WatchRequest(
         KeyRange.of(key, Protos.bytes(create.getRangeEnd())),
@@ -153,7 +158,8 @@ final class WatchCall
   @Override
   public void send(WatchResponse response) {
     unsent.add(response);
-    // A failure must end this call only. In the hub it would cost other watchers their events.
+    // A failure must affect only this call. If it reached the hub, other watchers would lose
+    // events.
     call.run(this::flush);
   }
 
@@ -201,7 +207,7 @@ final class WatchCall
     if (!fragments && !loop.encoder.fit(events, bytesMax)) {
       unsent.remove();
       cancelReason =
-          "balsa: the events of revision %d are longer than %d bytes; watch with fragment"
+          "balsa: the events of revision %d exceed %d bytes; set fragment on the watch"
               .formatted(events.changes().getLast().revision(), bytesMax);
       stream.cancel(events.watchId());
       return;

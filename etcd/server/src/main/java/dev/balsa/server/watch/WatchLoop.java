@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link WatchHub} on one event loop, from its first stream to its last. Without streams it
- * would cost the applier time and keep an old view in memory. Only that event loop may use it.
+ * Runs a {@link WatchHub} on one event loop while that loop has streams. An idle hub would slow the
+ * applier and retain an old view. Confined to that event loop.
  */
 public final class WatchLoop {
-  /** The gauges of a hub after its latest turn. */
+  /** The hub's gauges after its latest step. */
   record Counts(int streams, int watchers, int slowWatchers) {}
 
   final EventEncoder encoder = new EventEncoder();
@@ -52,7 +52,7 @@ public final class WatchLoop {
     hub = new WatchHub(store.view(), limits);
   }
 
-  /** Opens a stream that ends with a call. */
+  /** Opens a stream that is closed with the given call. */
   public WatchStream open(Call call, WatchSink sink) {
     if (hub.streamCount() == 0) {
       store.addListener(listener);
@@ -64,8 +64,8 @@ public final class WatchLoop {
   }
 
   /**
-   * Gives the hub the latest view and schedules a turn. Call it before a method of a stream, but
-   * not from a sink.
+   * Advances the hub to the latest view and schedules a step. Call this before any stream method,
+   * but not from a sink.
    */
   public void refresh() {
     advance();
@@ -86,7 +86,7 @@ public final class WatchLoop {
     }
   }
 
-  /** Runs on the applier. */
+  /** Called on the applier thread. */
   private void published(StoreView view) {
     if (views.add(view)) {
       wake();
@@ -94,7 +94,8 @@ public final class WatchLoop {
   }
 
   private void advance() {
-    // A client may have read this view before the listener has it. All earlier ones are queued.
+    // A client may have read this view before the listener receives it. All earlier views are
+    // already queued.
     StoreView latest = store.view();
     long now = nowMillis();
     views.drain().forEach(view -> hub.advance(view, now));

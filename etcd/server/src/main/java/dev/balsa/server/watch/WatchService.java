@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
-/** etcd's Watch service. Each event loop serves its own streams. Safe for use by many threads. */
+/** etcd's Watch service. Each event loop serves its own streams. Thread-safe. */
 public final class WatchService {
   private final ServedMember member;
   private final StoreAccess store;
@@ -39,12 +39,17 @@ public final class WatchService {
                 call, loopOf(call), store, member.limits().commandBytesMax(), sentEvents));
   }
 
-  /** The hub of a call's event loop. The caller runs there, and opens a stream at once. */
+  /**
+   * Returns the hub of a call's event loop. The caller must run on that loop and open a stream
+   * immediately.
+   */
   public WatchLoop loopOf(Call call) {
     return loops.computeIfAbsent(call.executor(), this::newLoop);
   }
 
-  /** Open streams, with those of waiting locks and of observed elections. */
+  /**
+   * Returns the number of open streams, including those of waiting locks and observed elections.
+   */
   public long streamCount() {
     return sum(WatchLoop.Counts::streams);
   }
@@ -53,12 +58,12 @@ public final class WatchService {
     return sum(WatchLoop.Counts::watchers);
   }
 
-  /** Watchers that are behind the store. */
+  /** Returns the number of lagging watchers. */
   public long slowWatcherCount() {
     return sum(WatchLoop.Counts::slowWatchers);
   }
 
-  /** Events sent since the start. */
+  /** Returns the number of events sent since startup. */
   public long sentEventCount() {
     return sentEvents.sum();
   }

@@ -1,4 +1,4 @@
-/** etcd's Watch service: it ties the hubs of {@link dev.balsa.kv.watch} to the event loops. */
+/** etcd's Watch service, which runs the hubs of {@link dev.balsa.kv.watch} on the event loops. */
 @NullMarked
 package dev.balsa.server.watch;
 

@@ -15,8 +15,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the buckets of a bbolt file, with one path of nodes in memory. It checks every length and
- * page number before it uses it. bbolt has no checksum over keys and values. For one thread.
+ * Reads the buckets of a bbolt file, keeping only one root-to-leaf path in memory. Every length and
+ * page number is validated before use, but bbolt has no checksum over keys and values. Not
+ * thread-safe.
  */
 public final class BboltReader {
   private static final int PAGE_BYTES_MIN = 1 << 10;
@@ -24,10 +25,11 @@ public final class BboltReader {
   private static final int NODE_BYTES_MAX = 1 << 28;
   private static final int DEPTH_MAX = 64;
 
-  /** Receives the pairs of a bucket. */
+  /** Receives the key-value pairs of a bucket. */
   public interface Visitor {
     /**
-     * Takes one pair. Both arguments share the array of a whole node, so copy them to keep them.
+     * Accepts one pair. Both arguments share the array of an entire node, so copy them before
+     * retaining them.
      */
     void accept(Bytes key, Bytes value) throws IOException;
   }
@@ -39,11 +41,11 @@ public final class BboltReader {
   private final Map<String, Bytes> buckets = new HashMap<>();
 
   /**
-   * Reads the list of buckets.
+   * Opens a reader and reads the list of buckets.
    *
-   * @param path only for messages
-   * @param file the caller closes it after the last use of this reader
-   * @throws DamagedBackupException if it is no bbolt file, is damaged, or is cut short
+   * @param path used only in error messages
+   * @param file the open file, which the caller must close after use
+   * @throws DamagedBackupException if the file is corrupt, truncated or not a bbolt file
    */
   public BboltReader(Path path, FileChannel file) throws IOException {
     this.path = path;
@@ -53,20 +55,20 @@ public final class BboltReader {
     pageCount = meta.getLong(56);
     if (pageCount > file.size() / pageBytes) {
       throw damaged(
-          "it is cut short: it has " + file.size() + " of " + pageCount * pageBytes + " bytes");
+          "it is truncated: it has " + file.size() + " of " + pageCount * pageBytes + " bytes");
     }
     new Walk((name, bucket) -> buckets.put(name.utf8(), bucket)).page(meta.getLong(32), 0);
   }
 
-  /** Whether the file has a bucket. */
+  /** Returns whether the file contains the given bucket. */
   public boolean has(String bucket) {
     return buckets.containsKey(bucket);
   }
 
   /**
-   * Visits the pairs of a bucket in ascending order of their keys. A missing bucket has none.
+   * Visits the pairs of a bucket in ascending key order. A missing bucket is treated as empty.
    *
-   * @throws DamagedBackupException if a node is damaged
+   * @throws DamagedBackupException if a node is corrupt
    */
   public void forEach(String bucket, Visitor visitor) throws IOException {
     Bytes value = buckets.get(bucket);
@@ -74,18 +76,21 @@ public final class BboltReader {
       return;
     }
     if (value.length() < BboltFormat.BUCKET_BYTES) {
-      throw damaged("the bucket " + bucket + " has no root");
+      throw damaged("bucket " + bucket + " has no root");
     }
     long root = numbers(value).getLong(0);
     if (root == 0) {
       Bytes inline = value.slice(BboltFormat.BUCKET_BYTES, value.length());
-      new Walk(visitor).node(inline, "the bucket " + bucket, 0);
+      new Walk(visitor).node(inline, "bucket " + bucket, 0);
     } else {
       new Walk(visitor).page(root, 0);
     }
   }
 
-  /** The valid meta page with the higher transaction. The place of the second is the page size. */
+  /**
+   * Returns the valid meta page with the higher transaction ID. The second one starts at an offset
+   * equal to the page size.
+   */
   private ByteBuffer newestMeta() throws IOException {
     ByteBuffer newest = meta(0);
     for (int size = PAGE_BYTES_MIN; size <= PAGE_BYTES_MAX; size *= 2) {
@@ -95,7 +100,7 @@ public final class BboltReader {
       }
     }
     if (newest == null) {
-      throw damaged("it does not begin like a snapshot of etcd (a bbolt file of version 2)");
+      throw damaged("it is not an etcd snapshot (a bbolt file, version 2)");
     }
     return newest;
   }
@@ -119,7 +124,7 @@ public final class BboltReader {
     ByteBuffer into = ByteBuffer.wrap(bytes);
     while (into.hasRemaining()) {
       if (file.read(into, position + into.position()) < 0) {
-        throw damaged("it is cut short at byte " + (position + into.position()));
+        throw damaged("it is truncated at byte " + (position + into.position()));
       }
     }
     return Bytes.wrap(bytes);
@@ -135,7 +140,7 @@ public final class BboltReader {
     return new DamagedBackupException(path, why);
   }
 
-  /** One pass over the tree of a bucket. */
+  /** One traversal of a bucket's tree. */
   private final class Walk {
     private final Visitor visitor;
     private Bytes lastKey = Bytes.EMPTY;
@@ -148,7 +153,7 @@ public final class BboltReader {
     void page(long page, int depth) throws IOException {
       String where = "page " + page;
       if (page < 2 || page >= pageCount) {
-        throw damaged("it refers to " + where + " and has " + pageCount + " pages");
+        throw damaged("it refers to " + where + " but has only " + pageCount + " pages");
       }
       if (depth > DEPTH_MAX || ++nodes > pageCount) {
         throw damaged(where + " is part of a cycle");
@@ -159,7 +164,7 @@ public final class BboltReader {
       if (head.getLong(0) != page
           || page + pages > pageCount
           || pages * pageBytes > NODE_BYTES_MAX) {
-        throw damaged(where + " has a wrong head");
+        throw damaged(where + " has an invalid header");
       }
       node(pages == 1 ? first : read(page * pageBytes, (int) pages * pageBytes), where, depth);
     }

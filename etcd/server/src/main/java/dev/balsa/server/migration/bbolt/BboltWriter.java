@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Makes the bytes of a bbolt file as its caller asks for them. It keeps one node in memory, and
- * about 50 bytes for each node of the file. For one thread at a time.
+ * Generates a bbolt file incrementally. Keeps one node in memory, plus about 50 bytes for each node
+ * in the file. Not thread-safe.
  */
 public final class BboltWriter {
   /*
-   * The first page names the root, so the constructor plans all nodes from the lengths alone.
-   * Children come before their parents.
+   * The first page refers to the root, so the constructor lays out all nodes in advance, using only
+   * the lengths. Children precede their parents.
    */
   private static final int PAGE_BYTES = 4096;
   private static final int FREE_LIST_PAGE = 2;
@@ -58,7 +58,7 @@ public final class BboltWriter {
   private long pageCount = FREE_LIST_PAGE + 1;
   private ByteBuffer current;
 
-  /** Plans a file with some buckets, by name. Takes time in proportion to their pairs. */
+  /** Lays out a file with the given buckets, in time proportional to the number of pairs. */
   public BboltWriter(Map<String, Bucket> buckets) {
     Map<Bytes, Bytes> roots = new TreeMap<>();
     for (Map.Entry<String, Bucket> each : new TreeMap<>(buckets).entrySet()) {
@@ -69,12 +69,15 @@ public final class BboltWriter {
     current = firstPages(plan(Bucket.of(roots), BboltFormat.IS_BUCKET));
   }
 
-  /** The length of the whole file. */
+  /** Returns the size of the file. */
   public long sizeBytes() {
     return pageCount * PAGE_BYTES;
   }
 
-  /** Puts the next bytes of the file into a buffer, until it is full or the file ends. */
+  /**
+   * Writes the next bytes of the file to a buffer, until the buffer is full or the file is
+   * complete.
+   */
   public void fill(ByteBuffer into) {
     while (into.hasRemaining() && (current.hasRemaining() || !unwritten.isEmpty())) {
       if (!current.hasRemaining()) {
@@ -90,7 +93,7 @@ public final class BboltWriter {
     }
   }
 
-  /** Plans the tree of a bucket and returns the page of its root. */
+  /** Lays out a bucket's tree and returns its root page. */
   private long plan(Bucket bucket, int flags) {
     List<Node> level =
         planLevel(
@@ -108,7 +111,9 @@ public final class BboltWriter {
     return level.getFirst().page();
   }
 
-  /** Divides elements into nodes. A node ends where the next element would need another page. */
+  /**
+   * Splits elements into nodes. A new node starts when the next element would need another page.
+   */
   private List<Node> planLevel(int count, IntUnaryOperator dataBytes, NodeMaker maker) {
     List<Node> level = new ArrayList<>();
     int to = 0;
@@ -134,7 +139,7 @@ public final class BboltWriter {
     return Math.ceilDiv(bytes, PAGE_BYTES);
   }
 
-  /** Both meta pages and an empty free list. */
+  /** Returns both meta pages and an empty free list. */
   private ByteBuffer firstPages(long root) {
     ByteBuffer first = BboltFormat.allocate((FREE_LIST_PAGE + 1) * PAGE_BYTES);
     for (int page = 0; page < FREE_LIST_PAGE; page++) {

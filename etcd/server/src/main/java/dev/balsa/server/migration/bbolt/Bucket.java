@@ -5,23 +5,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The pairs of one bucket to write, in ascending order of their keys. They must not change. */
+/**
+ * The key-value pairs of a bucket to be written, in ascending key order. The pairs must not change.
+ */
 public interface Bucket {
-  /** The number of pairs. */
+  /** Returns the number of pairs. */
   int size();
 
-  /** The key of a pair; pairs count from 0. */
+  /** Returns the key at the given zero-based position. */
   Bytes key(int position);
 
-  /** The value of a pair. */
+  /** Returns the value at the given position. */
   Bytes value(int position);
 
-  /** The length of {@link #value}. The writer asks for all lengths before it asks for a value. */
+  /** Returns the length of {@link #value}. The writer requests all lengths before any value. */
   default int valueBytes(int position) {
     return value(position).length();
   }
 
-  /** A bucket with the pairs of a map. */
+  /** Returns a bucket with the entries of the given map. */
   static Bucket of(Map<Bytes, Bytes> pairs) {
     List<Map.Entry<Bytes, Bytes>> sorted = List.copyOf(new TreeMap<>(pairs).entrySet());
     return new Bucket() {
