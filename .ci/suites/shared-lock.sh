@@ -44,7 +44,7 @@ fault() {
     sleep $((began + 31 - SECONDS))
     kill -CONT "${process[$2]}"
     check "CONT $2: it ends" within 60 not kill -0 "${process[$2]}"
-    [ "$2" = etcdctl ] || check "CONT $2: its late write is refused" grep 'write refused' "$2.log"
+    [ "$2" = etcdctl ] || check "CONT $2: its late write is rejected" grep 'write rejected' "$2.log"
     [ "$2" != java ] || check "CONT java: onLost runs" grep 'onLost ran' java.log
     check "CONT $2: its late release frees no other key" has_keys 2
   fi

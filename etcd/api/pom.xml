@@ -11,7 +11,7 @@
 
   <artifactId>balsa-etcd-api</artifactId>
   <name>Balsa etcd API</name>
-  <description>Message classes generated from the etcd API's protobuf files, and nothing else.</description>
+  <description>Message classes generated from the etcd API's protobuf files.</description>
 
   <dependencies>
     <dependency>
@@ -39,7 +39,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <!-- Generated code only: neither lints nor Error Prone have a reader here. -->
+          <!-- This module has only generated code, so lints and Error Prone are disabled. -->
           <execution>
             <id>default-compile</id>
             <configuration>

@@ -15,7 +15,7 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Netty hands out a future for each write; its own write path reports failures. -->
+    <!-- Netty returns a future for each write, but also reports failures through its pipeline. -->
     <errorprone.module.args>-Xep:FutureReturnValueIgnored:OFF</errorprone.module.args>
   </properties>
 

@@ -43,4 +43,4 @@ subprocess.run(sys.argv[2:], check=True)
 if client.transaction([client.transactions.create(key) == token], [client.transactions.put("written", "python")], [])[0]:
     lease.revoke()
 else:
-    print("write refused")
+    print("write rejected")

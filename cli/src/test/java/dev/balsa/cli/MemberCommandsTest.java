@@ -195,7 +195,7 @@ class MemberCommandsTest {
     assertThat(Failure.of(refused).code()).isEqualTo(ExitCode.DAMAGED);
 
     RaftNode third = group.start(3, SIZE - 1, "--rejoin").member().raftNode();
-    assertThat(group.run("explain").out()).contains("rejoins as 3~");
+    assertThat(group.run("explain").out()).contains("rejoining as 3~");
     // This wait is long, and polling the node is much cheaper than running a command.
     Await.until("member 3 is admitted", () -> third.status().leader() != HardState.NONE);
     Await.until(
@@ -226,7 +226,7 @@ class MemberCommandsTest {
                 + " leader");
     Run followed = Run.client(with(twice, group.client(1) + "," + group.client(2)));
     assertThat(followed.code()).isEqualTo(1);
-    assertThat(followed.err()).contains("member 2 is a voter already");
+    assertThat(followed.err()).contains("member 2 is already a voter");
     Run transferred = Run.client("transfer", "3", "--endpoints", group.client(1));
     assertThat(transferred.code()).isEqualTo(7);
     assertThat(transferred.err()).contains("send the request to member 2, the current leader");
@@ -242,7 +242,7 @@ class MemberCommandsTest {
     Run late = group.run("member add 6 " + group.peer(4), "--timeout", "5");
     assertThat(late.code()).isEqualTo(8);
     assertThat(late.err()).contains("it goes on: 'balsa member list' shows it");
-    assertThat(group.run("explain").out()).contains("Member 6 has not answered this leader");
+    assertThat(group.run("explain").out()).contains("Member 6 has not responded to this leader");
 
     List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
     line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));
@@ -266,7 +266,7 @@ class MemberCommandsTest {
   private void invalidChangesAreRejectedWithAReason(Group group) throws Exception {
     Run twice = group.run("member add 2 " + group.peer(2));
     assertThat(twice.code()).isEqualTo(1);
-    assertThat(twice.err()).contains("member 2 is a voter already", "--rejoin", "Nothing happened");
+    assertThat(twice.err()).contains("member 2 is already a voter", "--rejoin", "Nothing happened");
     assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
     assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
     assertThat(group.run("member remove 9").err()).contains("member 9 has no place");

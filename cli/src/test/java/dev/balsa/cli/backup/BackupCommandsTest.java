@@ -142,8 +142,8 @@ class BackupCommandsTest {
   void badInputHasAClearErrorAndLeavesNoDirectory() throws IOException {
     String text = Files.writeString(folder.resolve("text"), "no snapshot").toString();
     String target = "--data-dir=" + path("new");
-    refused(ExitCode.DAMAGED, "does not begin like a snapshot", "import", text, target);
-    refused(ExitCode.DAMAGED, "does not begin like a snapshot", "restore", text, target);
+    refused(ExitCode.DAMAGED, "not an etcd snapshot", "import", text, target);
+    refused(ExitCode.DAMAGED, "not an etcd snapshot", "restore", text, target);
     refused(ExitCode.DAMAGED, "it is no backup", "restore", path(""), target);
     refused(ExitCode.USAGE, "There is no " + path("absent"), "import", path("absent"), target);
     refused(ExitCode.USAGE, "new or empty folder", "import", text, "--data-dir", path(""));

@@ -116,7 +116,7 @@ class HostileEnvironmentTest {
       }
 
       cluster.awaitLeader();
-      assertThat(member.output()).content().contains("connections at a time, not ", "ulimit -n");
+      assertThat(member.output()).content().contains("connections instead of ", "ulimit -n");
     } finally {
       for (Socket socket : idle) {
         socket.close();

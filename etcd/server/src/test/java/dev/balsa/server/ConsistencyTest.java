@@ -87,14 +87,14 @@ class ConsistencyTest {
         .filter(row -> row.user().equals("root") && !WITHOUT_LOGIN.contains(row.method()));
   }
 
-  /** Renewals are the exception: see {@link #aRevokedTokenRenewsALeaseOnceAtMost}. */
+  /** Lease renewals are the exception: see {@link #revokedTokenRenewsLeaseAtMostOnce}. */
   static Stream<Row> rowsWithCurrentPermissions() throws IOException {
     return rowsWithLogin()
         .filter(row -> row.level() != Level.LOCAL && !row.method().equals("Lease/LeaseKeepAlive"));
   }
 
   @Test
-  void everyMethodHasARow() throws IOException {
+  void everyMethodHasRow() throws IOException {
     try (StaleMember stale = new StaleMember(true)) {
       assertThat(stale.methods().stream().map(RpcMethod::name))
           .filteredOn(name -> !name.equals(TAKE_SNAPSHOT))
@@ -104,7 +104,7 @@ class ConsistencyTest {
   }
 
   @Test
-  void anIsolatedMemberTakesASnapshotOfItsOwnState() {
+  void isolatedMemberSnapshotsLocalState() {
     try (StaleMember stale = new StaleMember(true).fallBehind(Cause.DEPOSED_LEADER)) {
       DirectCall call = stale.call(TAKE_SNAPSHOT, "root", List.of(""));
       assertThat(response(stale, call, 1))
@@ -114,7 +114,7 @@ class ConsistencyTest {
 
   /** A {@link DirectCall} is not local. RoutesTest covers local clients, which need no login. */
   @Test
-  void diagnosticsFromAnotherMachineNeedALoginButNotRoot() {
+  void remoteDiagnosticsRequireLoginButNotRoot() {
     try (StaleMember stale = new StaleMember(true)) {
       for (String method : List.of("Admin/Status", "Admin/Explain", "Admin/Members")) {
         assertThat(response(stale, stale.call(method, null, List.of("")), 1))
@@ -128,7 +128,7 @@ class ConsistencyTest {
   /** Otherwise the other tests could not distinguish a stale response from a current one. */
   @ParameterizedTest
   @MethodSource("rows")
-  void theStaleColumnDescribesTheOldStateAndTheCurrentColumnDoesNot(Row row) {
+  void staleAndCurrentColumnsAreDistinguishable(Row row) {
     try (StaleMember stale = new StaleMember(true)) {
       String response = response(stale, row, stale.call(row.method(), row.user(), row.requests()));
       assertThat(response).containsPattern(row.stale());
@@ -140,19 +140,19 @@ class ConsistencyTest {
 
   @ParameterizedTest
   @MethodSource("rowsForFollowers")
-  void atALaggingFollower(Row row) {
+  void consistentOnLaggingFollower(Row row) {
     checkWhileCatchingUp(row, Cause.LAGGING_FOLLOWER);
   }
 
   @ParameterizedTest
   @MethodSource("rows")
-  void atALeaderThatHasNotAppliedItsLog(Row row) {
+  void consistentOnLeaderWithUnappliedLog(Row row) {
     checkWhileCatchingUp(row, Cause.LAGGING_LEADER);
   }
 
   @ParameterizedTest
   @MethodSource("rowsForFollowers")
-  void atADeposedLeader(Row row) {
+  void consistentOnDeposedLeader(Row row) {
     checkWhileCatchingUp(row, Cause.DEPOSED_LEADER);
   }
 
@@ -186,10 +186,13 @@ class ConsistencyTest {
     }
   }
 
-  /** The first call arrives while the member still leads, the second after it has stepped down. */
+  /**
+   * The first call arrives while the member is still the leader, and the second after it has
+   * stepped down.
+   */
   @ParameterizedTest
   @MethodSource("rows")
-  void atALeaderThatStaysIsolated(Row row) {
+  void consistentOnIsolatedLeader(Row row) {
     try (StaleMember stale = new StaleMember(true).fallBehind(Cause.DEPOSED_LEADER)) {
       DirectCall first = stale.call(row.method(), row.user(), row.requests());
       stale.member.reset(Fault.ISOLATED, Fault.INSTANT_TIMEOUTS);
@@ -222,7 +225,7 @@ class ConsistencyTest {
 
   @ParameterizedTest
   @MethodSource("rowsWithLogin")
-  void aTokenThatTheMemberHasMissedIsAccepted(Row row) {
+  void staleMemberAcceptsNewToken(Row row) {
     try (StaleMember stale = new StaleMember(true).fallBehind(Cause.LAGGING_LEADER)) {
       DirectCall call = stale.call(row.method(), "recent", row.requests());
       stale.catchUp();
@@ -232,13 +235,13 @@ class ConsistencyTest {
 
   @ParameterizedTest
   @MethodSource("rowsWithCurrentPermissions")
-  void aUserWhoseDeletionTheMemberHasMissedIsRejected(Row row) {
+  void staleMemberRejectsDeletedUser(Row row) {
     checkRejected(new StaleMember(true), row, "former", "invalid auth token");
   }
 
   @ParameterizedTest
   @MethodSource("rowsWithCurrentPermissions")
-  void anAnonymousClientIsRejectedByAMemberThatHasMissedAuthEnable(Row row) {
+  void staleMemberRejectsAnonymousClientAfterAuthEnable(Row row) {
     checkRejected(new StaleMember(false), row, null, "user name is empty");
   }
 
@@ -254,11 +257,11 @@ class ConsistencyTest {
   }
 
   /**
-   * The renewals of many users share one entry, so only the member checks their permissions. By
-   * applying the renewal it catches up.
+   * The renewals of many users share one entry, so only the member checks their permissions.
+   * Applying the renewal makes it catch up.
    */
   @Test
-  void aRevokedTokenRenewsALeaseOnceAtMost() {
+  void revokedTokenRenewsLeaseAtMostOnce() {
     try (StaleMember stale = new StaleMember(true).fallBehind(Cause.LAGGING_FOLLOWER)) {
       DirectCall call = stale.call("Lease/LeaseKeepAlive", "former", List.of("ID:2"));
       stale.catchUp();
@@ -271,7 +274,7 @@ class ConsistencyTest {
 
   @ParameterizedTest
   @EnumSource
-  void aWatchReceivesEveryMissedEventBeforeProgressPassesIt(Cause cause) {
+  void watchReceivesMissedEventsBeforeProgress(Cause cause) {
     try (StaleMember stale = new StaleMember(true).fallBehind(cause)) {
       DirectCall call = stale.call("Watch/Watch", "root", List.of("create_request{key:'a'}"));
       call.write("progress_request{}");
@@ -290,13 +293,13 @@ class ConsistencyTest {
 
   @ParameterizedTest
   @EnumSource
-  void aWatchIsCanceledByAMissedRevocationBeforeItReceivesLaterEvents(Cause cause) {
+  void missedRevocationCancelsWatchBeforeLaterEvents(Cause cause) {
     try (StaleMember stale = new StaleMember(true).fallBehind(cause)) {
       DirectCall call = stale.call("Watch/Watch", "ann", List.of("create_request{key:'a'}"));
       stale.write(StaleMember.put("a", "secret", 0));
       stale.catchUp();
       Await.until(
-          "the watch has a verdict",
+          "the watch is canceled or receives the event",
           () -> call.responses().getLast().matches(".*(cancel|secret).*"));
       assertThat(String.join(" ", call.responses()))
           .contains("permission denied")
@@ -306,7 +309,7 @@ class ConsistencyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LAGGING_FOLLOWER", "LAGGING_LEADER"})
-  void aReadDoesNotShareTheReadIndexOfAnEarlierOne(Cause cause) {
+  void readDoesNotShareEarlierReadIndex(Cause cause) {
     try (StaleMember stale = new StaleMember(true).fallBehind(cause)) {
       DirectCall earlier = stale.call("KV/Range", "root", List.of("key:'a'"));
       stale.write(StaleMember.put("a", "newer", 0));
@@ -319,7 +322,7 @@ class ConsistencyTest {
   }
 
   @Test
-  void anAnonymousWatchIsCanceledWhenTheMemberAppliesAuthEnable() {
+  void authEnableCancelsAnonymousWatch() {
     try (StaleMember stale = new StaleMember(false).fallBehind(Cause.LAGGING_FOLLOWER)) {
       DirectCall call = stale.call("Watch/Watch", null, List.of("create_request{key:'a'}"));
       stale.catchUp();
@@ -328,7 +331,7 @@ class ConsistencyTest {
   }
 
   @Test
-  void aWatchRequestDoesNotOvertakeOneThatWaitsForItsPermission() {
+  void watchRequestDoesNotOvertakePendingAuthorization() {
     try (StaleMember stale = new StaleMember(true).fallBehind(Cause.LAGGING_FOLLOWER)) {
       DirectCall call =
           stale.call(
@@ -346,7 +349,7 @@ class ConsistencyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LAGGING_FOLLOWER", "LAGGING_LEADER"})
-  void aLockThatIsFreeOnlyInTheStaleStateIsGrantedAfterItsRelease(Cause cause) {
+  void staleMemberGrantsLockOnlyAfterRelease(Cause cause) {
     try (StaleMember stale = new StaleMember(true).fallBehind(cause)) {
       stale.write(StaleMember.put("door/holder", "", 0));
       DirectCall call = stale.call("Lock/Lock", "root", List.of("name:'door' lease:2"));

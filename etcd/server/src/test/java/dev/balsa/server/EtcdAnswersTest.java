@@ -12,19 +12,20 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Answers what etcd 3.4.23 answered when it was asked the same, one request after the other from an
- * empty store on. What differs from run to run (ids, term) was left out of the recording.
+ * Replays a sequence of requests against an empty store, and compares the responses with those
+ * recorded from etcd 3.4.23. Fields that vary between runs (IDs, term) were removed from the
+ * recording.
  */
 class EtcdAnswersTest {
   @Test
-  void everyAnswerIsThatOfEtcd() throws IOException {
+  void responsesMatchEtcd() throws IOException {
     List<String> lines = recording();
     assertThat(lines).hasSizeGreaterThan(80);
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       for (String line : lines) {
         JsonNode recorded = JsonMapper.shared().readTree(line);
-        // The request goes out as it was written down, not as it was understood.
+        // Send the request exactly as recorded, without reserializing it.
         String request = part(line, "\"request\":", ",\"status\":");
         RawHttp.Reply reply = http.post(recorded.get("path").stringValue(), request);
         assertThat(reply.status()).as(line).isEqualTo((int) recorded.get("status").asLong());
@@ -57,7 +58,7 @@ class EtcdAnswersTest {
   }
 
   @Test
-  void theTestSeesADifference() {
+  void comparisonDistinguishesStringsFromNumbers() {
     assertThat(JsonMapper.shared().readTree("{\"count\":\"1\"}"))
         .isNotEqualTo(JsonMapper.shared().createObjectNode().put("count", 1));
   }

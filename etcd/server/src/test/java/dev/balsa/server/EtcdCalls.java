@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One connection to a member, with the calls that tests of streams need again and again. */
+/** A connection to a member, with the calls that streaming tests commonly need. */
 public final class EtcdCalls implements AutoCloseable {
 
   private final InetSocketAddress address;
@@ -52,10 +52,10 @@ public final class EtcdCalls implements AutoCloseable {
   }
 
   public static <A extends Message> A next(BlockingStream<?, A> stream) {
-    return Objects.requireNonNull(stream.next(Await.TIMEOUT), "no message came");
+    return Objects.requireNonNull(stream.next(Await.TIMEOUT), "no message received");
   }
 
-  /** Returns the revision. */
+  /** Puts a key and returns the revision. */
   public long put(String key, String value, long lease) {
     return call(
             "etcdserverpb.KV/Put",
@@ -82,14 +82,14 @@ public final class EtcdCalls implements AutoCloseable {
         LeaseRevokeResponse.getDefaultInstance());
   }
 
-  /** A request to watch the printable keys with a prefix. */
+  /** Returns a request to watch the printable keys with the given prefix. */
   public static WatchCreateRequest.Builder prefix(String prefix) {
     return WatchCreateRequest.newBuilder()
         .setKey(copyFromUtf8(prefix))
         .setRangeEnd(copyFromUtf8(prefix + "~"));
   }
 
-  /** A stream with one watcher, which has been created. */
+  /** Opens a stream and waits until its watcher has been created. */
   public BlockingStream<Message, WatchResponse> watch(WatchCreateRequest.Builder create) {
     BlockingStream<Message, WatchResponse> stream =
         open(
@@ -100,7 +100,10 @@ public final class EtcdCalls implements AutoCloseable {
     return stream;
   }
 
-  /** The lines of an answer of the JSON gateway, as they arrive. Both sides use single quotes. */
+  /**
+   * Streams the lines of a JSON gateway response. Both the request and the response use single
+   * quotes.
+   */
   public Stream<String> json(String path, String body) throws IOException, InterruptedException {
     if (http == null) {
       http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -25,7 +25,7 @@ class EtcdClientOutcomeTest {
   private static final PutRequest PUT = GrpcServed.putRequest("a", 1);
 
   @Test
-  void aWriteFailsOverFromAMemberWithoutALeader() {
+  void writeFailsOverFromLeaderlessMember() {
     try (Served leaderless = new Served();
         Served healthy = new Served();
         EtcdClient both = client(leaderless, healthy);
@@ -39,7 +39,7 @@ class EtcdClientOutcomeTest {
   }
 
   @Test
-  void aWriteWithAnUnknownOutcomeDoesNotFailOver() {
+  void writeWithUnknownOutcomeDoesNotFailOver() {
     try (Served unsure = new Served();
         Served other = new Served();
         EtcdClient client = client(unsure, other)) {
@@ -53,7 +53,7 @@ class EtcdClientOutcomeTest {
   /** The member waits for capacity until its timeout, and then reports that the write is done. */
   @Test
   @SystemTest
-  void aWriteWhoseResponseIsTooLongIsNotResent() {
+  void writeWithOversizedResponseIsNotResent() {
     ServerSettings narrow =
         Served.settings(
             Served.replies(70_000, 70_000).replies(),
@@ -72,7 +72,7 @@ class EtcdClientOutcomeTest {
   }
 
   @Test
-  void onlyAClientWithExtensionsIsToldTheStalenessOfARead() {
+  void stalenessIsReportedOnlyWithExtensions() {
     try (GrpcServed port = new GrpcServed();
         EtcdClient extended = client(port.served)) {
       long applied = port.local.node().status().appliedIndex();
@@ -83,7 +83,7 @@ class EtcdClientOutcomeTest {
   }
 
   @Test
-  void aRateLimitedClientIsToldWhenToRetryAndCanStillReadTheStatus() {
+  void rateLimitedClientGetsRetryAfterAndCanReadStatus() {
     RateLimits oncePerSecond = new RateLimits(1, 1, 0, 1, 10, 0);
     try (Served served = new Served(TestSettings.SERVER.with(oncePerSecond), () -> 0);
         EtcdClient client = client(served)) {

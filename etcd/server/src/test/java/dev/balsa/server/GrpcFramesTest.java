@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Clients that no gRPC library would be, written as frames of HTTP/2. */
+/** Tests misbehaving gRPC clients by writing raw HTTP/2 frames. */
 class GrpcFramesTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
@@ -22,7 +22,7 @@ class GrpcFramesTest {
   private static final int END_HEADERS = 4;
 
   @Test
-  void theAuthorityOfOldGoClientsIsAccepted() throws IOException {
+  void acceptsAuthorityOfOldGoClients() throws IOException {
     try (Served served = new Served();
         Socket socket = connect(served)) {
       open(socket, 1, "Put", "#initially=[127.0.0.1:2379;127.0.0.1:22379]");
@@ -45,20 +45,20 @@ class GrpcFramesTest {
 
   @Test
   @SystemTest
-  void aClientThatDoesNotTakeALongAnswerIsDisconnected() throws IOException {
+  void disconnectsClientThatDoesNotReadLargeResponse() throws IOException {
     try (GrpcServed port = new GrpcServed(Served.writeTimeout(10));
         Socket socket = connect(port.served)) {
       port.put("a", 100_000);
       open(socket, 1, "Range", "localhost");
       message(socket, 1, GrpcServed.ALL.getSerializedSize(), GrpcServed.ALL.toByteArray());
-      // The client never widens its window of 64 KiB.
+      // The client never increases its 64 KiB window.
       assertThat(socket.getInputStream().readAllBytes().length).isLessThan(100_000);
     }
   }
 
   @Test
   @SystemTest
-  void aClientThatDoesNotTakeTheEndOfAStreamIsDisconnected() throws IOException {
+  void disconnectsClientThatDoesNotReadEndOfStream() throws IOException {
     // Loading gRPC must not count against the short idle timeout.
     try (GrpcServed first = new GrpcServed()) {
       first.put("a", 1);
@@ -75,7 +75,7 @@ class GrpcFramesTest {
 
   /** CVE-2026-47244: this client never acknowledges the settings that announce the limit. */
   @Test
-  void theStreamLimitHoldsWithoutAnAcknowledgment() throws IOException {
+  void enforcesStreamLimitWithoutSettingsAck() throws IOException {
     GrpcSettings twoStreams = new GrpcSettings(2, 0, 0, 0, 1000);
     try (Served served = new Served(TestSettings.SERVER.with(twoStreams));
         Socket socket = connect(served)) {
@@ -122,7 +122,7 @@ class GrpcFramesTest {
     frame(socket, HEADERS, END_HEADERS, stream, block.getBytes(ISO_8859_1));
   }
 
-  /** A literal without indexing (RFC 7541, 6.2.2). */
+  /** Encodes a literal header field without indexing (RFC 7541, 6.2.2). */
   private static String header(String name, String value) {
     return "\0" + (char) name.length() + name + (char) value.length() + value;
   }

@@ -51,7 +51,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void wrongRequestsGetEtcdsErrorsAndLeaveTheConnectionUsable() throws Exception {
+  void invalidRequestsReturnEtcdErrorsAndKeepConnection() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       assertThatThrownBy(() -> port.put("", 1))
           .cause()
@@ -74,7 +74,7 @@ class GrpcPortTest {
 
   @Test
   @SystemTest
-  void aWriteWithoutAnAnswerIsUnknownAndAReadIsNotDone() throws Exception {
+  void timedOutWriteIsUnknownAndTimedOutReadIsNotDone() throws Exception {
     try (GrpcServed port =
         new GrpcServed(Served.answerTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
       port.local.inject(Fault.PAUSED);
@@ -86,7 +86,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void aLostLeaderIsNamedInTheTimeout() throws Exception {
+  void timeoutReportsLeaderFailure() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       BlockingStream<Message, PutResponse> put = unansweredPut(port, 1);
       port.local.reset(Fault.ISOLATED);
@@ -100,7 +100,7 @@ class GrpcPortTest {
 
   @Test
   @SystemTest
-  void onlyCallsThatAskForALeaderEndWithoutOne() throws Exception {
+  void leaderLossFailsOnlyCallsThatRequireLeader() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       BlockingStream<Message, HealthCheckResponse> patient = health(port);
       port.client.setMetadata("hasleader", "true");
@@ -119,7 +119,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void aLearnerServesSerializableReadsOnly() throws Exception {
+  void learnerServesOnlySerializableReads() throws Exception {
     SteppedCluster cluster = Served.ledByMember2(Kind.LOW_PRIORITY, 2);
     addLearner(cluster);
     try (GrpcServed port = new GrpcServed(new Served(cluster))) {
@@ -136,7 +136,7 @@ class GrpcPortTest {
 
   @Test
   @SystemTest
-  void aWriteUnderWayIsAnsweredWhileTheServerCloses() throws Exception {
+  void inFlightWriteCompletesDuringShutdown() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       BlockingStream<Message, HealthCheckResponse> stream = health(port);
       BlockingStream<Message, PutResponse> put = unansweredPut(port, 1);
@@ -149,7 +149,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void oneConnectionHasHundredsOfStreamsButOneClientOnlyHalfOfAll() throws Exception {
+  void clientIsLimitedToHalfOfAllCalls() throws Exception {
     try (GrpcServed port =
         new GrpcServed(
             TestSettings.SERVER.with(new GrpcSettings(Integer.MAX_VALUE, 5000, 0, 0, 400)))) {
@@ -166,7 +166,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void requestsCountAgainstTheQuotaOfBodies() throws Exception {
+  void requestsCountAgainstBodyQuota() throws Exception {
     try (GrpcServed port = new GrpcServed(Served.bodies(100_000, 100_000))) {
       for (int i = 0; i < 5; i++) {
         port.put("a", 60_000);
@@ -178,7 +178,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void theRateOfAClientHolds() throws Exception {
+  void enforcesClientRateLimit() throws Exception {
     try (GrpcServed port =
         new GrpcServed(
             new Served(
@@ -191,7 +191,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void aConnectionWithACallMakesNoRoomForAnother() throws Exception {
+  void connectionWithOpenCallIsNotEvicted() throws Exception {
     try (GrpcServed port = new GrpcServed(Served.connections(1, 1, 1))) {
       health(port);
       try (RawHttp other = port.served.connect()) {
@@ -201,7 +201,7 @@ class GrpcPortTest {
   }
 
   @Test
-  void longAnswersWaitForTheirRoom() throws Exception {
+  void largeResponsesWaitForMemory() throws Exception {
     try (GrpcServed port = new GrpcServed(Served.replies(1 << 20, 1 << 20))) {
       port.put("a", 700_000);
       List<BlockingStream<Message, RangeResponse>> ranges =
@@ -212,7 +212,7 @@ class GrpcPortTest {
       assertThat(ranges)
           .allSatisfy(range -> assertThat(range.next(WAIT).getKvsCount()).isEqualTo(1));
       port.put("b", 700_000);
-      assertThatThrownBy(() -> port.range(ALL)).hasMessageEndingWith("give a limit");
+      assertThatThrownBy(() -> port.range(ALL)).hasMessageEndingWith("set a limit");
     }
   }
 
@@ -234,7 +234,7 @@ class GrpcPortTest {
             .node()
             .changeMembers(members -> members.withLearner(1, SteppedCluster.address(1))));
     cluster.advanceUntil(
-        "member 1 knows that it is a learner",
+        "member 1 has become a learner",
         () -> cluster.member(1).node().status().members().configuration().isMember(1));
   }
 
@@ -258,9 +258,9 @@ class GrpcPortTest {
         + failure.getMessage();
   }
 
-  /** The cluster's early entries may be from long before it enabled authentication. */
+  /** The cluster's early entries may predate the enabling of authentication. */
   @Test
-  void aNewMemberShowsNoStateFromBeforeItWasAdded() {
+  void newMemberDoesNotServeStateFromBeforeItWasAdded() {
     SteppedCluster cluster = Served.ledByMember2(Kind.LOW_PRIORITY, 2);
     cluster.await(cluster.member(2).propose(StaleMember.put("early", "", 0)));
     cluster.member(1).inject(Fault.NO_READ_INDEX, Fault.INSTANT_TIMEOUTS);

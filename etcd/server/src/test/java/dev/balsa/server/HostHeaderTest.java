@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Under which names a port for this machine only is asked. */
+/** Tests which host names a loopback port accepts. */
 class HostHeaderTest {
   private static final String RANGE = "/v3/kv/range";
   private static final String KEY = "{\"key\":\"YQ==\"}";
 
-  /** A page at such a name reaches this machine once the name has the address 127.0.0.1. */
+  /** Simulates DNS rebinding, in which a web page's own name resolves to 127.0.0.1. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -37,7 +37,7 @@ class HostHeaderTest {
         "GET /events",
         "GET /nothing"
       })
-  void aForeignNameIsRefusedOnEveryPath(String line) {
+  void rejectsUnknownHostOnEveryPath(String line) {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send(
@@ -48,7 +48,7 @@ class HostHeaderTest {
       RawHttp.Reply reply = http.receive();
       assertThat(reply.status()).isEqualTo(421);
       assertThat(reply.headers()).containsEntry("x-balsa-outcome", "not-done");
-      assertThat(reply.body()).contains("under the name evil.example;", "--host-whitelist");
+      assertThat(reply.body()).contains("host evil.example is not allowed;", "--host-whitelist");
       assertThat(http.post(RANGE, KEY).body()).as("nothing was written").doesNotContain("count");
     }
   }
@@ -65,7 +65,7 @@ class HostHeaderTest {
         "10.1.2.3:80",
         "h:1"
       })
-  void addressesLocalhostAndConfiguredNamesAreAnswered(String host) {
+  void acceptsAddressesLocalhostAndConfiguredNames(String host) {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send("GET /version HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
@@ -85,7 +85,7 @@ class HostHeaderTest {
         "Host: [::1].evil.example\r\n",
         "Host: ::1\r\n",
       })
-  void whatNamesNoHostOfThisMemberIsRefused(String headers) {
+  void rejectsMissingOrInvalidHostHeader(String headers) {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send("GET /version HTTP/1.1\r\n" + headers + "\r\n");

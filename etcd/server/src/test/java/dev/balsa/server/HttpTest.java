@@ -27,7 +27,7 @@ class HttpTest {
   private static final String KEY = "{\"key\":\"YQ==\"}";
 
   @Test
-  void requestsSentAheadAreAnsweredInOrder() throws InterruptedException {
+  void pipelinedRequestsGetResponsesInOrder() throws InterruptedException {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       StringBuilder ahead = new StringBuilder();
@@ -39,14 +39,14 @@ class HttpTest {
       for (int i = 0; i < 3000; i++) {
         RawHttp.Reply put = http.receive();
         assertThat(put.json().get("header").get("revision").asLong()).isEqualTo(i + 2);
-        assertThat(http.receive().body()).contains("nothing is at /nothing/" + i + "\"");
+        assertThat(http.receive().body()).contains("unknown path /nothing/" + i + "\"");
       }
       sender.join();
     }
   }
 
   @Test
-  void aRequestMayArriveByteByByte() {
+  void acceptsRequestSentByteByByte() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       for (byte octet : RawHttp.request("POST", RANGE, KEY).getBytes(StandardCharsets.UTF_8)) {
@@ -57,7 +57,7 @@ class HttpTest {
   }
 
   @Test
-  void aBodyMayComeInChunks() {
+  void acceptsChunkedBody() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n");
@@ -68,7 +68,7 @@ class HttpTest {
   }
 
   @Test
-  void whoAsksBeforeSendingABodyIsToldToGoOn() {
+  void respondsToExpectContinue() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send(
@@ -83,7 +83,7 @@ class HttpTest {
   }
 
   @Test
-  void whoAsksBeforeSendingABodyThatIsTooLargeIsToldAndLetGo() {
+  void rejectsOversizedExpectContinueAndCloses() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send(
@@ -98,7 +98,7 @@ class HttpTest {
   }
 
   @Test
-  void theConnectionEndsWhenTheClientWants() {
+  void honorsConnectionHeader() {
     try (Served served = new Served()) {
       try (RawHttp http = served.connect()) {
         http.send("GET /version HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
@@ -119,18 +119,18 @@ class HttpTest {
   }
 
   @Test
-  void unknownPathsAndMethodsAreClearAnswers() {
+  void rejectsUnknownPathsAndMethods() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       RawHttp.Reply path = http.post("/v3/kv/nope?x=1", "{}");
       assertThat(path.status()).isEqualTo(404);
       assertThat(path.json().get("error").stringValue())
-          .isEqualTo("balsa: nothing is at /v3/kv/nope");
+          .isEqualTo("balsa: unknown path /v3/kv/nope");
       http.send(RawHttp.request("GET", RANGE, ""));
       RawHttp.Reply method = http.receive();
       assertThat(method.status()).isEqualTo(405);
       assertThat(method.headers()).containsEntry("allow", "POST");
-      assertThat(method.body()).contains("takes POST only");
+      assertThat(method.body()).contains("accepts only POST");
       http.send(RawHttp.request("DELETE", "/health", ""));
       assertThat(http.receive().headers()).containsEntry("allow", "GET, HEAD");
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
@@ -138,7 +138,7 @@ class HttpTest {
   }
 
   @Test
-  void aBodyAboveTheLimitIsRefusedAtOnceAndTheConnectionGoesOn() {
+  void rejectsOversizedBodyImmediatelyAndKeepsConnection() {
     try (Served served = new Served(Served.bodies(1024, 1 << 20));
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 1000000\r\n\r\n");
@@ -156,7 +156,7 @@ class HttpTest {
   }
 
   @Test
-  void aRefusedBodyEndsTheConnectionIfTheClientSaidSo() {
+  void honorsConnectionCloseAfterRejectedBody() {
     try (Served served = new Served(Served.bodies(1024, 1 << 20));
         RawHttp http = served.connect()) {
       http.send(
@@ -169,7 +169,7 @@ class HttpTest {
   }
 
   @Test
-  void theBodiesOfAllTogetherAreLimited() throws InterruptedException {
+  void limitsTotalSizeOfBodies() throws InterruptedException {
     try (Served served = new Served(Served.bodies(1024, 1024));
         RawHttp first = served.connect();
         RawHttp second = served.connect()) {
@@ -186,7 +186,7 @@ class HttpTest {
 
       first.send(RawHttp.request("GET", "/version", ""));
       assertThat(first.receive().status())
-          .as("its turn comes when the last has left")
+          .as("the previous response has been sent")
           .isEqualTo(200);
       served.local.heal();
       served.cluster.elect(1);
@@ -205,7 +205,7 @@ class HttpTest {
         "POST /v3/kv/put HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
         "GET /events?after=%zz HTTP/1.1\r\nHost: h\r\n\r\n",
       })
-  void whatIsNotHttpIsAnsweredAndClosed(String bytes) {
+  void rejectsMalformedHttpAndCloses(String bytes) {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send(bytes);
@@ -217,19 +217,19 @@ class HttpTest {
   }
 
   @Test
-  void anotherVersionOfHttpIsRefusedByName() {
+  void rejectsUnsupportedHttpVersion() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send("GET / HTTP/2.0\r\n\r\n");
       RawHttp.Reply reply = http.receive();
       assertThat(reply.status()).isEqualTo(505);
-      assertThat(reply.body()).contains("HTTP/2.0 is not spoken here");
+      assertThat(reply.body()).contains("HTTP/2.0 is not supported");
       assertThat(http.isClosed()).isTrue();
     }
   }
 
   @Test
-  void longLinesAndHeadersAreRefused() {
+  void rejectsLongRequestLinesAndHeaders() {
     try (Served served = new Served()) {
       try (RawHttp http = served.connect()) {
         http.send("GET /" + "x".repeat(20_000) + " HTTP/1.1\r\n\r\n");
@@ -243,7 +243,7 @@ class HttpTest {
   }
 
   @Test
-  void noiseNeverHurtsTheOthers() {
+  void corruptRequestsDoNotAffectOtherClients() {
     Random random = new Random(1);
     try (Served served = new Served();
         RawHttp other = served.connect()) {
@@ -262,7 +262,7 @@ class HttpTest {
 
   @Test
   @SystemTest
-  void whoIsSlowIsToldAndWhoIsSilentIsLetGo() {
+  void timesOutSlowAndIdleClients() {
     try (Served served = new Served(Served.requestTimeout(50));
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 100\r\n\r\nhalf");
@@ -282,20 +282,20 @@ class HttpTest {
 
   @Test
   @SystemTest
-  void whoDoesNotReadIsLetGo() {
+  void disconnectsClientThatDoesNotRead() {
     try (Served served = new Served(Served.writeTimeout(200));
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[1_500_000]);
       String put = "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
       assertThat(http.post("/v3/kv/put", put).status()).isEqualTo(200);
-      // Some answers fit into the buffers of the system; the rest waits for a reader.
+      // Send enough requests for the responses to overflow the socket buffers.
       http.send(RawHttp.request("POST", RANGE, KEY).repeat(50));
       served.awaitConnections(0);
     }
   }
 
   @Test
-  void aConnectionThatIsBeingAnsweredMakesNoRoom() throws InterruptedException {
+  void busyConnectionIsNotEvicted() throws InterruptedException {
     try (Served served = new Served(Served.connections(10, 1, 1));
         RawHttp busy = served.connect()) {
       served.local.inject(Fault.PAUSED);
@@ -309,9 +309,9 @@ class HttpTest {
     }
   }
 
-  /** Some of them have begun a request and do not go on. */
+  /** Some of the idle connections have sent a partial request. */
   @Test
-  void healthChecksGetInBesideAnAddressFullOfIdleConnections() {
+  void idleConnectionsDoNotBlockHealthChecks() {
     List<RawHttp> idle = new ArrayList<>();
     try (Served served = new Served()) {
       for (int i = 0; i < TestSettings.SERVER.connections().connectionsPerAddressMax(); i++) {
@@ -332,7 +332,7 @@ class HttpTest {
   }
 
   @Test
-  void pagesOfOtherSitesMayNotAsk() {
+  void rejectsCrossOriginRequests() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send("GET /version HTTP/1.1\r\nHost: h:1\r\nOrigin: http://evil.example\r\n\r\n");
@@ -345,7 +345,7 @@ class HttpTest {
   }
 
   @Test
-  void aBusyAddressIsNamed() {
+  void reportsAddressInUse() {
     try (Served served = new Served()) {
       ServedMember member =
           new ServedMember(
@@ -365,7 +365,7 @@ class HttpTest {
   }
 
   @Test
-  void closingEndsEveryConnection() {
+  void closeClosesAllConnections() {
     Served served = new Served();
     try (RawHttp http = served.connect()) {
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
@@ -376,7 +376,7 @@ class HttpTest {
   }
 
   @Test
-  void aSettingOutOfRangeIsNamed() {
+  void reportsSettingOutOfRange() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Served.bodies(1, 1 << 20))
         .withMessage("bodyBytesMax is 1; it must be from 1024 to 134217728");

@@ -26,7 +26,7 @@ class KvGatewayTest {
   private static final String SOME_RANGE = "{\"key\":\"YQ==\"}";
 
   @Test
-  void theShapesAreThoseOfEtcdToTheByte() {
+  void jsonMatchesEtcdExactly() {
     try (Served served = new Served()) {
       String header =
           "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
@@ -66,7 +66,7 @@ class KvGatewayTest {
         "\u0000",
         "{\"key\":\"YQ==\",\"x\":\"\u0001\"}",
       })
-  void wrongJsonIsAClearAnswerAndTheConnectionGoesOn(String body) {
+  void rejectsInvalidJsonAndKeepsConnection(String body) {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       RawHttp.Reply reply = http.post(RANGE, body);
@@ -79,7 +79,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void bytesThatAreNotUtf8AreRefused() {
+  void rejectsInvalidUtf8() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 2\r\n\r\n");
@@ -89,7 +89,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void nothingAndNullAreTheEmptyRequest() {
+  void blankAndNullBodiesAreEmptyRequests() {
     try (Served served = new Served()) {
       for (String body : new String[] {"", "  ", "null", "{}"}) {
         assertThat(served.post(RANGE, body).body()).contains("key is not provided");
@@ -99,7 +99,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void jsonThatIsTooDeepIsRefusedWhateverItMeans() {
+  void rejectsDeeplyNestedJson() {
     try (Served served = new Served()) {
       String deep = "{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}";
       assertThat(served.post(RANGE, deep).body()).contains("nesting depth (101) exceeds");
@@ -109,7 +109,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void aCommandAboveTheLimitIsRefusedInEtcdsWords() {
+  void rejectsOversizedCommandWithEtcdError() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[1_600_000]);
@@ -124,7 +124,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void theQuotaIsAnAnswer() {
+  void reportsExceededQuota() {
     StoreLimits limits = new StoreLimits(100, 1000, 2000, 10, 3, 1000);
     try (Served served = new Served(TestSettings.SERVER, limits, new EventHub(1, Bytes::utf8))) {
       String value = Base64.getEncoder().encodeToString(new byte[900]);
@@ -142,7 +142,7 @@ class KvGatewayTest {
     "TOO_LARGE, 400, 3, etcdserver: request is too large",
     "STOPPED, 503, 14, etcdserver: server stopped",
   })
-  void eachRejectionOfTheNodeHasEtcdsError(Reason reason, int status, int code, String text) {
+  void mapsNodeRejectionsToEtcdErrors(Reason reason, int status, int code, String text) {
     ApiError error = ApiError.of(new NotDone(reason, "inside"));
     assertThat(error.status().code()).isEqualTo(status);
     assertThat(error.code()).isEqualTo(code);
@@ -169,7 +169,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void aWriteThatMayHaveBeenAppliedHasAnUnknownOutcome() {
+  void possiblyAppliedWriteHasUnknownOutcome() {
     try (Served served = new Served()) {
       served.loseQuorumUnnoticed();
       RawHttp.Reply write = served.post(PUT, SOME_PUT);
@@ -189,7 +189,7 @@ class KvGatewayTest {
 
   @Test
   @SystemTest
-  void aMemberThatIsStuckDoesNotKeepItsClients() {
+  void requestsTimeOutOnStuckMember() {
     ServerSettings impatient = Served.answerTimeout(50);
     try (Served served = new Served(impatient)) {
       served.local.inject(Fault.PAUSED);
@@ -204,7 +204,7 @@ class KvGatewayTest {
 
   @Test
   @SystemTest
-  void healthDoesNotWaitLongForAMemberThatIsStuck() {
+  void healthCheckTimesOutOnStuckMember() {
     ServerSettings impatient = Served.healthTimeout(50);
     try (Served served = new Served(impatient)) {
       served.local.inject(Fault.PAUSED);
@@ -217,7 +217,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void anOldAnswerSaysHowOldItMayBe() {
+  void serializableReadReportsStaleness() {
     try (Served served = new Served(Served.ledByMember2(Kind.LOW_PRIORITY, 1, 2))) {
       assertThat(served.post(RANGE, SOME_RANGE).headers())
           .doesNotContainKey("x-balsa-applied-index");
@@ -226,7 +226,7 @@ class KvGatewayTest {
         served.cluster.await(served.cluster.member(2).propose(StaleMember.put("a", "", 0)));
       }
       served.cluster.advanceUntil(
-          "the commits are known", () -> served.local.node().status().commitIndex() == 6);
+          "the member has received the commit index", () -> served.local.node().status().commitIndex() == 6);
       served.local.inject(Fault.ISOLATED);
       served.cluster.advance(50);
       assertThat(served.post(RANGE, LOCAL_RANGE).headers())
@@ -239,7 +239,7 @@ class KvGatewayTest {
   }
 
   @Test
-  void wideRangesAndLongAnswersArrive() {
+  void servesWideRangesAndLargeResponses() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[3000]);
@@ -253,19 +253,19 @@ class KvGatewayTest {
   }
 
   @Test
-  void anAnswerAboveTheLimitIsRefusedWithAdvice() {
+  void rejectsOversizedResponseWithAdvice() {
     ServerSettings small = Served.replies(1024, 1024);
     try (Served served = new Served(small)) {
       String value = Base64.getEncoder().encodeToString(new byte[1025]);
       served.post(PUT, "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
       RawHttp.Reply reply = served.post(RANGE, SOME_RANGE);
       assertThat(reply.status()).isEqualTo(429);
-      assertThat(reply.body()).contains("longer than 1024 bytes", "give a limit");
+      assertThat(reply.body()).contains("exceeds 1024 bytes", "set a limit");
     }
   }
 
   @Test
-  void statusIsEtcdsAndOurOwn() {
+  void servesEtcdAndBalsaStatus() {
     try (Served served = new Served()) {
       served.post(PUT, SOME_PUT);
       served.local.inject(Fault.APPLIER_PAUSED);

@@ -20,7 +20,7 @@ class MetricsPortTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/livez", "/readyz", "/health", "/metrics"})
-  void healthAndMetricsAreAnsweredOnBothPortsWithAndWithoutABody(String path) {
+  void bothPortsServeHealthAndMetricsForGetAndHead(String path) {
     try (Served served = new Served();
         RawHttp clients = served.connect();
         RawHttp metrics = new RawHttp(served.server().listenForMetrics(FREE))) {
@@ -33,7 +33,7 @@ class MetricsPortTest {
         assertThat(http.line()).isEqualTo("HTTP/1.1 200 OK");
         String headers = http.headers();
         assertThat(headers).contains("content-length: ").doesNotContain("content-length: 0");
-        assertThat(ask(http, "GET", "/livez").body()).as("no body came between").isEqualTo("ok\n");
+        assertThat(ask(http, "GET", "/livez").body()).as("HEAD sent no body").isEqualTo("ok\n");
       }
     }
   }
@@ -50,7 +50,7 @@ class MetricsPortTest {
         "/events",
         "/"
       })
-  void thereIsNothingElse(String path) {
+  void servesNoOtherPaths(String path) {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.server().listenForMetrics(FREE))) {
       for (String method : new String[] {"GET", "POST"}) {
@@ -61,7 +61,7 @@ class MetricsPortTest {
   }
 
   @Test
-  void itAnswersWhenTheClientPortHasNoRoomAndEndsWithIt() throws Exception {
+  void respondsWhenClientPortIsFullAndClosesWithServer() throws Exception {
     RawHttp open;
     try (Served served = new Served(Served.connections(1, 1, 1));
         RawHttp busy = served.connect()) {

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The whole way from the client port to the disk, with a cluster of one. */
+/** End-to-end test from the client port to the disk, with a single-member cluster. */
 class OneMemberTest {
   @Test
-  void whatWasAnsweredIsThereAfterARestartAndTheEventsTellTheStory(@TempDir Path directory)
+  void writesSurviveRestartAndEventsReportElection(@TempDir Path directory)
       throws Exception {
     try (RunningMember running = new RunningMember(directory);
         EtcdClient client = new EtcdClient(running.address(), TestSettings.CLIENT)) {

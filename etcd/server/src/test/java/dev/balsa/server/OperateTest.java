@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** What machines and people ask of a member that runs: metrics, health, members. */
+/** Tests the operational endpoints: metrics, health and members. */
 class OperateTest {
   private static RawHttp.Reply get(RawHttp http, String path) {
     http.send(RawHttp.request("GET", path, ""));
@@ -23,7 +23,7 @@ class OperateTest {
   }
 
   @Test
-  void metricsAreInTheTextFormatOfPrometheus() {
+  void metricsUsePrometheusTextFormat() {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
       RawHttp.Reply reply = get(http, "/metrics");
@@ -48,7 +48,7 @@ class OperateTest {
   }
 
   @Test
-  void alarmsAndDashboardUseMetricsThatExist() throws IOException {
+  void alertsAndDashboardUseExistingMetrics() throws IOException {
     Path root = Sources.root();
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
@@ -69,7 +69,7 @@ class OperateTest {
   }
 
   @Test
-  void readyMeansThatAMajorityWasSeen() {
+  void readinessRequiresQuorum() {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
       assertThat(get(http, "/livez").status()).isEqualTo(200);
@@ -77,13 +77,13 @@ class OperateTest {
       served.loseQuorum();
       RawHttp.Reply alone = get(http, "/readyz");
       assertThat(alone.status()).isEqualTo(503);
-      assertThat(alone.body()).contains("no majority was seen", "etcdserver: no leader");
+      assertThat(alone.body()).contains("no quorum", "etcdserver: no leader");
       assertThat(get(http, "/livez").status()).isEqualTo(200);
     }
   }
 
   @Test
-  void aWitnessLivesAndIsNeverReady() {
+  void witnessIsLiveButNeverReady() {
     try (Served served = new Served(Served.ledByMember2(Kind.WITNESS, 1, 2));
         RawHttp http = new RawHttp(served.address())) {
       assertThat(get(http, "/livez").status()).isEqualTo(200);
@@ -91,7 +91,8 @@ class OperateTest {
       assertThat(ready.status()).isEqualTo(503);
       assertThat(ready.body())
           .contains(
-              "[-]linearizable_read failed: this member is a witness and answers no clients\n");
+              "[-]linearizable_read failed: this member is a witness and does not "
+                  + "serve clients\n");
       assertThat(get(http, "/balsa/explain").body()).contains("This member is a witness");
       assertThat(get(http, "/balsa/status").json().get("witness").booleanValue()).isTrue();
       assertThat(http.post("/v3/kv/range", "{\"key\":\"YQ==\",\"serializable\":true}").body())
@@ -100,7 +101,7 @@ class OperateTest {
   }
 
   @Test
-  void membersAreListedAndWrongChangesRefused() {
+  void listsMembersAndRejectsInvalidChanges() {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
       JsonNode members = get(http, "/balsa/members").json();
@@ -117,7 +118,7 @@ class OperateTest {
   }
 
   @Test
-  void aMemberExplainsItself() {
+  void servesExplanation() {
     try (Served served = new Served();
         RawHttp http = new RawHttp(served.address())) {
       JsonNode said = get(http, "/balsa/explain").json();

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What a client is told of a write is what becomes of it, however busy the port is. */
+/** Checks that the reported outcome of a write matches its effect, even under overload. */
 class OutcomeTest {
   private static final String PUT = "/v3/kv/put";
   private static final String TXN = "/v3/kv/txn";
 
-  /** Longer than the bodies that the connection's thread parses itself. */
+  /** Larger than the bodies that are parsed on the event loop. */
   private static final int LONG = 70_000;
 
   private static final int WORKERS = WorkerPool.THREADS_EACH;
@@ -55,8 +55,8 @@ class OutcomeTest {
   }
 
   /**
-   * Has the member hold all workers. A request may be too late for that on a slow machine, so
-   * others follow it.
+   * Blocks all workers. On a slow machine a request may time out before it reaches a worker, so
+   * requests are repeated.
    */
   private void occupyWorkers(Served served) throws InterruptedException {
     gate.hold(served.local, "occupying");
@@ -81,7 +81,7 @@ class OutcomeTest {
 
   @Test
   @SystemTest
-  void aWriteWhoseTimeEndsBeforeItsTurnNeverHappens() throws InterruptedException {
+  void writeThatTimesOutInQueueIsNeverApplied() throws InterruptedException {
     ServerSettings impatient = Served.answerTimeout(100);
     try (Served served = new Served(impatient)) {
       occupyWorkers(served);
@@ -89,17 +89,17 @@ class OutcomeTest {
       assertThat(late.status()).isEqualTo(504);
       assertThat(late.headers()).containsEntry("x-balsa-outcome", "not-done");
       releaseWorkers();
-      // The queue keeps its order, so the turn of the late one has come when these have theirs.
+      // The queue is FIFO, so the expired write has been dequeued by the time these tasks run.
       occupyWorkers(served);
       assertThat(has(served, "late")).isFalse();
       releaseWorkers();
     }
   }
 
-  /** Other systems have one loopback address only. */
+  /** Other operating systems have only one loopback address. */
   @Test
   @EnabledOnOs(OS.LINUX)
-  void aClientIsAnsweredBesideOneWhoseWorkTakesLong() throws Exception {
+  void slowClientDoesNotBlockOthers() throws Exception {
     InetAddress elsewhere = InetAddress.ofLiteral("127.0.0.2");
     try (Served served = new Served();
         RawHttp other = new RawHttp(served.address(), elsewhere)) {
@@ -118,7 +118,7 @@ class OutcomeTest {
   }
 
   @Test
-  void theWorkOfAClientThatHasGoneIsDropped() throws InterruptedException {
+  void dropsWorkOfDisconnectedClient() throws InterruptedException {
     try (Served served = new Served()) {
       occupyWorkers(served);
       int others = served.connectionCount();
@@ -135,7 +135,7 @@ class OutcomeTest {
   }
 
   @Test
-  void aWriteWhoseAnswerWillHaveNoRoomIsRefusedBeforeItHappens() throws InterruptedException {
+  void rejectsWriteBeforeProposalIfResponseCannotFit() throws InterruptedException {
     ServerSettings narrow = Served.replies(2 * LONG, 3 * LONG);
     try (Served served = new Served(narrow);
         RawHttp first = served.connect()) {
@@ -149,13 +149,14 @@ class OutcomeTest {
       assertThat(has(served, "second")).isFalse();
       gate.release();
       assertThat(first.receive().status()).isEqualTo(200);
-      // On this connection the next request begins when the last answer has left.
+      // On the same connection, the next request starts only after the previous response has been
+      // sent.
       assertThat(first.post(TXN, writeAndReadBig("second", 1)).status()).isEqualTo(200);
     }
   }
 
   @Test
-  void aWriteThatWasDoneIsNotRefusedBecauseItsAnswerIsLong() {
+  void appliedWriteWithOversizedResponseIsNotReportedAsRejected() {
     ServerSettings narrow = Served.replies(LONG, LONG);
     try (Served served = new Served(narrow)) {
       served.post(PUT, put("big", LONG + 1));
@@ -168,7 +169,7 @@ class OutcomeTest {
 
   @Test
   @SystemTest
-  void noWriteThatIsSaidNotToBeDoneEverHappens() throws InterruptedException {
+  void writeReportedAsNotDoneIsNeverApplied() throws InterruptedException {
     long seed = Sources.number();
     System.out.println("seed " + seed);
     ServerSettings busy =
@@ -221,7 +222,7 @@ class OutcomeTest {
   }
 
   @Test
-  void aTransactionThatReadsFewKeysDoesNotWaitForTheWorkers() throws InterruptedException {
+  void smallReadOnlyTransactionBypassesWorkers() throws InterruptedException {
     try (Served served = new Served()) {
       occupyWorkers(served);
       try {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class RangeStreamTest {
   @Test
-  void thePiecesTogetherAreTheAnswerOfRange() throws Exception {
+  void mergedChunksEqualRangeResponse() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       for (int i = 0; i < 30; i++) {
         port.put("k" + i % 20, 50_000);
@@ -37,7 +37,7 @@ class RangeStreamTest {
   }
 
   @Test
-  void aRangeAboveTheBudgetComesFromOneRevisionThoughThatIsCompacted() throws Exception {
+  void largeRangeStaysAtOneRevisionDespiteCompaction() throws Exception {
     try (GrpcServed port = new GrpcServed(Served.replies(1 << 20, 1 << 20))) {
       for (int i = 10; i < 50; i++) {
         port.put("k" + i, 500_000);
@@ -54,7 +54,7 @@ class RangeStreamTest {
   }
 
   @Test
-  void otherOrdersAndFiltersAreRefused() throws Exception {
+  void rejectsSortOrdersAndFilters() throws Exception {
     try (GrpcServed port = new GrpcServed()) {
       assertThatThrownBy(
               () -> rest(open(port, ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND))))
@@ -72,7 +72,7 @@ class RangeStreamTest {
         "etcdserverpb.KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
   }
 
-  /** Merges pieces up to the one with the header, which must be the last. */
+  /** Merges chunks up to the one with the header, which must be the last. */
   private static RangeResponse rest(BlockingStream<Message, RangeStreamResponse> stream) {
     RangeResponse.Builder whole = RangeResponse.newBuilder();
     while (!whole.hasHeader()) {

@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A socket on which a test says exactly the bytes it wants to say. */
+/** An HTTP client that sends exactly the bytes that a test specifies. */
 public final class RawHttp implements AutoCloseable {
   private final Socket socket;
   private final InputStream in;
 
-  /** An answer as it was received. */
+  /** A raw HTTP response. */
   public record Reply(int status, Map<String, String> headers, String body) {
     public JsonNode json() {
       return JsonMapper.shared().readTree(body);
@@ -31,7 +31,7 @@ public final class RawHttp implements AutoCloseable {
     this(address, address.getAddress());
   }
 
-  /** From an address of this machine, so that the server takes it for a client of its own. */
+  /** Connects from the given local address, so that the server treats it as a separate client. */
   RawHttp(InetSocketAddress address, InetAddress from) {
     try {
       socket = new Socket(address.getAddress(), address.getPort(), from, 0);
@@ -93,7 +93,7 @@ public final class RawHttp implements AutoCloseable {
         new String(body, StandardCharsets.UTF_8));
   }
 
-  /** All headers as they came, in lower case. */
+  /** Reads all headers and returns them in lowercase. */
   String headers() {
     StringBuilder headers = new StringBuilder();
     for (String line = line(); !line.isEmpty(); line = line()) {
@@ -102,7 +102,7 @@ public final class RawHttp implements AutoCloseable {
     return headers.toString();
   }
 
-  /** One line, without its end. */
+  /** Reads one line, without its terminator. */
   public String line() {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int octet = read(); octet != '\n'; octet = read()) {
@@ -114,7 +114,7 @@ public final class RawHttp implements AutoCloseable {
     return line.toString(StandardCharsets.UTF_8).stripTrailing();
   }
 
-  /** Whether the other side closes without another byte. */
+  /** Returns whether the server closes the connection without sending more data. */
   boolean isClosed() {
     return read() < 0;
   }

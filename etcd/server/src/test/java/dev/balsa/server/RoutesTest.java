@@ -111,8 +111,8 @@ class RoutesTest {
   }
 
   @Test
-  void everyRouteOnEveryListenerWhileAMemberStartsRunsAndStops() throws IOException {
-    // The store is from before authentication was enabled, and the member cannot catch up yet.
+  void gatesEveryClientRouteThroughoutLifecycle() throws IOException {
+    // The store predates the enabling of authentication, and the member cannot catch up yet.
     served.loseQuorum();
     ApiServer server = start(SETTINGS, PLAIN);
     List<Listener> listeners =
@@ -163,7 +163,7 @@ class RoutesTest {
 
   /** The peer port has its own protocol, and a client certificate is its only credential. */
   @Test
-  void everyRouteOnThePeerPortWhileAMemberStartsRunsAndStops() throws IOException {
+  void gatesEveryPeerRouteThroughoutLifecycle() throws IOException {
     try (PeerPort port = new PeerPort(folder)) {
       // The member runs, but its server, which handles most calls, has not started.
       assertThat(port.servedCalls("member")).containsExactly("bootstrap id");
@@ -196,7 +196,7 @@ class RoutesTest {
   }
 
   @Test
-  void aPlainHttpListenerBesideMutualTlsServesOnlyProbes() throws IOException {
+  void plainHttpListenerServesOnlyProbesWithMutualTls() throws IOException {
     TrialAuthority authority =
         TrialAuthority.create(
             "ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
@@ -226,7 +226,7 @@ class RoutesTest {
   }
 
   @Test
-  void anEventStreamEndsWhenAuthenticationIsEnabled() {
+  void enablingAuthenticationClosesEventStream() {
     try (RawHttp stream = served.connect()) {
       stream.send(RawHttp.request("GET", "/events", ""));
       assertThat(stream.receive().status()).isEqualTo(200);
@@ -239,7 +239,7 @@ class RoutesTest {
   }
 
   @Test
-  void aMemberLoadsItsStateWithoutARequestAndThenServesLocalReadsAlone() {
+  void loadsStateEagerlyAndServesLocalReadsWithoutQuorum() {
     ApiServer server = start(SETTINGS, PLAIN);
     served.loseQuorum();
     try (TextClient client = new TextClient(server.boundAddress(), null, null)) {
@@ -291,7 +291,7 @@ class RoutesTest {
                   ? http(listener.address(), token, route.verb(), route.path(), json(route))
                   : grpc(client, route.grpc());
           if (served.local.node().coreStatus().leader() == 2) {
-            // The route has transferred the leadership, and member 2 has no peer port.
+            // The route transferred leadership to member 2, which has no peer port.
             served.cluster.elect(1);
           }
           if (verdict(route, response) != expected) {
@@ -306,7 +306,7 @@ class RoutesTest {
   }
 
   private static Verdict verdict(Route route, String response) {
-    if (response.contains("nothing is at") || response.startsWith("no gRPC")) {
+    if (response.contains("unknown path") || response.startsWith("no gRPC")) {
       return Verdict.ABSENT;
     } else if (response.matches("(?s).*etcdserver: (no leader|request timed out).*")
         && !isProbe(route)) {

@@ -11,7 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
-/** A real cluster of one member in this process, with its client port on a free port. */
+/** A real single-member cluster in this process, listening on a free client port. */
 public final class RunningMember implements AutoCloseable {
   public final Balsa member;
   public final ApiServer server;

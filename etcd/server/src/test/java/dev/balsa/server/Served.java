@@ -35,14 +35,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server on a free port for member 1 of a {@link SteppedCluster}. By default, that member leads.
+ * A server on a free port for member 1 of a {@link SteppedCluster}. By default, that member is the
+ * leader.
  */
 public final class Served implements AutoCloseable {
 
   private static final int SEGMENT_BYTES = 2 << 20;
   private static final int HEALTH_MILLIS = TestSettings.SERVER.timeouts().healthTimeoutMillis();
 
-  /** What {@link RawHttp} calls it. */
+  /** The host name that {@link RawHttp} sends. */
   private static final Set<String> HOSTS = Set.of("h");
 
   public final SteppedCluster cluster;
@@ -57,7 +58,7 @@ public final class Served implements AutoCloseable {
     this(TestSettings.SERVER);
   }
 
-  /** Its node has begun to lead. */
+  /** Publishes an event in which the node becomes the leader. */
   public static void lead(EventHub hub, long term) {
     hub.on(
         new NodeEvent.TurnEnded(
@@ -67,7 +68,7 @@ public final class Served implements AutoCloseable {
             List.of(new Effect.RoleChanged(RoleName.LEADER, term))));
   }
 
-  /** A member of a cluster of its own. */
+  /** Creates a server with the given cluster ID. */
   public Served(long clusterId) {
     this();
     this.clusterId = clusterId;
@@ -139,7 +140,9 @@ public final class Served implements AutoCloseable {
             nanoClock);
   }
 
-  /** The term is 3, so that tests can tell it from the member id and the first revisions. */
+  /**
+   * The term is 3, so that tests can distinguish it from the member ID and the first revisions.
+   */
   private static SteppedCluster ledByMember1() {
     SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1, 2);
     SteppedMember leader = cluster.start(1, Kind.HIGH_PRIORITY);
@@ -168,17 +171,17 @@ public final class Served implements AutoCloseable {
     local.inject(Fault.INSTANT_TIMEOUTS);
   }
 
-  /** Cuts off the leader before it notices, so that the next write has an unknown outcome. */
+  /** Isolates the leader before it notices, so that the next write has an unknown outcome. */
   public void loseQuorumUnnoticed() {
     local.inject(Fault.ISOLATED, Fault.INSTANT_TIMEOUTS);
   }
 
-  /** Test settings with other limits for the bodies of requests. */
+  /** Returns test settings with the given request body limits. */
   public static ServerSettings bodies(int bodyBytesMax, long bodiesBytesMax) {
     return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, bodiesBytesMax, 16 << 10, 100));
   }
 
-  /** Test settings with other limits for long answers. */
+  /** Returns test settings with the given response limits. */
   public static ServerSettings replies(long replyBytesMax, long repliesBytesMax) {
     return settings(
         new ReplyLimits(replyBytesMax, repliesBytesMax),
@@ -186,7 +189,7 @@ public final class Served implements AutoCloseable {
         TestSettings.SERVER.timeouts());
   }
 
-  /** Test settings with other limits for connections. */
+  /** Returns test settings with the given connection limits. */
   public static ServerSettings connections(
       int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
     return settings(
@@ -195,27 +198,22 @@ public final class Served implements AutoCloseable {
         TestSettings.SERVER.timeouts());
   }
 
-  /** Test settings with a timeout for idle connections. */
   public static ServerSettings idleTimeout(int millis) {
     return timeouts(new Timeouts(millis, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
   }
 
-  /** Test settings with a timeout for receiving a request. */
   static ServerSettings requestTimeout(int millis) {
     return timeouts(new Timeouts(LONG_MILLIS, millis, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
   }
 
-  /** Test settings with a timeout for clients that do not read their response. */
   public static ServerSettings writeTimeout(int millis) {
     return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, millis, LONG_MILLIS, HEALTH_MILLIS));
   }
 
-  /** Test settings with a timeout for the member's response. */
   static ServerSettings answerTimeout(int millis) {
     return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis, HEALTH_MILLIS));
   }
 
-  /** Test settings with a timeout for the read behind a health check. */
   static ServerSettings healthTimeout(int millis) {
     return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis));
   }
@@ -270,7 +268,7 @@ public final class Served implements AutoCloseable {
     return server.connectionCount();
   }
 
-  /** Waits until the server has so many connections. */
+  /** Waits until the server has the given number of connections. */
   public void awaitConnections(int count) {
     Await.until("the server has " + count + " connections", () -> connectionCount() == count);
   }

@@ -55,7 +55,7 @@ class ServerTest {
   }
 
   @Test
-  void aRejoiningMemberRestartsAfterARejectionButNotAfterOtherFailures() throws Exception {
+  void rejoiningMemberRestartsOnlyAfterRejection() throws Exception {
     Cluster cluster =
         Balsa.cluster("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
             .settings(TestSettings.MEMBER.with(MemberSettings.STANDARD.consensus()));

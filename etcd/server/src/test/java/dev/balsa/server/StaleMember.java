@@ -50,11 +50,11 @@ import org.jspecify.annotations.Nullable;
 final class StaleMember implements AutoCloseable {
   /** The reason why the member is stale. */
   enum Cause {
-    /** It follows and can reach the leader, but receives no entries. */
+    /** The member is a follower that can reach the leader but receives no entries. */
     LAGGING_FOLLOWER,
-    /** It leads and has committed the entries, but has not applied them. */
+    /** The member is the leader and has committed the entries, but has not applied them. */
     LAGGING_LEADER,
-    /** It is isolated, and does not know yet that the others have elected a new leader. */
+    /** The member is an isolated leader, and the others have already elected a new one. */
     DEPOSED_LEADER
   }
 
@@ -75,7 +75,7 @@ final class StaleMember implements AutoCloseable {
   private final List<DirectCall> calls = new ArrayList<>();
   private final EtcdServices services;
 
-  /** Starts a cluster that member 1 leads, and in which only the old history has happened. */
+  /** Starts a cluster with member 1 as the leader, and writes the old history. */
   StaleMember(boolean authEnabled) {
     cluster.start(3, SteppedCluster.Kind.LOW_PRIORITY);
     cluster.elect(1);
@@ -93,7 +93,7 @@ final class StaleMember implements AutoCloseable {
     services = new EtcdServices(served, SETTINGS, workers, limits, List.of());
   }
 
-  /** Ends at revision 4. Each token is the name of its user. */
+  /** Writes revisions up to 4. Each token is the name of its user. */
   private void oldHistory(boolean authEnabled) {
     write(
         new LeaseGrantRequest(1, 100),
@@ -117,7 +117,7 @@ final class StaleMember implements AutoCloseable {
     }
   }
 
-  /** Ends at revision 8, with authentication enabled. */
+  /** Writes revisions up to 8, and enables authentication. */
   private void missedHistory() {
     if (!other.store().view().auth().enabled()) {
       write(new AuthRequest.Enable());
@@ -149,7 +149,7 @@ final class StaleMember implements AutoCloseable {
                 && other.node().status().members().configuration().isMember(4));
   }
 
-  /** Lets the missed history happen without member 1. */
+  /** Writes the missed history without member 1 applying it. */
   StaleMember fallBehind(Cause cause) {
     switch (cause) {
       case LAGGING_FOLLOWER -> {
@@ -185,8 +185,8 @@ final class StaleMember implements AutoCloseable {
   }
 
   /**
-   * Starts a call, and returns when it has a response or waits for the node. The faults are still
-   * in place then.
+   * Starts a call, and returns once it has a response or is waiting for the node. The faults remain
+   * in place.
    */
   DirectCall call(String method, @Nullable String token, List<String> requests) {
     int before = member.requests();

@@ -21,7 +21,7 @@ public final class TestSettings {
 
   private static final long HEAP_BYTES = 2L << 30;
 
-  /** The limits of a server with a 2 GiB heap and one event loop, regardless of the machine. */
+  /** The settings of a server with a 2 GiB heap and one event loop, regardless of the machine. */
   public static final ServerSettings SERVER = server();
 
   public static final ClientSettings CLIENT =
@@ -30,7 +30,10 @@ public final class TestSettings {
           .withRequestTimeout(Await.TIMEOUT)
           .withoutRetryAfter();
 
-  /** For a cluster of one, which elects itself without waiting for the election timeout. */
+  /**
+   * Settings for a single-member cluster, which elects itself without waiting for the election
+   * timeout.
+   */
   static final MemberSettings MEMBER =
       MemberSettings.STANDARD
           .with(MemberSettings.STANDARD.consensus().withTimes(60_000, 80))

@@ -43,7 +43,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Calls any method of etcd's API by its name, with a request in protobuf's text format. */
 public final class TextClient implements AutoCloseable {
-  /** All methods of the proto files, by names such as KV/Put. */
+  /** All methods in the proto files, keyed by names such as KV/Put. */
   public static final Map<String, MethodDescriptor> METHODS =
       Stream.of(
               RpcProto.getDescriptor(),
@@ -62,7 +62,8 @@ public final class TextClient implements AutoCloseable {
                   method -> method));
 
   /**
-   * The fields of a message by paths such as kvs.0.key. An error has the fields code and message.
+   * The fields of a response, keyed by paths such as kvs.0.key. An error has the fields code and
+   * message.
    */
   public record Answer(SortedMap<String, String> fields) {
     static Answer of(String json) {
@@ -94,7 +95,7 @@ public final class TextClient implements AutoCloseable {
       return Long.parseLong(fields.getOrDefault(path, "0"));
     }
 
-    /** The text of the error, or the reason for which a watch was cancelled; else empty. */
+    /** Returns the error message or a watch's cancel reason, or an empty string. */
     public String error() {
       return get("message")
           + get("cancel_reason")
@@ -116,7 +117,7 @@ public final class TextClient implements AutoCloseable {
     }
   }
 
-  /** The first answer, by gRPC. */
+  /** Calls a method over gRPC and returns the first response. */
   public Answer ask(String method, String request) {
     try (BlockingStream<Message, Message> stream = open(method, request(method, request))) {
       Answer answer = next(stream);
@@ -127,7 +128,7 @@ public final class TextClient implements AutoCloseable {
     }
   }
 
-  /** As {@link #ask}, for a request that must succeed. */
+  /** Like {@link #ask}, for a request that must succeed. */
   public Answer done(String method, String request) {
     Answer answer = ask(method, request);
     assertEquals("", answer.error(), method + " " + request);
@@ -161,12 +162,12 @@ public final class TextClient implements AutoCloseable {
     }
   }
 
-  /** The first answer, by the JSON gateway. */
+  /** Calls a method through the JSON gateway and returns the first response. */
   public Answer askJson(String method, String request) {
     return http("POST", GatewayPaths.of(method).getFirst(), json(request(method, request)));
   }
 
-  /** The first line of an answer in JSON, with its status under the path http. */
+  /** Returns the first line of a JSON response, with the HTTP status in the field http. */
   public Answer http(String method, String path, String body) {
     try {
       // The JDK's newer client fails on the trailers that etcd sends.

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client port with certificates. */
+/** Tests the client port with TLS. */
 class TlsServerTest {
   @TempDir Path folder;
   private TrialAuthority authority;
@@ -83,13 +83,13 @@ class TlsServerTest {
         nanoClock);
   }
 
-  /** Returns the revision. */
+  /** Puts a key and returns the revision. */
   private static long put(EtcdClient client) {
     return client.call(Rpc.PUT, GrpcServed.putRequest("a", 1)).getHeader().getRevision();
   }
 
   @Test
-  void grpcNeedsACertificateToo() throws Exception {
+  void grpcRequiresClientCertificate() throws Exception {
     Path ca = folder.resolve("ca.crt");
     try (Served served = new Served();
         ApiServer server = serve(served, true)) {
@@ -106,7 +106,7 @@ class TlsServerTest {
   }
 
   @Test
-  void aClientWithACertificateIsServedAndOneWithoutIsNot() throws Exception {
+  void gatewayRequiresClientCertificate() throws Exception {
     try (Served served = new Served();
         ApiServer server = serve(served, true)) {
       Path ca = folder.resolve("ca.crt");
@@ -126,7 +126,7 @@ class TlsServerTest {
   }
 
   @Test
-  void aRejectedHandshakeIsLoggedWithItsAddressAndReason() throws Exception {
+  void logsRejectedHandshakeWithAddressAndReason() throws Exception {
     CompletableFuture<String> logged = new CompletableFuture<>();
     AsyncLogger.flush(TestSettings.LONG_MILLIS);
     Logger logger = Logger.getLogger(HttpPipeline.class.getPackageName());
@@ -145,7 +145,7 @@ class TlsServerTest {
   }
 
   @Test
-  void theMetricsShowWhenEachCertificateExpires() throws Exception {
+  void metricsReportCertificateExpiry() throws Exception {
     try (Served served = new Served();
         ApiServer server = serve(served, true);
         RawHttp http =
@@ -163,7 +163,7 @@ class TlsServerTest {
   }
 
   @Test
-  void clientsAreToldApartByTheirCertificates() throws Exception {
+  void identifiesClientsByCertificate() throws Exception {
     RateLimits one = RateLimits.STANDARD.withRequests(1, 1);
     ServerSettings settings = TestSettings.SERVER.with(one);
     try (Served served = new Served();
@@ -183,7 +183,7 @@ class TlsServerTest {
   }
 
   @Test
-  void aCertificateWithoutAFitSubjectIsKnownByItsNumber() {
+  void usesSerialNumberIfSubjectIsUnusable() {
     BigInteger number = BigInteger.valueOf(0x2a);
     String longest = "CN=" + "x".repeat(ClientName.SUBJECT_CHARS_MAX - "CN=".length());
     assertThat(ClientName.of("", number)).isEqualTo("certificate 2a");
@@ -193,7 +193,7 @@ class TlsServerTest {
 
   @Test
   @SystemTest
-  void certificatesAreReplacedWhileRequestsGoOn() throws Exception {
+  void reloadsCertificatesWithoutInterruptingClients() throws Exception {
     try (Served served = new Served();
         ApiServer server = serve(served, false)) {
       Path ca = folder.resolve("ca.crt");
@@ -216,7 +216,7 @@ class TlsServerTest {
   }
 
   @Test
-  void aMemberWhoseCertificateNamesAnotherHostIsNotBelieved() throws Exception {
+  void clientRejectsCertificateForAnotherHost() throws Exception {
     try (Served served = new Served();
         ApiServer server = serve(served, false);
         EtcdClient client =
@@ -231,7 +231,7 @@ class TlsServerTest {
   }
 
   @Test
-  void otherMachinesAreNotServedWithoutTlsUnlessItIsCalledUnsafe() {
+  void remotePlaintextRequiresUnsafeOptIn() {
     try (Served served = new Served()) {
       assertThatExceptionOfType(InsecureListenException.class)
           .isThrownBy(() ->
@@ -249,7 +249,7 @@ class TlsServerTest {
   }
 
   @Test
-  void aWatchPassesLongAnswersThatAreUnreadOnItsConnection() throws Exception {
+  void unreadLargeResponsesDoNotBlockWatchOnSameConnection() throws Exception {
     try (GrpcServed plain = new GrpcServed();
         ApiServer server = serve(plain.served, false);
         EtcdClient client =

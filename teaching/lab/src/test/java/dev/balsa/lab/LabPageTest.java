@@ -75,8 +75,8 @@ class LabPageTest {
       awaitLine(recording, "\"persist\"", "soup");
       assertThat(ask("{\"what\":\"cut\",\"one\":1,\"two\":2}")).isEmpty();
       awaitLine(recording, "\"cut\"", "\"from\":1");
-      awaitLine(recording, "\"explained\"", "\"node\":1", "reaches 1 of 2 voters");
-      awaitLine(recording, "\"explained\"", "\"node\":2", "reaches 1 of 2 voters");
+      awaitLine(recording, "\"explained\"", "\"node\":1", "can reach 1 of 2 voters");
+      awaitLine(recording, "\"explained\"", "\"node\":2", "can reach 1 of 2 voters");
       assertThat(ask("{\"what\":\"heal\"},{\"what\":\"pause\",\"one\":2}")).isEmpty();
       awaitLine(recording, "\"mended\"");
       awaitLine(recording, "\"paused\"", "\"node\":2");

@@ -48,7 +48,7 @@ public enum ExitCode {
     return description;
   }
 
-  /** The code for a member that could not start, or was refused by the others later. */
+  /** Returns the code for a member that could not start, or was later rejected by its peers. */
   public static ExitCode of(BalsaStartException.Kind kind) {
     return switch (kind) {
       case DIRECTORY_LOCKED -> SECOND_COPY;

@@ -26,7 +26,7 @@ class DiagnosisTest {
     return status(role, leader, members, diskFull, Map.of(), List.of());
   }
 
-  /** A leader that has heard one follower. */
+  /** Returns the status of a leader that has had a response from one follower. */
   private static NodeStatus leader(FollowerStatus follower, long heardMillis) {
     Map<Long, Long> heard = Map.of(follower.member(), heardMillis);
     return status(RoleName.LEADER, 1, THREE, false, heard, List.of(follower));
@@ -76,20 +76,20 @@ class DiagnosisTest {
   }
 
   @Test
-  void withoutAMajorityItNamesWhoCannotBeReachedAndWhy() {
+  void listsUnreachableMembersWithoutQuorum() {
     assertThat(
             Diagnosis.lines(
                 status(RoleName.PRE_CANDIDATE, 0, THREE, false),
                 List.of(link(2, false), link(3, false))))
         .containsExactly(
-            "There is no leader: this member reaches 1 of 3 voters, itself included, and a majority"
-                + " is needed.",
+            "There is no leader: this member can reach 1 of 3 voters, including "
+                + "itself, but a majority is required.",
             "Member 2 at host2:8000 is not connected: connection refused.",
             "Member 3 at host3:8000 is not connected: connection refused.");
   }
 
   @Test
-  void withAMajorityAnElectionIsGoingOn() {
+  void reportsPendingElectionWithQuorum() {
     assertThat(
             Diagnosis.lines(
                 status(RoleName.CANDIDATE, 0, THREE, false),
@@ -100,7 +100,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aConnectedVoterThatDoesNotRespondIsNotReachable() {
+  void unresponsiveConnectedVoterIsUnreachable() {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
     NodeStatus partitioned =
@@ -109,40 +109,42 @@ class DiagnosisTest {
     List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
 
     assertThat(lines).hasSize(3);
-    assertThat(lines.get(0)).contains("reaches 1 of 3 voters");
+    assertThat(lines.get(0)).contains("can reach 1 of 3 voters");
     assertThat(lines.get(1)).startsWith("Member 2 has not responded to vote requests for 4000 ms");
   }
 
   @Test
-  void aLeaderNamesWhoHoldsCommitsAndReadsBack() {
+  void leaderReportsMembersThatBlockCommitsAndReads() {
     assertThat(
             Diagnosis.lines(
                 leader(new FollowerStatus(2, 90, true, 0), 5_000),
                 List.of(link(2, true), link(3, false))))
         .containsExactly(
             "This member is the leader of term 7.",
-            "Entries 101 to 120 wait until a majority has them on disk. Here they are on disk up to"
-                + " 110; on member 2 up to 90.",
+            "Entries 101 to 120 are waiting for a majority to store them. They are "
+                + "durable on this member up to 110; on member 2 up to 90.",
             "Member 2 has not responded for 5000 ms.",
-            "Member 2 says that its disk is full.",
+            "Member 2 reports that its disk is full.",
             "Member 3 has not responded in this term.",
             "Member 3 at host3:8000 is not connected: connection refused.",
-            "Reads wait: no majority has answered this leader for 1000 ms.");
+            "Reads are blocked: this leader has had no response from a majority for "
+                + "1000 ms.");
   }
 
   @Test
-  void aLeaderNamesAMemberThatGetsNoFurther() {
+  void leaderReportsStalledFollower() {
     assertThat(
             Diagnosis.lines(
                 leader(new FollowerStatus(2, 60, false, 9_000), 10),
                 List.of(link(2, true), link(3, true))))
         .contains(
-            "Member 2 answers, but it lacks 40 committed entries and has stored none for 9000 ms."
-                + " It may be receiving a snapshot, or its disk may hang; its log says more.");
+            "Member 2 is responding, but it lacks 40 committed entries and has stored "
+                + "none for 9000 ms. It may be receiving a snapshot, or its disk may be "
+                + "stalled; see its log.");
   }
 
   @Test
-  void aFollowerNamesItsLeader() {
+  void followerReportsLeader() {
     assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 2, THREE, true), List.of()))
         .hasSize(2)
         .last()
@@ -150,7 +152,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aLeaderSaysWhatNewMembersLack() {
+  void leaderReportsLagOfNewMembers() {
     Configuration staging =
         new Configuration(
             List.of(1L, 2L, 3L),
@@ -169,12 +171,13 @@ class DiagnosisTest {
                     List.of(new FollowerStatus(5, 30, false, 0))),
                 List.of()))
         .contains(
-            "Member 4 has not answered this leader; its address is said to be host4:8000.",
-            "Member 5 lacks 70 of 100 committed entries, and was silent for 3000 ms.");
+            "Member 4 has not responded to this leader; its configured address is "
+                + "host4:8000.",
+            "Member 5 lacks 70 of 100 committed entries, and has not responded for 3000 ms.");
   }
 
   @Test
-  void aChangeThatWaitsIsTold() {
+  void reportsPendingMembershipChange() {
     Configuration staging =
         new Configuration(
             List.of(1L, 2L, 3L), List.of(), List.of(), List.of(1L, 2L, 4L), List.of());
@@ -184,13 +187,15 @@ class DiagnosisTest {
                 List.of()))
         .last()
         .asString()
-        .contains("[4] must catch up before they vote");
+        .contains("[4] must catch up before voting");
     MembershipView none = new MembershipView(Configuration.NONE, 0, true);
     assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 2, none, false), List.of()))
         .containsExactly(
-            "This member was added: member 2 leads, and this member is getting the log.");
+            "This member was added. Member 2 is the leader, and this member is "
+                + "receiving the log.");
     assertThat(Diagnosis.lines(status(RoleName.FOLLOWER, 0, none, false), List.of()))
         .containsExactly(
-            "This member waits to be added: 'balsa member add 1 HOST:PORT', asked of the others.");
+            "This member is waiting to be added: run 'balsa member add 1 HOST:PORT' "
+                + "against an existing member.");
   }
 }

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class EventStreamTest {
   @Test
-  void whatHappensArrivesAsLinesWhileItHappens() {
+  void streamsEventsAsLines() {
     try (Served served = new Served();
         Lines lines = new Lines(served, "/events")) {
       Served.lead(served.events, 1);
@@ -41,7 +41,7 @@ class EventStreamTest {
   }
 
   @Test
-  void whoComesLaterSeesTheLastElection() {
+  void lateReaderSeesLastElection() {
     try (Served served = new Served()) {
       Served.lead(served.events, 4);
       Served.lead(served.events, 5);
@@ -56,7 +56,7 @@ class EventStreamTest {
   }
 
   @Test
-  void aReaderThatIsSlowLosesLinesAndIsToldHowMany() {
+  void slowReaderIsNotifiedOfDroppedLines() {
     EventHub hub = new EventHub(1, Bytes::utf8, 100);
     try (Served served = new Served(TestSettings.SERVER, StoreLimits.STANDARD, hub);
         Lines lines = new Lines(served, "/events")) {
@@ -76,7 +76,7 @@ class EventStreamTest {
           seen++;
           assertThat(line.get("seq").asLong()).isEqualTo(seen + dropped);
         } else {
-          assertThat(line.get("kind").stringValue()).as("what is now").isEqualTo("state");
+          assertThat(line.get("kind").stringValue()).as("the current state").isEqualTo("state");
         }
       }
       assertThat(dropped).isPositive();
@@ -85,7 +85,7 @@ class EventStreamTest {
 
   @Test
   @SystemTest
-  void aReaderThatTakesNothingIsCutOff() {
+  void disconnectsStalledReader() {
     EventHub hub = new EventHub(1, Bytes::utf8, 8192);
     ServerSettings impatient = Served.writeTimeout(200);
     try (Served served = new Served(impatient, StoreLimits.STANDARD, hub);
@@ -104,7 +104,7 @@ class EventStreamTest {
   }
 
   @Test
-  void readersAreLimitedAndAPlaceIsFreeAgainWhenOneGoes() {
+  void limitsReadersAndReleasesSlotOnClose() {
     ServerSettings one = Served.connections(100, 100, 1);
     try (Served served = new Served(one)) {
       try (Lines lines = new Lines(served, "/events")) {
@@ -122,14 +122,14 @@ class EventStreamTest {
   }
 
   @Test
-  void aWrongStartIsAClearAnswer() {
+  void rejectsInvalidAfterParameter() {
     try (Served served = new Served()) {
       assertThat(served.get("/events?after=x").body()).contains("after must be a number, not x");
       assertThat(served.get("/events?after=-1").status()).isEqualTo(400);
     }
   }
 
-  /** The lines of a chunked answer. */
+  /** Reads the lines of a chunked response. */
   private static final class Lines implements AutoCloseable {
     private final RawHttp http;
     private String rest = "";

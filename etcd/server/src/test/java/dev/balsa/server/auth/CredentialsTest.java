@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Passwords, both kinds of tokens, and certificates. */
+/** Tests passwords, both token types, and client certificates. */
 final class CredentialsTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
   private static final Caller.Signed ANN = new Caller.Signed("ann", 5);
@@ -50,7 +50,7 @@ final class CredentialsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"HS256", "HS512", "RS256", "PS384", "ES256", "EdDSA"})
-  void aTokenIsValidUnchangedAndInTime(String method) throws Exception {
+  void rejectsForgedAndExpiredTokens(String method) throws Exception {
     JsonWebTokens jwt = jwt(method);
     String token = Objects.requireNonNull(jwt.sign(ANN, NOW));
     assertEquals(new JsonWebTokens.Claims(ANN, 1_000_300), jwt.verify(token, NOW.plusSeconds(299)));
@@ -74,7 +74,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void keysThatDoNotBelongTogetherAreRefused() throws Exception {
+  void rejectsMismatchedKeys() throws Exception {
     jwt("ES256");
     Path other = Files.move(directory.resolve("public"), directory.resolve("other"));
     assertThatThrownBy(() -> JsonWebTokens.read("none", null, other, Duration.ZERO))
@@ -86,7 +86,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void aSignedTokenServesUntilUsersOrRolesChange() throws Exception {
+  void signedTokenIsValidUntilUsersOrRolesChange() throws Exception {
     try (SecuredMember member =
         new SecuredMember(directory, new AuthSettings(jwt("ES256"), 300, 4, false))) {
       TextClient ann = member.login("ann");
@@ -105,7 +105,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void aUseRenewsASimpleTokenAndAnIdleOneExpires() throws Exception {
+  void simpleTokenIsRenewedOnUseAndExpiresWhenIdle() throws Exception {
     try (SecuredMember member = new SecuredMember(directory, SecuredMember.QUICK)) {
       TextClient used = member.login("ann");
       TextClient idle = member.login("ann");
@@ -121,7 +121,7 @@ final class CredentialsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theCommonNameIsTheUserIfTheMemberIsToldSo(boolean told) throws Exception {
+  void commonNameIsUserOnlyIfEnabled(boolean told) throws Exception {
     TrialAuthority authority =
         TrialAuthority.create(
             "ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
@@ -146,7 +146,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void aRememberedProofHoldsForItsOwnPasswordAndHashOnly() {
+  void cachedVerificationMatchesOnlySamePasswordAndHash() {
     Passwords passwords = new Passwords(4);
     Bytes hash = passwords.hash("p");
     assertThat(hash.utf8()).startsWith("$2a$04$");

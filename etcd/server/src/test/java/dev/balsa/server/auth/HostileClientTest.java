@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Requests that no honest client sends cost little, get a clear error, and leave the member
- * serving.
+ * Checks that malicious requests are cheap to reject, get a clear error, and leave the member
+ * available.
  */
 final class HostileClientTest {
   @TempDir Path directory;
@@ -45,7 +45,7 @@ final class HostileClientTest {
   }
 
   @Test
-  void aMillionEmptyFieldsAreRefusedBeforeTheyAreParsed() {
+  void rejectsTooManyFieldsBeforeParsing() {
     ByteString compares = ByteString.copyFromUtf8("\n\0".repeat(1_000_000));
     assertEquals(
         KvError.TOO_LARGE.text(),
@@ -61,7 +61,7 @@ final class HostileClientTest {
   }
 
   @Test
-  void nestingOfAnyDepthGetsAnError() {
+  void rejectsDeepNesting() {
     TextClient ann = member.login("ann");
     Message txn = TxnRequest.getDefaultInstance();
     for (int depth = 1; depth <= 4096; depth++) {
@@ -71,14 +71,14 @@ final class HostileClientTest {
       }
     }
     ByteString openGroups = ByteString.copyFromUtf8("{".repeat(1_000_000));
-    assertThat(send(ann, "KV/Txn", field(1, openGroups)).error()).contains("not protobuf");
+    assertThat(send(ann, "KV/Txn", field(1, openGroups)).error()).contains("malformed protobuf");
   }
 
   @Test
-  void noiseAndExtremeNumbersCauseNoInternalError() {
+  void randomAndExtremeValuesCauseNoInternalError() {
     TextClient root = member.login("root");
     Random random = new Random(Long.getLong("balsa.noise.seed", 1));
-    // The others wait, or take away what the next request needs.
+    // The excluded methods block, or remove state that later requests need.
     List<String> methods =
         TextClient.METHODS.keySet().stream()
             .filter(name ->
@@ -95,7 +95,10 @@ final class HostileClientTest {
     }
   }
 
-  /** Mostly fields of the right wire type, so that the request reaches its service. */
+  /**
+   * Returns a random message whose fields mostly have the right wire type, so that it reaches its
+   * service.
+   */
   private static Message noise(
       com.google.protobuf.Descriptors.Descriptor type, Random random, int depth) {
     long[] numbers = {0, 1, 2, 3, -1, 99, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE};

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No method and no path gives a client more than its roles allow. */
+/** Checks that no method or path grants a client more than its roles allow. */
 final class PermissionsTest {
   private static final String DENIED = "etcdserver: permission denied";
   private static final String NO_USER = "etcdserver: user name is empty";
@@ -47,7 +47,7 @@ final class PermissionsTest {
     member.close();
   }
 
-  /** A request for root's key or lease, if the method can name one. */
+  /** Returns a request for root's key or lease, if the method takes one. */
   private static String attack(String method) {
     return switch (method) {
       case "KV/Range", "KV/RangeStream", "KV/Put", "KV/DeleteRange", "Lock/Unlock" ->
@@ -67,7 +67,7 @@ final class PermissionsTest {
   }
 
   @Test
-  void everyMethodRefusesStrangersAndUsersWithoutThePermission() {
+  void everyMethodRejectsUnauthenticatedAndUnauthorizedClients() {
     TextClient ann = member.login("ann");
     TextClient forger = member.client(member.running.address(), null, "forged");
     assertThat(TextClient.METHODS).hasSize(49);
@@ -92,7 +92,7 @@ final class PermissionsTest {
   }
 
   @Test
-  void balsasOwnPathsNeedRoot() {
+  void adminPathsRequireRoot() {
     TextClient ann = member.login("ann");
     for (String path :
         List.of(
@@ -112,7 +112,7 @@ final class PermissionsTest {
   }
 
   @Test
-  void streamsOutliveTheirTokenAndEndWithTheirPermission() {
+  void streamsSurviveTokenExpiryButNotRevocation() {
     TextClient ann = member.login("ann");
     root.done("KV/Put", "key:'a/1'");
     try (var watch = open(ann, "Watch/Watch", "create_request{key:'a/1'}");
@@ -129,7 +129,7 @@ final class PermissionsTest {
   }
 
   @Test
-  void aRangeStreamAndASnapshotEndWhenTheirPermissionIsRevoked() throws Exception {
+  void revocationAbortsRangeStreamAndSnapshot() throws Exception {
     // Far more than flow control lets the server send to a client that does not read.
     for (int i = 0; i < 24; i++) {
       Await.result(
@@ -159,7 +159,7 @@ final class PermissionsTest {
   }
 
   @Test
-  void aUserLocksAndKeepsLeasesWithinItsKeys() {
+  void userCanUseLocksAndLeasesOnPermittedKeys() {
     TextClient ann = member.login("ann");
     ann.done("Lease/LeaseGrant", "ID:8 TTL:1000");
     ann.done("Lock/Lock", "name:'a' lease:8");
@@ -171,7 +171,7 @@ final class PermissionsTest {
     ann.done("Auth/RoleGet", "role:'ann'");
   }
 
-  /** A stream whose first answer has come. */
+  /** Opens a stream and waits for its first response. */
   private static BlockingStream<Message, Message> open(
       TextClient client, String method, String request) {
     BlockingStream<Message, Message> stream =

@@ -16,8 +16,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member with the users root and ann, whose password is p. Ann may read and write the keys that
- * begin with a.
+ * A member with the users root and ann, both with the password p. Ann may read and write keys with
+ * the prefix a.
  */
 final class SecuredMember implements AutoCloseable {
   static final AuthSettings QUICK = new AuthSettings(null, 300, 4, false);

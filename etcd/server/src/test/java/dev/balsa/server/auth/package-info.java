@@ -1,4 +1,4 @@
-/** Tests of logins and permissions at the client port. */
+/** Tests of authentication and authorization on the client port. */
 @NullMarked
 package dev.balsa.server.auth;
 

@@ -3,7 +3,7 @@ package dev.balsa.server.comparison;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Random requests for users and roles, and calls of users with random permissions. */
+/** Random user and role management requests, and calls by users with random permissions. */
 final class AuthWorkload {
   private static final String ROOT = "root";
   private static final int CALLS_PER_ROLES = 25;
@@ -17,7 +17,7 @@ final class AuthWorkload {
     this.random = random;
   }
 
-  /** Administers users and roles, by turns with authentication off and on. */
+  /** Manages users and roles, with authentication alternately disabled and enabled. */
   void administer(int steps) {
     for (int i = 1; i <= steps; i++) {
       if (i % 200 == 50) {
@@ -68,8 +68,8 @@ final class AuthWorkload {
   }
 
   /**
-   * The matrix of roles, ranges and calls: one user has two roles, which are drawn anew again and
-   * again.
+   * Tests combinations of roles, ranges and calls. One user has two roles, which are regenerated
+   * periodically.
    */
   void matrix(int cases) {
     enable();
@@ -144,7 +144,7 @@ final class AuthWorkload {
     return "perm{permType:" + random.below(3) + " " + keys() + "}";
   }
 
-  /** Ranges that touch, overlap and leave gaps. */
+  /** Returns one of several ranges that are adjacent, overlapping or disjoint. */
   private String keys() {
     return random.oneOf(
         "key:'\\000' range_end:'a'",

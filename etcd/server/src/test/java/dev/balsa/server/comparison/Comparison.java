@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Two servers that get the same requests. The first unequal answer fails the test. */
+/** Sends the same requests to etcd and Balsa, and fails at the first differing response. */
 final class Comparison implements AutoCloseable {
   /** The name of the client without a token. */
   static final String ANONYMOUS = "";
@@ -48,7 +48,7 @@ final class Comparison implements AutoCloseable {
             clients(ANONYMOUS).etcd().done("Maintenance/Status", "").get("version"));
   }
 
-  /** A user who has not logged in is anonymous. */
+  /** Returns a user's clients, or the anonymous ones if the user has not logged in. */
   Clients clients(String user) {
     return Objects.requireNonNull(clients.getOrDefault(user, clients.get(ANONYMOUS)));
   }
@@ -57,7 +57,7 @@ final class Comparison implements AutoCloseable {
     return revision;
   }
 
-  /** How often each error came; the empty text counts successes. */
+  /** Returns the count of each error message. Successes are counted under the empty string. */
   Map<String, Integer> outcomes() {
     return outcomes;
   }
@@ -71,7 +71,10 @@ final class Comparison implements AutoCloseable {
         clients(user).balsa().ask(method, request));
   }
 
-  /** As {@link #ask}, for a random request; null if it is one of those that are known to differ. */
+  /**
+   * Like {@link #ask}, for a random request. Returns null without sending it if it is known to
+   * differ.
+   */
   @Nullable Answer offer(String user, String method, String request, boolean json) {
     if (known.avoids(user, method, request)) {
       return null;
@@ -108,7 +111,7 @@ final class Comparison implements AutoCloseable {
     }
   }
 
-  /** Returns etcd's answer. */
+  /** Compares two responses and returns etcd's. */
   Answer compare(String user, String method, String request, Answer expected, Answer actual) {
     recent.add("at revision " + revision + " " + user + " " + method + " " + request);
     if (recent.size() > RECENT_MAX) {
@@ -139,7 +142,7 @@ final class Comparison implements AutoCloseable {
         .toList();
   }
 
-  /** Hides the values of ids and times, and the order of lists that etcd takes from a hash map. */
+  /** Masks IDs and times, and sorts the lists that etcd returns in hash map order. */
   private static void normalize(Answer answer) {
     SortedMap<String, String> fields = answer.fields();
     fields.replaceAll((path, value) -> DRAWN.matcher(path).matches() ? "present" : value);

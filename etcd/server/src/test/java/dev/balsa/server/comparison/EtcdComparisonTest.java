@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Balsa answers as a real etcd does, but for ids, times and the {@link KnownDifferences}. System
- * properties: {@code balsa.etcd} names the program, and {@code balsa.comparison.seed} the seed.
+ * Checks that Balsa responds like a real etcd, except for IDs, times and the {@link
+ * KnownDifferences}. The system property {@code balsa.etcd} selects the etcd executable, and {@code
+ * balsa.comparison.seed} the seed.
  */
 @SystemTest
 final class EtcdComparisonTest {
@@ -30,17 +31,17 @@ final class EtcdComparisonTest {
   @TempDir Path directory;
 
   @Test
-  void keysHistoryLeasesAndWatchesAreAsInEtcd() throws Exception {
+  void keysHistoryLeasesAndWatchesMatchEtcd() throws Exception {
     compare((servers, random) -> new KeyWorkload(servers, random).run(STEPS));
   }
 
   @Test
-  void usersAndRolesAreAsInEtcd() throws Exception {
+  void usersAndRolesMatchEtcd() throws Exception {
     compare((servers, random) -> new AuthWorkload(servers, random).administer(STEPS / 2));
   }
 
   @Test
-  void rolesPermitTheSameCallsAsInEtcd() throws Exception {
+  void permissionsMatchEtcd() throws Exception {
     compare((servers, random) -> {
       new AuthWorkload(servers, random).matrix(STEPS);
       assertThat(servers.outcomes().get("etcdserver: permission denied")).isGreaterThan(STEPS / 5);
@@ -48,7 +49,7 @@ final class EtcdComparisonTest {
   }
 
   @Test
-  void aDifferentValueFailsTheComparison() throws Exception {
+  void differentValueFailsComparison() throws Exception {
     compare((servers, random) -> {
       servers.clients(Comparison.ANONYMOUS).etcd().done("KV/Put", "key:'k' value:'1'");
       servers.clients(Comparison.ANONYMOUS).balsa().done("KV/Put", "key:'k' value:'2'");
@@ -76,13 +77,13 @@ final class EtcdComparisonTest {
       workload.accept(servers, new RandomRequests(SEED, servers));
       int answers = servers.outcomes().values().stream().mapToInt(count -> count).sum();
       System.out.println(
-          answers + " answers, " + (servers.outcomes().size() - 1) + " kinds of errors");
+          answers + " responses, " + (servers.outcomes().size() - 1) + " kinds of errors");
       servers
           .known
           .counts()
           .forEach((name, count) -> System.out.println("  known, " + count + " times: " + name));
       assertThat(servers.outcomes().get(""))
-          .as("answers without an error")
+          .as("successful responses")
           .isGreaterThan(answers / 5);
     }
   }

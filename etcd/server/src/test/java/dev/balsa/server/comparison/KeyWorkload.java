@@ -32,7 +32,8 @@ final class KeyWorkload {
   }
 
   /**
-   * The leases outlive the test, because two servers would not end one between the same requests.
+   * Sends a lease request. Leases outlive the test, because the two servers would not expire one at
+   * the same moment.
    */
   private void lease() {
     String id = "ID:" + random.lease();
@@ -56,7 +57,7 @@ final class KeyWorkload {
     }
     switch (kind) {
       case 0 -> {
-        // Whether a compaction overtakes a watcher depends on time.
+        // Whether a compaction overtakes a watcher depends on timing.
         finishWatches();
         if (ask("KV/Compact", "physical:true revision:" + revision)) {
           compacted = revision;
@@ -76,7 +77,7 @@ final class KeyWorkload {
     watches.clear();
   }
 
-  /** Returns whether the request was done. */
+  /** Returns whether the request succeeded. */
   private boolean ask(String method, String request) {
     TextClient.Answer answer =
         servers.offer(Comparison.ANONYMOUS, method, request, random.chance(15));

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Every difference that the comparison allows. Where releases of etcd differ, Balsa follows the
- * newest.
+ * The differences that the comparison tolerates. Where etcd releases differ, Balsa follows the
+ * latest.
  */
 final class KnownDifferences {
   private static final String DENIED = "etcdserver: permission denied";
@@ -22,32 +22,32 @@ final class KnownDifferences {
     this.version = version;
   }
 
-  /** How often each difference was met. */
+  /** Returns how often each difference occurred. */
   Map<String, Integer> counts() {
     return counts;
   }
 
-  /** Whether a request is not sent at all, because the two stores could differ after it. */
+  /** Returns whether to skip a request because the two stores could diverge after it. */
   boolean avoids(String user, String method, String request) {
     return met(
             "etcd panics if a txn deletes a key and then keeps its value or lease",
             request.matches(".*request_delete_range\\{[^}]*range_end:'\\\\000'.*ignore_.*"))
         || met(
-            "etcd permits a range that ends before it starts by the shape of a tree",
+            "etcd's permission check for an inverted range depends on the shape of its tree",
             !user.isEmpty() && hasBackwardRange(request))
         || met(
             "etcd counts a compaction at revision 0 as its first",
             method.equals("KV/Compact") && request.endsWith("revision:0"));
   }
 
-  /** Whether a watch or a hash at this revision is left out. */
+  /** Returns whether to skip a watch or a hash at the given revision. */
   boolean avoidsRevision(long revision, long compactRevision) {
     return met(
         "in 3.4 the compact revision has no hash and loses its deletions",
         isOld() && revision == compactRevision);
   }
 
-  /** Removes the fields that may differ from two unequal answers. */
+  /** Removes the fields that are allowed to differ from two unequal responses. */
   void excuse(String method, String request, Answer etcd, Answer balsa) {
     Consumer<String> drop =
         paths ->
@@ -69,7 +69,8 @@ final class KnownDifferences {
       drop.accept("hash_revision");
     }
     if (met(
-        "in 3.4 the reader of one key may watch all keys from it on (GHSA-xg4h-6gfc-h4m8)",
+        "in 3.4 read permission on one key allows watching all later keys "
+            + "(GHSA-xg4h-6gfc-h4m8)",
         isOld()
             && method.equals("Watch/Watch")
             && request.contains("range_end:'\\000'")
@@ -78,7 +79,7 @@ final class KnownDifferences {
       drop.accept("cancel_reason|canceled|watch_id");
     }
     if (met(
-        "in 3.4.16 a forbidden watch has the id 0",
+        "in 3.4.16 a forbidden watch has ID 0",
         isOld()
             && etcd.get("cancel_reason").endsWith(DENIED)
             && etcd.number("watch_id") == 0
@@ -94,11 +95,11 @@ final class KnownDifferences {
       }
     }
     if (met(
-            "of several faults of a txn Balsa names an empty operation first",
+            "if a txn has several errors, Balsa reports an empty operation first",
             request.matches(".*(?:success|failure)\\{}.*")
                 && are(etcd, " provided", balsa, "key not found"))
         || met(
-            "etcd takes an anonymous client for the user with the empty name",
+            "etcd treats an anonymous client as the user with the empty name",
             method.equals("Auth/UserGet")
                 && request.equals("name:''")
                 && are(etcd, "user name not found", balsa, "user name is empty"))
@@ -125,7 +126,8 @@ final class KnownDifferences {
   }
 
   /**
-   * Seen in 3.4, and otherwise in the source of the newest etcd; releases between may do either.
+   * Returns whether etcd may have the 3.4 behavior. Only 3.4 and the latest source were checked;
+   * releases in between may have either.
    */
   private boolean isOld() {
     return Integer.parseInt(version.split("\\.", 3)[1]) < 7;

@@ -7,12 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Requests in protobuf's text format, over so few keys and leases that they often meet. Some are
- * wrong.
+ * Generates requests in protobuf's text format, over few enough keys and leases that they often
+ * collide. Some are invalid.
  */
 final class RandomRequests {
   /**
-   * At most 6 keys, for which Go's sort is stable; etcd leaves the order of equal elements to it.
+   * At most 6 keys, for which Go's sort is stable. etcd's order of equal elements depends on that
+   * sort.
    */
   private static final String[] KEYS = {"\\000", "a", "a\\000", "a/b", "b", "\\377"};
 
@@ -94,7 +95,7 @@ final class RandomRequests {
         + some("failure", () -> operation(depth));
   }
 
-  /** A transaction around etcd's limit of 128 operations, which nested ones share. */
+  /** Returns a transaction near etcd's limit of 128 operations, which includes nested ones. */
   String wideTxn() {
     String read = " success{request_range{key:'a' count_only:true}}";
     int outer = below(129);

@@ -7,7 +7,7 @@ import dev.balsa.server.TextClient.Answer;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The same watcher on both servers. How a server packs events into messages is not compared. */
+/** The same watcher on both servers. The grouping of events into messages is not compared. */
 final class WatchPair {
   private static final String METHOD = "Watch/Watch";
 
@@ -48,7 +48,7 @@ final class WatchPair {
   }
 
   /**
-   * Causes a last event that passes the filter, compares all events up to it, and cancels the
+   * Triggers a final event that passes the filter, compares all events up to it, and cancels the
    * watcher.
    */
   void finish() {

@@ -1,4 +1,4 @@
-/** Sends the same random requests to a real etcd and to Balsa, and demands equal answers. */
+/** Sends the same random requests to a real etcd and to Balsa, and compares the responses. */
 @NullMarked
 package dev.balsa.server.comparison;
 

@@ -42,7 +42,7 @@ class EventHubTest {
   }
 
   @Test
-  void everyKindOfEventAndEffectIsALineWithItsParts() {
+  void formatsEveryEventAndEffectType() {
     EventCursor reader = hub.read(0, false, () -> {});
     Message vote = new Message.RequestVote(1, 3, 5, 6, 4);
     turned(
@@ -111,7 +111,7 @@ class EventHubTest {
   }
 
   @Test
-  void whileNobodyReadsOnlyWhatIsRareIsKept() {
+  void retainsOnlyRareEventsWithoutReaders() {
     turned(
         hub,
         List.of(new Event.Propose(1, List.of(Bytes.EMPTY)), new Event.Persisted(1)),
@@ -125,7 +125,7 @@ class EventHubTest {
   }
 
   @Test
-  void messagesThatOnlySayThatNothingIsNewAreLeftOut() {
+  void omitsHeartbeatsByDefault() {
     EventCursor quiet = hub.read(0, false, () -> {});
     say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 1));
     assertThat(kinds(quiet)).as("the first of a term").hasSize(1);
@@ -140,11 +140,11 @@ class EventHubTest {
     say(new AppendEntriesResponse(3, 1, 2, 5, true, 6, 7, 0, 0));
     assertThat(kinds(quiet)).isEmpty();
     say(new AppendEntriesResponse(3, 1, 2, 5, false, 6, 7, 0, 0));
-    assertThat(kinds(quiet)).as("a refusal").hasSize(1);
+    assertThat(kinds(quiet)).as("a rejection").hasSize(1);
   }
 
   @Test
-  void whoWantsHeartbeatsGetsThem() {
+  void includesHeartbeatsOnRequest() {
     say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 1));
     EventCursor all = hub.read(0, true, () -> {});
     EventCursor quiet = hub.read(0, false, () -> {});
@@ -155,7 +155,7 @@ class EventHubTest {
   }
 
   @Test
-  void whatLeavesAfterAWriteIsALineToo() {
+  void reportsMessagesSentAfterPersist() {
     EventCursor reader = hub.read(0, false, () -> {});
     hub.on(
         new NodeEvent.Persisted(
@@ -189,7 +189,7 @@ class EventHubTest {
   }
 
   @Test
-  void aReaderIsWokenUntilItCloses() {
+  void wakesReaderUntilClosed() {
     AtomicInteger woken = new AtomicInteger();
     EventCursor reader = hub.read(0, false, woken::incrementAndGet);
     hub.on(APPLIED);
@@ -200,7 +200,7 @@ class EventHubTest {
   }
 
   @Test
-  void aLongTraceLineIsCut() {
+  void truncatesLongTraceLine() {
     EventCursor reader = hub.read(0, false, () -> {});
     String longName = "x".repeat(Configuration.ADDRESS_BYTES_MAX);
     List<Address> addresses =
@@ -213,7 +213,7 @@ class EventHubTest {
   }
 
   @Test
-  void theRingHasALimit() {
+  void rejectsInvalidRingSize() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new EventHub(1, Bytes::utf8, 0))
         .withMessage("linesKept is 0; it must be from 1 to 1000000");
@@ -234,7 +234,7 @@ class EventHubTest {
         .toList();
   }
 
-  /** Entries of one term, each a command that names its index. */
+  /** Returns entries of one term whose commands contain their index. */
   private static List<Entry> entries(long first, long last, long term) {
     return LongStream.rangeClosed(first, last)
         .mapToObj(i -> new Entry(i, term, EntryKind.COMMAND, Bytes.utf8("c" + i)))
@@ -250,7 +250,7 @@ class EventHubTest {
   }
 
   @Test
-  void ofManyEntriesTheLastAreToldAndTheOthersCounted() {
+  void showsLastEntriesAndCountsOmittedOnes() {
     EventCursor reader = hub.read(0, false, () -> {});
     write(entries(1, 100, 2));
     JsonNode line = JsonMapper.shared().readTree(reader.fetch(100).getFirst());
@@ -259,7 +259,7 @@ class EventHubTest {
   }
 
   @Test
-  void aLongCommandIsToldInAFewCharacters() {
+  void truncatesLongCommands() {
     EventCursor reader = hub.read(0, false, () -> {});
     write(
         List.of(
@@ -276,7 +276,7 @@ class EventHubTest {
   }
 
   @Test
-  void whoComesLateLearnsWhatTheMemberIsAndHowItsLogEnds() {
+  void lateReaderReceivesStateAndLogTail() {
     hub.on(
         new NodeEvent.Started(
             1,
@@ -288,7 +288,7 @@ class EventHubTest {
     write(entries(31, 40, 2));
     write(entries(39, 41, 3));
     List<String> lines = hub.read(0, false, () -> {}).fetch(100);
-    assertThat(lines).as("the start, and what is now").hasSize(2);
+    assertThat(lines).as("the start event and the current state").hasSize(2);
     JsonNode started = JsonMapper.shared().readTree(lines.getFirst());
     assertThat(started.get("kind").stringValue()).isEqualTo("started");
     assertThat(entries(started)).hasSize(10).endsWith("[30, 2, c30]");
@@ -309,7 +309,7 @@ class EventHubTest {
   }
 
   @Test
-  void aReaderThatWasTooSlowGoesOnWithWhatIsNow() {
+  void slowReaderResumesFromCurrentState() {
     EventHub small = new EventHub(1, Bytes::utf8, 4);
     EventCursor reader = small.read(0, false, () -> {});
     for (int term = 1; term <= 10; term++) {
@@ -329,7 +329,7 @@ class EventHubTest {
   }
 
   @Test
-  void aDeadlineIsOnTheClockOfTheLine() {
+  void deadlineUsesClockOfLine() {
     long nodeNanos = 5_000;
     MemberState runs =
         new MemberState(3, true, RoleName.FOLLOWER, 1, 0, 0, 0, 0, 0, nodeNanos + 1_000_000_000);

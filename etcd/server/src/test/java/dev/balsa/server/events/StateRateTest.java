@@ -19,7 +19,7 @@ class StateRateTest {
   }
 
   @Test
-  void anotherTermIsToldAtOnceAndAnotherCommitSoon() {
+  void reportsNewTermImmediatelyAndNewCommitAfterDelay() {
     assertThat(next(0, 1, 0, 0)).isEqualTo(Due.NEWS);
     assertThat(next(1, 2, 0, 0)).isEqualTo(Due.NEWS);
     assertThat(next(2, 2, 1, 0)).isEqualTo(Due.NOT_YET);
@@ -27,7 +27,7 @@ class StateRateTest {
   }
 
   @Test
-  void anotherDeadlineIsOnlyAHeartbeatAndAllIsToldOnceASecond() {
+  void reportsNewDeadlineAsHeartbeatAndRepeatsEverySecond() {
     assertThat(next(0, 1, 0, 0)).isEqualTo(Due.NEWS);
     assertThat(next(StateRate.PAUSE_NANOS, 1, 0, 1)).isEqualTo(Due.HEARTBEAT);
     assertThat(next(StateRate.PAUSE_NANOS * 2, 1, 0, 1)).isEqualTo(Due.NOT_YET);

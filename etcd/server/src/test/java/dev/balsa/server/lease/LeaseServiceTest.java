@@ -45,7 +45,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void aLeaseIsListedWithItsKeysUntilItIsRevoked() {
+  void leaseIsListedWithKeysUntilRevoked() {
     long startNanos = System.nanoTime();
     client.grant(1, 600);
     client.put("attached", "", 1);
@@ -68,7 +68,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void refusalsHaveTheCodesAndWordsOfEtcd() {
+  void errorsMatchEtcd() {
     client.grant(2, 600);
     assertThatThrownBy(() -> client.grant(2, 600))
         .cause()
@@ -83,7 +83,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void keepalivesShareEntriesAndAreAnsweredInOrderAlsoForMissingLeases() {
+  void keepalivesAreBatchedAndOrderedEvenForMissingLeases() {
     client.grant(3500, 600);
     long entriesBefore = member.member.store().appliedIndex();
     var stream =
@@ -106,7 +106,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void aKeepaliveThroughTheGatewayEndsAfterItsAnswer() throws Exception {
+  void gatewayKeepaliveClosesAfterResponse() throws Exception {
     client.grant(4, 600);
     assertThat(client.json("/v3/lease/keepalive", "{'ID':4}"))
         .singleElement()

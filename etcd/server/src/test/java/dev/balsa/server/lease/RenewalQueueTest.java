@@ -20,7 +20,7 @@ class RenewalQueueTest implements RenewalQueue.Listener {
   private CompletableFuture<Response> entry = new CompletableFuture<>();
 
   @Test
-  void oneEntryIsUnderWayAndTheNextTakesAsManyAsItMay() {
+  void batchesRenewalsWhileEntryIsInFlight() {
     LongStream.rangeClosed(1, 5).forEach(id -> queue.add(id, this));
     entry.complete(new LeaseRenewResponse(1, List.of(10L)));
     entry.complete(new LeaseRenewResponse(1, List.of(20L, 0L, 40L)));
@@ -29,7 +29,7 @@ class RenewalQueueTest implements RenewalQueue.Listener {
   }
 
   @Test
-  void anEntryWithAnUnknownOutcomeIsRepeatedOnce() {
+  void retriesUnknownOutcomeOnce() {
     queue.add(1, this);
     queue.add(2, this);
     entry.completeExceptionally(new RequestException.Unknown("the leader changed"));
@@ -38,7 +38,7 @@ class RenewalQueueTest implements RenewalQueue.Listener {
   }
 
   @Test
-  void itFillsUpBehindAnEntryThatHangs() {
+  void fillsUpWhileEntryIsStalled() {
     assertThat(queue.isFull()).isFalse();
     LongStream.range(0, 20_000).forEach(id -> queue.add(id, this));
     assertThat(queue.isFull()).isTrue();

@@ -1,4 +1,4 @@
-/** Tests of the lease services. */
+/** Tests of the Lease service. */
 @NullMarked
 package dev.balsa.server.lease;
 

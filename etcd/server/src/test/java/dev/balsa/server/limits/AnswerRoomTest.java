@@ -18,21 +18,21 @@ class AnswerRoomTest {
   private static final long MOST = 64 << 20;
   private static final RangeRequest WAITERS = RangeRequest.prefix(Bytes.utf8("lock/"));
 
-  /** Each waiter of etcd's lock sends this transaction. */
+  /** Each waiter for an etcd lock sends this transaction. */
   @Test
-  void theFirstOfManyShortKeysNeedsNoRoom() {
+  void firstOfManySmallKeysNeedsNoReservation() {
     RangeRequest holder =
         WAITERS.sorted(RangeRequest.SortTarget.CREATE, RangeRequest.SortOrder.ASCEND).withLimit(1);
     assertThat(needed(holder, 0)).isZero();
   }
 
   @Test
-  void aLimitedRangeNeedsRoomForItsPairsOnly() {
+  void limitedRangeReservesOnlyItsPairs() {
     assertThat(needed(WAITERS.withLimit(10), 10_000)).isBetween(200_000L, 210_000L);
   }
 
   @Test
-  void manyKeysNeedRoomForTheLongestAnswer() {
+  void wideRangeReservesMaximumResponseSize() {
     assertThat(needed(WAITERS, 0)).isEqualTo(MOST);
     assertThat(needed(WAITERS.withLimit(100), 0)).isEqualTo(MOST);
   }

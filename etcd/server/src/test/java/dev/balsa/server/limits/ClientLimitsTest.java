@@ -26,7 +26,7 @@ class ClientLimitsTest {
   }
 
   @Test
-  void oneClientsHasteDoesNotConcernAnother() {
+  void limitsClientsIndependently() {
     ClientLimits clientLimits = clients(ONE_EACH);
     assertThat(asks(clientLimits, "a")).isTrue();
     assertThat(asks(clientLimits, "a")).isFalse();
@@ -36,12 +36,12 @@ class ClientLimitsTest {
   }
 
   @Test
-  void theStandardLetsThroughWhatProgramsDo() {
+  void defaultLimitsAllowNormalLoad() {
     ClientLimits clientLimits = clients(RateLimits.STANDARD);
     for (int i = 0; i < 20_000; i++) {
       assertThat(asks(clientLimits, "a")).isTrue();
     }
-    assertThat(asks(clientLimits, "a")).as("a loop gone wrong").isFalse();
+    assertThat(asks(clientLimits, "a")).as("a runaway loop").isFalse();
     nowNanos += TimeUnit.SECONDS.toNanos(1);
     for (int i = 0; i < 10_000; i++) {
       assertThat(asks(clientLimits, "a")).isTrue();
@@ -50,18 +50,18 @@ class ClientLimitsTest {
   }
 
   @Test
-  void theTableOfClientsIsBounded() {
+  void limitsNumberOfTrackedClients() {
     ClientLimits clientLimits = clients(ONE_EACH);
     assertThat(asks(clientLimits, "a")).isTrue();
     assertThat(asks(clientLimits, "b")).isTrue();
-    assertThat(asks(clientLimits, "c")).as("those above share one account").isTrue();
+    assertThat(asks(clientLimits, "c")).as("additional clients share one account").isTrue();
     assertThat(asks(clientLimits, "d")).isFalse();
-    assertThat(asks(clientLimits, "a")).as("a new name is no way to forget").isFalse();
+    assertThat(asks(clientLimits, "a")).as("new names do not evict an active account").isFalse();
     assertThat(clientLimits.count()).isEqualTo(2);
   }
 
   @Test
-  void whoHasNothingToPayOffIsForgottenForANewcomer() {
+  void evictsIdleAccountForNewClient() {
     ClientLimits clientLimits = clients(ONE_EACH);
     ClientAccount first = clientLimits.of("a");
     assertThat(asks(clientLimits, "a")).isTrue();
@@ -73,7 +73,7 @@ class ClientLimitsTest {
   }
 
   @Test
-  void whoHoldsSomethingIsNotForgotten() {
+  void keepsAccountThatHoldsQuota() {
     ClientLimits clientLimits = clients(ONE_EACH);
     ClientAccount holder = clientLimits.of("a");
     FairQuota quota = new FairQuota(10, 10);
@@ -87,13 +87,14 @@ class ClientLimitsTest {
   }
 
   @Test
-  void theAnswerSaysWhoWhichLimitAndWhatToDo() {
+  void errorNamesClientLimitAndRemedy() {
     ClientLimits clientLimits = clients(ONE_EACH);
     asks(clientLimits, "a");
     assertThat(Objects.requireNonNull(clientLimits.ask(clientLimits.of("a"))).message())
         .isEqualTo(
-            "balsa: client a is over its limit of 1 requests per second (requestsPerSecond,"
-                + " --client-rate); try again in 1 s, ask less often, or raise it on this member");
+            "balsa: client a is over its limit of 1 requests per second "
+                + "(requestsPerSecond, --client-rate); retry in 1 s, reduce the request "
+                + "rate, or raise the limit on this member");
     ClientLimits wide = clients(RateLimits.STANDARD.withBytes(64 << 10, 1));
     ClientAccount reader = wide.of("b");
     reader.spend(200 << 10);
@@ -105,14 +106,14 @@ class ClientLimitsTest {
   }
 
   @Test
-  void theLogIsToldAtMostOnceInTenSeconds() {
+  void logsAtMostOnceEveryTenSeconds() {
     ClientLimits clientLimits = clients(ONE_EACH);
     asks(clientLimits, "a");
     for (int i = 0; i < 5; i++) {
       asks(clientLimits, "a");
     }
     assertThat(said).hasSize(1);
-    assertThat(said.getFirst()).contains("client a is over", "told to wait 1 s");
+    assertThat(said.getFirst()).contains("client a is over", "retry allowed in 1 s");
     nowNanos += TimeUnit.SECONDS.toNanos(10);
     asks(clientLimits, "a");
     asks(clientLimits, "a");
@@ -120,7 +121,7 @@ class ClientLimitsTest {
   }
 
   @Test
-  void whatNoRateAppliesToIsNeverRefused() {
+  void neverRejectsExemptRequests() {
     ClientLimits clientLimits = clients(ONE_EACH);
     clientLimits.exempt().spend(Long.MAX_VALUE);
     for (int i = 0; i < 100; i++) {

@@ -8,11 +8,11 @@ import java.net.SocketAddress;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Which connection makes room for another. The test turns the time. */
+/** Tests which connection is evicted, using a fake clock. */
 class ConnectionsTest {
   private long nowNanos = Long.MAX_VALUE - 5;
 
-  /** A connection of an address. */
+  /** A channel with a given remote address. */
   private static final class From extends EmbeddedChannel {
     private final InetSocketAddress remote;
 
@@ -32,7 +32,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aFullAddressClosesTheOneThatHasKeptItWaitingTheLongest() {
+  void evictsLongestIdleConnectionAtAddressLimit() {
     Connections connections = new Connections(100, 3, () -> nowNanos);
     From busy = new From("10.0.0.1");
     From again = new From("10.0.0.1");
@@ -55,7 +55,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void whoIsServedMakesNoRoom() {
+  void neverEvictsBusyConnection() {
     Connections connections = new Connections(100, 1, () -> nowNanos);
     From busy = new From("10.0.0.1");
     admit(connections, busy).serves();
@@ -66,7 +66,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aFullPortClosesOneOfTheAddressThatHasTheMost() {
+  void evictsFromLargestAddressAtPortLimit() {
     Connections connections = new Connections(4, 3, () -> nowNanos);
     From lonely = new From("10.0.0.2");
     From first = new From("10.0.0.1");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class FairQuotaTest {
   @Test
-  void whatIsTakenIsLimitedAndComesBack() {
+  void enforcesCapacityAndReusesReleasedAmounts() {
     FairQuota quota = new FairQuota(10, 10);
     Share one = new Share();
     assertThat(quota.take(one, 10)).isEqualTo(Answer.TAKEN);
@@ -22,27 +22,27 @@ class FairQuotaTest {
   }
 
   @Test
-  void whoHoldsTheMostIsTheFirstToBeOver() {
+  void largestHolderExceedsShareFirst() {
     FairQuota quota = new FairQuota(120, 5);
     Share greedy = new Share();
     assertThat(fill(quota, greedy)).as("alone").isEqualTo(60);
     Share second = new Share();
-    assertThat(fill(quota, second)).as("as much as is free then").isEqualTo(30);
+    assertThat(fill(quota, second)).as("limited to the free amount").isEqualTo(30);
     Share modest = new Share();
-    assertThat(quota.take(modest, 15)).as("a newcomer finds room").isEqualTo(Answer.TAKEN);
+    assertThat(quota.take(modest, 15)).as("a new client can acquire").isEqualTo(Answer.TAKEN);
     assertThat(quota.take(greedy, 1)).isEqualTo(Answer.OVER_SHARE);
     assertThat(quota.take(second, 1)).isEqualTo(Answer.OVER_SHARE);
     quota.giveBack(greedy, 60);
-    assertThat(quota.take(second, 1)).as("there is room again").isEqualTo(Answer.TAKEN);
+    assertThat(quota.take(second, 1)).as("capacity is free again").isEqualTo(Answer.TAKEN);
   }
 
   @Test
-  void aLittleIsForEachWhateverTheOthersHold() {
+  void grantsMinimumShareRegardlessOfOthers() {
     FairQuota quota = new FairQuota(100, 40);
     assertThat(quota.take(new Share(), 80)).isEqualTo(Answer.TAKEN);
     Share late = new Share();
     assertThat(quota.take(late, 15)).isEqualTo(Answer.TAKEN);
-    assertThat(quota.take(late, 5)).as("above what is free, below 40").isEqualTo(Answer.TAKEN);
+    assertThat(quota.take(late, 5)).as("above the fair share, but below the minimum of 40").isEqualTo(Answer.TAKEN);
     assertThat(quota.take(new Share(), 1)).isEqualTo(Answer.FULL);
   }
 
@@ -54,7 +54,7 @@ class FairQuotaTest {
   }
 
   @Test
-  void whoIsRefusedNeverStandsInTheWayOfOthers() throws InterruptedException {
+  void rejectedClientNeverBlocksOthers() throws InterruptedException {
     FairQuota quota = new FairQuota(1024, 1024);
     assertThat(quota.take(new Share(), 500)).isEqualTo(Answer.TAKEN);
     Share mine = new Share();

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class OpenFilesTest {
   @Test
-  void connectionsTakeNoMoreThanTheirPartOfTheFreeFiles() {
+  void limitsConnectionsToShareOfFreeFiles() {
     assertThat(OpenFiles.atMost(4096, 1_000_000, 2)).isEqualTo(4096);
     assertThat(OpenFiles.atMost(4096, Long.MAX_VALUE, 2)).isEqualTo(4096);
     assertThat(OpenFiles.atMost(4096, 1000, 2)).isEqualTo(500);
@@ -16,7 +16,7 @@ class OpenFilesTest {
   }
 
   @Test
-  void strangersAtThePeerPortLeaveRoomForTheLog() {
+  void limitsPeerHandshakesWhenFilesAreScarce() {
     NetLimits standard = NetLimits.STANDARD;
     assertThat(OpenFiles.fit(standard, 1_000)).isEqualTo(standard);
     NetLimits few = OpenFiles.fit(standard, 40);
@@ -26,7 +26,7 @@ class OpenFilesTest {
   }
 
   @Test
-  void theLimitOfThisProcessIsKnown() {
+  void reportsFreeFileCount() {
     assertThat(OpenFiles.free()).isPositive();
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How much one client may ask of a member. The tests turn the time. */
+/** Tests per-client rate limits, using a fake clock. */
 class RateLimitTest {
   private static final String PUT = "/v3/kv/put";
   private static final String RANGE = "/v3/kv/range";
@@ -45,7 +45,7 @@ class RateLimitTest {
   }
 
   @Test
-  void aClientOverItsRateIsToldToWaitAndMayAskAgainThen() {
+  void rateLimitedClientSucceedsAfterRetryAfter() {
     try (Served served = serve(TWO);
         RawHttp http = served.connect()) {
       assertThat(http.post(PUT, KEY).status()).isEqualTo(200);
@@ -58,10 +58,10 @@ class RateLimitTest {
       assertThat(refused.json().get("code").asLong()).isEqualTo(8);
       assertThat(refused.body())
           .contains("client 127.0.0.1 is over its limit of 1 requests per second");
-      assertThat(served.local.store().revision()).as("nothing happened").isEqualTo(2);
+      assertThat(served.local.store().revision()).as("the write had no effect").isEqualTo(2);
 
       try (RawHttp another = served.connect()) {
-        assertThat(another.post(PUT, KEY).status()).as("connections do not help").isEqualTo(429);
+        assertThat(another.post(PUT, KEY).status()).as("a new connection shares the limit").isEqualTo(429);
       }
       passSeconds(1);
       assertThat(http.post(PUT, KEY).status()).isEqualTo(200);
@@ -81,7 +81,7 @@ class RateLimitTest {
         "/balsa/members",
         "/balsa/explain"
       })
-  void operatorsSeeAMemberWhoseClientsAreOverTheirRate(String page) {
+  void operationalPathsAreExemptFromRateLimit(String page) {
     try (Served served = serve(QUICK.withRequests(1, 1));
         RawHttp http = served.connect()) {
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
@@ -93,7 +93,7 @@ class RateLimitTest {
   }
 
   @Test
-  void thePagesThatAreNotThereCountToo() {
+  void unknownPathsAreRateLimited() {
     try (Served served = serve(TWO);
         RawHttp http = served.connect()) {
       assertThat(get(http, "/nothing").status()).isEqualTo(404);
@@ -103,13 +103,13 @@ class RateLimitTest {
   }
 
   @Test
-  void whatIsSentAndWhatIsReadCountAsBytes() {
+  void countsRequestAndResponseBytes() {
     long kib = 1 << 10;
     try (Served served = serve(QUICK.withBytes(64 * kib, 64 * kib));
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[60 << 10]);
       String put = "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
-      assertThat(http.post(PUT, put).status()).as("80 KiB, begun with a token").isEqualTo(200);
+      assertThat(http.post(PUT, put).status()).as("80 KiB, started with tokens available").isEqualTo(200);
       RawHttp.Reply refused = http.post(RANGE, KEY);
       assertThat(refused.status()).isEqualTo(429);
       assertThat(refused.headers()).containsEntry("retry-after", "1");
@@ -117,14 +117,14 @@ class RateLimitTest {
 
       passSeconds(1);
       assertThat(http.post(RANGE, KEY).body()).hasSizeGreaterThan(80 << 10);
-      assertThat(http.post(RANGE, KEY).status()).as("long answers count").isEqualTo(429);
+      assertThat(http.post(RANGE, KEY).status()).as("large responses count").isEqualTo(429);
       passSeconds(2);
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
     }
   }
 
   @Test
-  void aRefusedBodyIsReadToItsEndAndTheConnectionGoesOn() {
+  void drainsRejectedBodyAndKeepsConnection() {
     try (Served served = serve(QUICK.withRequests(1, 1));
         RawHttp http = served.connect()) {
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
@@ -136,7 +136,7 @@ class RateLimitTest {
 
   @Test
   @SystemTest
-  void afterARefusalTheConnectionPauses() {
+  void pausesConnectionAfterRejection() {
     int pauseMillis = 100;
     try (Served served = serve(pausing(pauseMillis).withRequests(1, 2));
         RawHttp http = served.connect()) {
@@ -148,12 +148,12 @@ class RateLimitTest {
       assertThat(http.receive().status()).isEqualTo(429);
       assertThat(System.nanoTime() - beforeNanos)
           .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
-      assertThat(get(http, "/livez").status()).as("it goes on after that").isEqualTo(200);
+      assertThat(get(http, "/livez").status()).as("reading resumes after the pause").isEqualTo(200);
     }
   }
 
   @Test
-  void whoHoldsMostOfAFullMemberIsRefusedAndOthersAreNot() throws InterruptedException {
+  void rejectsOnlyClientOverFairShare() throws InterruptedException {
     ServerSettings small = Served.bodies(1024, 3 * 1024);
     try (Served served = new Served(small, nanos::get);
         RawHttp first = served.connect();
@@ -169,17 +169,17 @@ class RateLimitTest {
       assertThat(over.status()).as("2000 are held and 1072 free").isEqualTo(429);
       assertThat(over.headers()).containsEntry("retry-after", "1");
       assertThat(over.body())
-          .contains("client 127.0.0.1 has more bytes of requests than is left for all others");
+          .contains("client 127.0.0.1 holds more than its fair share of request memory");
       third.send(RawHttp.request("GET", "/balsa/status", "x".repeat(1000)));
       assertThat(third.receive().status())
-          .as("there is room for a client without requests")
+          .as("a client that holds nothing is admitted")
           .isEqualTo(200);
       assertThat(get(third, "/metrics").body()).contains("balsa_client_over_share_total 1\n");
     }
   }
 
   @Test
-  void sumsAreInTheMetricsAndNoClientIs() {
+  void metricsReportTotalsWithoutClientNames() {
     try (Served served = serve(TWO);
         RawHttp http = served.connect()) {
       for (int i = 0; i < 5; i++) {
@@ -196,7 +196,7 @@ class RateLimitTest {
   }
 
   @Test
-  void aRateCanBeSwitchedOff() {
+  void zeroDisablesRateLimit() {
     try (Served served = serve(QUICK.withRequests(0, 1).withBytes(0, 1));
         RawHttp http = served.connect()) {
       for (int i = 0; i < 100; i++) {
@@ -206,7 +206,7 @@ class RateLimitTest {
   }
 
   @Test
-  void aLimitOutOfRangeIsNamed() {
+  void reportsLimitOutOfRange() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> QUICK.withRequests(-1, 1))
         .withMessage("requestsPerSecond is -1; it must be from 0 to 10000000");

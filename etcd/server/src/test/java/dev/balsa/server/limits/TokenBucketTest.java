@@ -9,13 +9,13 @@ class TokenBucketTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   @Test
-  void aBurstGoesThroughAtOnceAndThenTheAverageHolds() {
+  void allowsBurstThenEnforcesRate() {
     TokenBucket bucket = new TokenBucket(10, 5, 0);
     assertThat(taken(bucket, 0)).isEqualTo(5);
     assertThat(bucket.waitNanos(0)).isEqualTo(SECOND / 10);
     assertThat(taken(bucket, SECOND / 20)).isZero();
     assertThat(taken(bucket, SECOND / 10)).isEqualTo(1);
-    assertThat(taken(bucket, SECOND)).as("no more than the burst is saved up").isEqualTo(5);
+    assertThat(taken(bucket, SECOND)).as("tokens are capped at the burst size").isEqualTo(5);
     int sum = 0;
     for (int tenth = 11; tenth <= 110; tenth++) {
       sum += taken(bucket, tenth * SECOND / 10);
@@ -24,7 +24,7 @@ class TokenBucketTest {
   }
 
   @Test
-  void whatIsTakenAboveTheLevelIsPaidOff() {
+  void overdraftDelaysLaterRequests() {
     TokenBucket bucket = new TokenBucket(100, 200, 0);
     bucket.take(1000);
     assertThat(bucket.waitNanos(0)).isEqualTo(SECOND * 801 / 100);
@@ -35,7 +35,7 @@ class TokenBucketTest {
   }
 
   @Test
-  void withoutARateThereIsNoLimit() {
+  void zeroRateIsUnlimited() {
     TokenBucket bucket = new TokenBucket(0, 1, 0);
     bucket.take(Long.MAX_VALUE);
     assertThat(bucket.waitNanos(0)).isZero();

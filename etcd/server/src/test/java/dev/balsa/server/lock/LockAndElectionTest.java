@@ -54,7 +54,7 @@ class LockAndElectionTest {
   }
 
   @Test
-  void waitersGetTheLockInTheirOrderAndOnlyAfterItsRelease() {
+  void waitersAcquireLockInOrderAfterRelease() {
     var keys = client.watch(prefix("order/"));
     var first = enqueue("order", 0x1c, keys);
     var second = enqueue("order", 0x1b, keys);
@@ -67,7 +67,7 @@ class LockAndElectionTest {
   }
 
   @Test
-  void aWaiterThatLeavesLosesItsKeyAndTheNextOneWaitsOn() {
+  void canceledWaiterLosesKeyAndNextKeepsWaiting() {
     var keys = client.watch(prefix("leave/"));
     enqueue("leave", 0x21, keys);
     var leaving = enqueue("leave", 0x22, keys);
@@ -81,7 +81,7 @@ class LockAndElectionTest {
   }
 
   @Test
-  void theEndOfAnEarlierCallLeavesTheKeyToItsRepetition() {
+  void cancelingEarlierCallKeepsKeyOfRetry() {
     var keys = client.watch(prefix("again/"));
     enqueue("again", 0x31, keys);
     var earlier = enqueue("again", 0x32, keys);
@@ -94,7 +94,7 @@ class LockAndElectionTest {
   }
 
   @Test
-  void aWaiterWhoseLeaseEndsIsToldSo() {
+  void waiterFailsWhenLeaseIsRevoked() {
     var keys = client.watch(prefix("expire/"));
     enqueue("expire", 0x41, keys);
     var waiter = enqueue("expire", 0x42, keys);
@@ -105,7 +105,7 @@ class LockAndElectionTest {
   }
 
   @Test
-  void aLockWithoutALeaseGetsOneThroughTheGatewayToo() throws Exception {
+  void gatewayLockWithoutLeaseGetsOne() throws Exception {
     var keys = client.watch(prefix("json/"));
     assertThat(client.json("/v3/lock/lock", "{'name':'anNvbg=='}"))
         .singleElement()
@@ -115,7 +115,7 @@ class LockAndElectionTest {
   }
 
   @Test
-  void anObserverSeesEachLeaderAndEachProclamationOnce() {
+  void observerSeesEachLeaderAndProclamationOnce() {
     LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(copyFromUtf8("vote"));
     LeaderResponse answer = LeaderResponse.getDefaultInstance();
     var observer = client.open("v3electionpb.Election/Observe", election, answer);
@@ -145,7 +145,7 @@ class LockAndElectionTest {
         .hasMessage("UNKNOWN: \"leader\" field must be provided");
   }
 
-  /** Asks for a lock with a new lease, and waits until the key is written. */
+  /** Requests a lock with a new lease, and waits until its key is written. */
   private BlockingStream<Message, LockResponse> enqueue(
       String name, long lease, BlockingStream<Message, WatchResponse> keys) {
     client.grant(lease, 600);

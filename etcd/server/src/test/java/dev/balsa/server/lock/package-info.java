@@ -1,4 +1,4 @@
-/** Tests of the lock services. */
+/** Tests of the Lock and Election services. */
 @NullMarked
 package dev.balsa.server.lock;
 

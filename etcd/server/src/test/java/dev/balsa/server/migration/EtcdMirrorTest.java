@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member of Balsa stands for etcd here, so this tests its {@link SnapshotService}, too. */
+/** Uses a Balsa member in place of etcd, and therefore also tests its {@link SnapshotService}. */
 class EtcdMirrorTest {
   private static final Duration IDLE = Duration.ofMillis(50);
 
@@ -68,7 +68,7 @@ class EtcdMirrorTest {
 
   @Test
   @SystemTest
-  void theCopyGetsTheWritesLeasesAndCompactionsAfterItsSnapshot() throws IOException {
+  void copiesWritesLeasesAndCompactionsAfterSnapshot() throws IOException {
     calls.grant(1, 600);
     calls.put("a", "1", 1);
     long revision = calls.put("b", "1", 1);
@@ -87,7 +87,7 @@ class EtcdMirrorTest {
 
   @Test
   @SystemTest
-  void aCopyThatDiffersOrFallsBehindACompactionIsRefused() throws IOException {
+  void failsIfCopyDiffersOrMissesCompactedRevisions() throws IOException {
     EtcdImport wrong = EtcdMirror.fetch(source);
     EtcdImport late = EtcdMirror.fetch(source);
     long revision = calls.put("k", "right", 0);
@@ -101,11 +101,11 @@ class EtcdMirrorTest {
             "the cluster has HashKV " + Integer.toUnsignedLong(hash(0).getHash()));
     compact(calls.put("k", "later", 0));
     assertThatThrownBy(() -> EtcdMirror.follow(source, late, IDLE))
-        .hasMessageContaining("compacted its history at revision 3, and the copy is at 1");
+        .hasMessageContaining("compacted its history at revision 3, but the copy is only at 1");
   }
 
   @Test
-  void unreadSnapshotsAreLimitedAndGiveTheirPlaceBack() {
+  void limitsConcurrentSnapshotsAndReleasesSlots() {
     for (int key = 0; key < 12; key++) {
       calls.put("k" + key, "x".repeat(1 << 20), 0);
     }
@@ -117,7 +117,7 @@ class EtcdMirrorTest {
       }
       try (var _ = beginSnapshot(calls);
           EtcdCalls fifth = new EtcdCalls(running.address())) {
-        assertThatThrownBy(() -> beginSnapshot(fifth)).hasMessageContaining("snapshots already");
+        assertThatThrownBy(() -> beginSnapshot(fifth)).hasMessageContaining("already sending 4 snapshots");
       }
       beginSnapshot(calls).close();
     } finally {

@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The file is a snapshot of etcd 3.4.23 after these revisions: 2 puts k1 to k40; 3 puts k1; 4 puts
- * k2 and deletes k3; 5 puts k2; 6 puts k4; 7 deletes all; 8 puts a key with a lease; 9 puts 9,000
- * bytes. It was compacted at 4, and has one user.
+ * Uses a snapshot of etcd 3.4.23 with these revisions: 2 puts k1 to k40; 3 puts k1; 4 puts k2 and
+ * deletes k3; 5 puts k2; 6 puts k4; 7 deletes all keys; 8 puts a key with a lease; 9 puts 9,000
+ * bytes. It was compacted at revision 4 and has one user.
  */
 class EtcdSnapshotTest {
-  /** The answers of that etcd to HashKV, by revision. */
+  /** The HashKV results of that etcd, by revision. */
   private static final Map<Long, Long> HASHES =
       Map.of(5L, 2995933247L, 6L, 3058592292L, 7L, 140302570L, 8L, 346480197L, 9L, 3437965326L);
 
@@ -62,7 +62,7 @@ class EtcdSnapshotTest {
   }
 
   @Test
-  void anImportHasEtcdsHashAtEachRevisionAlsoAfterARestart() throws IOException {
+  void importMatchesEtcdHashesBeforeAndAfterRestart() throws IOException {
     StoreView imported = read(recorded(), true);
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     imported.writeTo(snapshot);
@@ -77,7 +77,7 @@ class EtcdSnapshotTest {
   }
 
   @Test
-  void anImportHasLeasesUsersAndRoles() throws IOException {
+  void importIncludesLeasesUsersAndRoles() throws IOException {
     StoreView view = read(recorded(), true);
     assertThat(view.revision()).isEqualTo(9);
     assertThat(view.compactRevision()).isEqualTo(4);
@@ -94,7 +94,7 @@ class EtcdSnapshotTest {
   }
 
   @Test
-  void anExportKeepsTheWholeState() throws IOException {
+  void exportPreservesState() throws IOException {
     StoreView imported = read(recorded(), true);
     List<StoreView> views = new ArrayList<>(List.of(new Store().view(), imported));
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
@@ -116,24 +116,24 @@ class EtcdSnapshotTest {
   }
 
   @Test
-  void aDamagedOrShortFileIsRefusedWithItsFault() throws IOException {
+  void rejectsCorruptOrTruncatedFile() throws IOException {
     byte[] whole = recorded();
     byte[] withoutDigest = Arrays.copyOf(whole, whole.length - 32);
     assertThat(read(withoutDigest, false).revision()).isEqualTo(9);
-    refused(withoutDigest, true, "does not end with a SHA-256");
+    refused(withoutDigest, true, "has no SHA-256 checksum");
     refused(
-        Arrays.copyOf(whole, whole.length / 2), false, "cut short: it has 30736 of 61440 bytes");
-    refused(new byte[0], true, "does not begin like a snapshot");
+        Arrays.copyOf(whole, whole.length / 2), false, "truncated: it has 30736 of 61440 bytes");
+    refused(new byte[0], true, "not an etcd snapshot");
     whole[whole.length - 100]++;
     refused(whole, true, "does not match its SHA-256");
   }
 
   @Test
-  void anotherProgramsBboltFileIsRefused() {
+  void rejectsNonEtcdBboltFile() {
     Bucket strange = Bucket.of(Map.of(Bytes.utf8("a"), Bytes.utf8("b")));
-    refused(bbolt(Map.of("logs", strange)), false, "without the buckets of etcd");
+    refused(bbolt(Map.of("logs", strange)), false, "lacks etcd's buckets");
     refused(
-        bbolt(Map.of("key", strange, "meta", strange)), false, "a record that etcd does not write");
+        bbolt(Map.of("key", strange, "meta", strange)), false, "an invalid record");
   }
 
   private static byte[] bbolt(Map<String, Bucket> buckets) {

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Embeds a member and opens its etcd port: MEMBER [ROUNDS COMMAND ...]. For
- * .ci/suites/shared-lock.sh.
+ * Embeds a member and opens its etcd port, for .ci/suites/shared-lock.sh. Arguments: MEMBER [ROUNDS
+ * COMMAND ...].
  */
 final class LockContender {
   private LockContender() {}
@@ -46,7 +46,7 @@ final class LockContender {
         return balsa.counter("guarded").in(tx).add(1);
       });
     } catch (LockLostException lost) {
-      System.out.println("write refused: " + lost.getMessage());
+      System.out.println("write rejected: " + lost.getMessage());
     }
   }
 }

@@ -30,7 +30,7 @@ class RequestBatchTest {
   }
 
   @Test
-  void readersOfARoundShareAReadAndALaterOneDoesNot() {
+  void onlyReadersInSameBatchShareRead() {
     List<String> answered = new ArrayList<>();
     batch.read((view, failure) -> answered.add("first"));
     batch.read((view, failure) -> answered.add("second"));
@@ -47,7 +47,7 @@ class RequestBatchTest {
   }
 
   @Test
-  void proposalsOfARoundAreSubmittedTogetherAndCompleteSeparately() {
+  void batchedProposalsCompleteIndividually() {
     Bytes put = Commands.encode(PutRequest.of(Bytes.utf8("a"), Bytes.EMPTY), StoreLimits.STANDARD);
     CompletableFuture<Bytes> malformed = batch.propose(Bytes.utf8("a"));
     CompletableFuture<Bytes> first = batch.propose(put);

@@ -47,7 +47,7 @@ class WorkerPoolTest {
   }
 
   @Test
-  void oneClientsWorkLeavesPlacesAndAThreadForOthers() throws InterruptedException {
+  void greedyClientLeavesSlotsAndThreadForOthers() throws InterruptedException {
     ClientAccount greedy = clientLimits.of("greedy");
     ClientAccount other = clientLimits.of("other");
     CountDownLatch go = new CountDownLatch(1);
@@ -60,7 +60,7 @@ class WorkerPoolTest {
         taken++;
       }
       assertThat(answeredStatus()).isEqualTo(429);
-      // Half of the places, and what the threads have begun meanwhile.
+      // Half of the slots, plus the tasks that have already started.
       assertThat(taken).isBetween(512, 514);
       assertThat(clientLimits.overShare()).isEqualTo(1);
       workers.run(exchange(other, ""), done::countDown);
@@ -70,7 +70,7 @@ class WorkerPoolTest {
   }
 
   @Test
-  void workThatFailsIsAnsweredAndGivesBackWhatItHad() throws InterruptedException {
+  void failedTaskRespondsAndRunsCleanup() throws InterruptedException {
     CountDownLatch dropped = new CountDownLatch(1);
     Runnable broken =
         () -> {
@@ -84,7 +84,7 @@ class WorkerPoolTest {
   }
 
   @Test
-  void aLongAnswerThatNobodyCanWriteGivesBackItsRoom() {
+  void rejectedLargeResponseReleasesReservation() {
     WorkerPool workers = new WorkerPool(1, clientLimits);
     workers.close();
     try (Served served = new Served()) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A disk in memory that never fails. Not thread-safe. */
+/** An in-memory disk that never fails. Not thread-safe. */
 final class HeapDisk implements Disk {
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(1 << 20);
 
@@ -58,7 +58,7 @@ final class HeapDisk implements Disk {
   public void sync() {}
 
   private static final class HeapFile implements File {
-    /** Ends before {@link #size} if the rest is zeros, as most of a new segment is. */
+    /** Shorter than {@link #size} if the remainder is all zeros, as most of a new segment is. */
     private byte[] content = new byte[0];
 
     private int size;

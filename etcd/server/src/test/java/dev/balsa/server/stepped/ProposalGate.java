@@ -5,7 +5,7 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** Blocks threads that propose large commands, which are the server's workers. Thread-safe. */
+/** Blocks the server's workers, which are the threads that propose large commands. Thread-safe. */
 public final class ProposalGate {
   private static final int SMALL_BYTES_MAX = 64 << 10;
 

@@ -30,7 +30,7 @@ public final class SteppedCluster {
   private static final NodeLimits LIMITS =
       NodeLimits.STANDARD.withTimeouts(REQUEST_TIMEOUT_MILLIS, REQUEST_TIMEOUT_MILLIS);
 
-  /** The election priority of a member, or that it has no state. */
+  /** A member's election priority, or that it is a witness. */
   public enum Kind {
     HIGH_PRIORITY,
     LOW_PRIORITY,
@@ -43,9 +43,9 @@ public final class SteppedCluster {
   private boolean stepping;
 
   /**
-   * Creates a cluster in which no member runs yet.
+   * Creates a cluster with no running members.
    *
-   * @param segmentBytes the size of log segments; a command may have up to three quarters of it
+   * @param segmentBytes the size of log segments; a command may use up to three quarters of it
    * @param voters the initial voters; any other member waits until it is added
    */
   public SteppedCluster(int segmentBytes, long... voters) {
@@ -75,7 +75,7 @@ public final class SteppedCluster {
     return Objects.requireNonNull(members.get(id));
   }
 
-  /** Advances time until the member leads, transferring the leadership to it if necessary. */
+  /** Advances time until the member is the leader, transferring leadership to it if necessary. */
   public synchronized void elect(long id) {
     SteppedMember member = member(id);
     advanceUntil(
@@ -89,7 +89,7 @@ public final class SteppedCluster {
     await(member.node().read(() -> true));
   }
 
-  /** Isolates a member, and advances time until it knows no leader. */
+  /** Isolates a member, and advances time until it has no leader. */
   public void isolate(long id) {
     member(id).inject(SteppedMember.Fault.ISOLATED);
     advanceUntil(
@@ -126,7 +126,7 @@ public final class SteppedCluster {
 
   /** Advances time until every pending request has completed or timed out. */
   public void expireRequests() {
-    // Nodes look for expired requests at intervals.
+    // Nodes check for expired requests only periodically.
     advance(REQUEST_TIMEOUT_MILLIS + REQUEST_TIMEOUT_MILLIS / 10);
   }
 

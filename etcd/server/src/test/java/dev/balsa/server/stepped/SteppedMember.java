@@ -108,7 +108,7 @@ public final class SteppedMember {
     reset();
   }
 
-  /** Replaces all faults with these. */
+  /** Replaces all faults with the given ones. */
   public void reset(Fault... remaining) {
     synchronized (cluster) {
       faults.clear();

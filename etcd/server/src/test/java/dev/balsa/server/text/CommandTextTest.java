@@ -31,7 +31,7 @@ class CommandTextTest {
   }
 
   @Test
-  void aWriteIsKeyAndValue() {
+  void rendersPutAsKeyAndValue() {
     assertThat(json(PutRequest.of(KEY, Bytes.utf8("HashCode"))))
         .isEqualTo("{\"VARIABLE\": \"HashCode\"}");
     assertThat(json(PutRequest.of(Bytes.utf8("data_id"), Bytes.utf8("2"))))
@@ -43,7 +43,7 @@ class CommandTextTest {
   }
 
   @Test
-  void bytesThatAreNoTextAreBase64() {
+  void rendersBinaryAsBase64() {
     assertThat(json(PutRequest.of(KEY, Bytes.wrap(new byte[] {(byte) 0xff, 0}))))
         .isEqualTo("{\"VARIABLE\": \"base64:/wA=\"}");
     assertThat(json(PutRequest.of(KEY, Bytes.utf8("\uFFFD"))))
@@ -51,7 +51,7 @@ class CommandTextTest {
   }
 
   @Test
-  void aDeletionIsNull() {
+  void rendersDeletionAsNull() {
     assertThat(json(DeleteRangeRequest.of(KEY))).isEqualTo("{\"VARIABLE\": null}");
     assertThat(json(DeleteRangeRequest.prefix(Bytes.utf8("a/")))).isEqualTo("{\"[a/, a0)\": null}");
     assertThat(json(new DeleteRangeRequest(KEY, Bytes.wrap(new byte[] {0}), false)))
@@ -59,7 +59,7 @@ class CommandTextTest {
   }
 
   @Test
-  void aConditionalWriteIsTheWrite() {
+  void rendersTransactionAsItsWrites() {
     TxnRequest txn =
         new TxnRequest(
             List.of(Compare.absent(KEY)),
@@ -69,19 +69,19 @@ class CommandTextTest {
   }
 
   @Test
-  void aWriteBehindAPrefixHasAPlus() {
+  void rendersSequentialPutWithPlus() {
     assertThat(json(new PutSequentialRequest(Bytes.utf8("l:"), Bytes.utf8("1"))))
         .isEqualTo("{\"l:+\": 1}");
   }
 
   @Test
-  void aCommandOfAnotherStateMachineIsShownAsBytes() {
+  void rendersUnknownCommandAsBytes() {
     assertThat(CommandText.json(Bytes.wrap(new byte[] {9, 9})))
         .isEqualTo("{\"unreadable\": \"base64:CQk=\"}");
   }
 
   @Test
-  void aCommandOfAProgramsStateMachineIsShownUnderItsName() {
+  void rendersCustomCommandUnderMachineName() {
     Bytes deposit = Bytes.utf8("{\"Deposit\":{\"account\":\"ann\",\"cents\":500}}");
     Bytes command = new MachineCommand("Bank", deposit).encode();
     assertThat(CommandText.json(new SessionCommand.Numbered(3, 1, 1, 0, command).encode()))
@@ -90,7 +90,7 @@ class CommandTextTest {
   }
 
   @Test
-  void aCommandOfASessionIsTheCommandInside() {
+  void unwrapsSessionCommand() {
     Bytes put = command(PutRequest.of(KEY, Bytes.utf8("1")));
     Bytes numbered = new SessionCommand.Numbered(3, 1, 1, 0, put).encode();
     assertThat(CommandText.json(numbered)).isEqualTo("{\"VARIABLE\": 1}");
@@ -99,7 +99,7 @@ class CommandTextTest {
   }
 
   @Test
-  void aCommandThatWritesNoKeyIsSummarizedByItsKind() {
+  void summarizesNonWriteByKind() {
     Bytes tick = command(new TickRequest(0, 500));
     Bytes grant = command(new LeaseGrantRequest(7, 60));
     assertThat(CommandText.summary(tick)).isEqualTo("(lease tick)");

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PythonJsonTest {
   @Test
-  void blanksStandWherePythonPutsThem() {
+  void usesPythonSpacing() {
     assertThat(PythonJson.restyled("{\"a\":[1,2.50,{ }],\"b\":null}"))
         .isEqualTo("{\"a\": [1, 2.50, {}], \"b\": null}");
     assertThat(PythonJson.restyled(" true ")).isEqualTo("true");
@@ -16,7 +16,7 @@ class PythonJsonTest {
   }
 
   @Test
-  void whatIsNotExactlyOneValueIsNoJson() {
+  void rejectsAnythingButOneJsonValue() {
     for (String text :
         List.of("", "HashCode", "{", "1 2", "{\"a\":1}x", "tru", "nullable", "[1,]", "01")) {
       assertThat(PythonJson.restyled(text)).as(text).isNull();
@@ -24,7 +24,7 @@ class PythonJsonTest {
   }
 
   @Test
-  void deepNestingIsRefusedAndNotAStackOverflow() {
+  void rejectsDeepNestingWithoutStackOverflow() {
     String deep = "[".repeat(100_000) + "]".repeat(100_000);
     assertThat(PythonJson.restyled(deep)).isNull();
   }

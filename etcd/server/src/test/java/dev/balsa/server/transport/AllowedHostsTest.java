@@ -22,7 +22,7 @@ class AllowedHostsTest {
   }
 
   @Test
-  void aPortOfThisMachineAloneHasNoOtherNames() {
+  void loopbackPortRejectsOtherNames() {
     AllowedHosts hosts = AllowedHosts.of(HERE, new Security.LoopbackOnly(), Set.of());
     assertThat(answers(hosts, "localhost:9000")).isTrue();
     assertThat(answers(hosts, "db.example:9000")).isFalse();
@@ -30,7 +30,7 @@ class AllowedHostsTest {
   }
 
   @Test
-  void aPortForOtherMachinesIsGuardedOnceNamesAreConfigured() {
+  void publicPortChecksNamesOnlyIfConfigured() {
     assertThat(answers(AllowedHosts.of(EVERYWHERE, PLAIN, Set.of()), "db.example:9000")).isTrue();
     AllowedHosts named = AllowedHosts.of(EVERYWHERE, PLAIN, Set.of("DB.example"));
     assertThat(answers(named, "db.Example:9000")).isTrue();
@@ -39,14 +39,14 @@ class AllowedHostsTest {
   }
 
   @Test
-  void anyNameWillDoWithAStarOrWhereACertificateHasTheName() {
+  void wildcardOrTlsAllowsAnyName() {
     assertThat(answers(AllowedHosts.of(HERE, PLAIN, Set.of("*")), "evil.example")).isTrue();
     Security tls = new Security.Tls(TlsFiles.of(Path.of("c"), Path.of("k"), Path.of("ca")));
     assertThat(answers(AllowedHosts.of(HERE, tls, Set.of()), "db.example")).isTrue();
   }
 
   @Test
-  void onlyOldClientsNameNoHost() {
+  void hostHeaderIsOptionalOnlyForHttp10() {
     AllowedHosts hosts = AllowedHosts.of(HERE, PLAIN, Set.of());
     assertThat(hosts.refusal(List.of(), false)).isNull();
     assertThat(hosts.refusal(List.of(), true)).isNotNull();

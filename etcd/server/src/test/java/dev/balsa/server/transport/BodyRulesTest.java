@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class BodyRulesTest {
   @Test
-  void aCompressedBodyIsRefusedAsSuch() {
+  void rejectsCompressedBody() {
     try (Served served = new Served();
         RawHttp http = served.connect()) {
       http.send(
@@ -16,7 +16,7 @@ class BodyRulesTest {
               .replace("Host:", "Content-Encoding: gzip\r\nHost:"));
       RawHttp.Reply refused = http.receive();
       assertThat(refused.status()).isEqualTo(415);
-      assertThat(refused.body()).contains("a body with Content-Encoding gzip is not accepted");
+      assertThat(refused.body()).contains("Content-Encoding gzip is not supported");
       assertThat(http.post("/v3/kv/range", "{\"key\":\"YQ==\"}").status()).isEqualTo(200);
     }
   }

@@ -80,7 +80,7 @@ class ProtoJsonTest {
   }
 
   @Test
-  void rejectsASecondValue() {
+  void rejectsSecondValue() {
     assertRejected("{} {}", "more than one value");
     assertRejected("null {}", "more than one value");
   }

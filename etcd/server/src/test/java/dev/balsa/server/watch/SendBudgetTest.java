@@ -20,13 +20,13 @@ class SendBudgetTest {
   }
 
   @Test
-  void fullStreamsStayWhileNoOtherWaits() {
+  void keepsFullStreamsIfNoneIsWaiting() {
     budget.turn(1_000_000);
     assertThat(calls).isEmpty();
   }
 
   @Test
-  void aWaiterGoesOnWhenAStreamHasDrained() {
+  void resumesWaiterWhenStreamDrains() {
     assertThat(budget.admits(waiter)).isFalse();
     budget.turn(1999);
     assertThat(calls).isEmpty();
@@ -36,7 +36,7 @@ class SendBudgetTest {
   }
 
   @Test
-  void onlyAsManyStalledStreamsAreAbortedAsAWaiterNeeds() {
+  void abortsOnlyAsManyStalledStreamsAsNeeded() {
     assertThat(budget.admits(waiter)).isFalse();
     assertThat(budget.deadlineMillis()).isEqualTo(2000);
     budget.turn(5000);

@@ -60,7 +60,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void watchersOfOneRangeGetTheirOwnIdsFiltersAndPreviousPairs() {
+  void watchersOfSameRangeKeepOwnIdsFiltersAndPrevKv() {
     long lease = client.grant(0, 600).getID();
     client.put("own/a", "old", lease);
     var plain = client.watch(prefix("own/"));
@@ -82,7 +82,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void progressComesOnRequestAndAfterEachInterval() {
+  void sendsProgressOnRequestAndPeriodically() {
     var asked = client.watch(prefix("quiet/"));
     long revision = client.put("elsewhere", "", 0);
     asked.send(
@@ -99,7 +99,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void aWatcherBelowTheCompactionIsCreatedAndCanceled() {
+  void watcherBelowCompactionIsCreatedThenCanceled() {
     long revision = client.put("compacted", "", 0);
     client.call(
         "etcdserverpb.KV/Compact",
@@ -111,7 +111,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void aLargeRevisionComesInFragmentsWithNothingBetweenThem() {
+  void sendsLargeRevisionAsConsecutiveFragments() {
     long revision = deleteMegabytes("split/", 20);
     var stream =
         client.watch(prefix("split/").setStartRevision(revision).setPrevKv(true).setFragment(true));
@@ -129,16 +129,16 @@ class WatchServiceTest {
   }
 
   @Test
-  void withoutFragmentsARevisionComesWholeOrEndsTheWatcher() {
+  void cancelsUnfragmentedWatcherOnOversizedRevision() {
     long revision = deleteMegabytes("whole/", 5);
     var some = prefix("whole/").setStartRevision(revision).setPrevKv(true);
-    assertThat(next(client.watch(some)).getCancelReason()).endsWith("watch with fragment");
+    assertThat(next(client.watch(some)).getCancelReason()).endsWith("set fragment on the watch");
     assertThat(next(client.watch(some.setKey(copyFromUtf8("whole/12")))).getEventsCount())
         .isEqualTo(3);
   }
 
   @Test
-  void aStreamThatIsNotReadHoldsNoOtherBackAndLosesNothing() {
+  void unreadStreamBlocksNoOtherAndLosesNoEvents() {
     var slow = client.watch(prefix("slow/"));
     var fast = client.watch(prefix("slow/"));
     List<Long> revisions = new ArrayList<>();
@@ -152,7 +152,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void aClientWhoseUnreadStreamsUseUpTheBudgetLosesItsConnection() {
+  void disconnectsClientWhoseUnreadStreamsExhaustBudget() {
     var idle = client.watch(prefix("idle/"));
     for (int i = 0; i < 10; i++) {
       client.watch(prefix("stalled/"));
@@ -166,7 +166,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void theGatewayStreamsLines() throws Exception {
+  void gatewayStreamsLines() throws Exception {
     Iterator<String> lines =
         client.json("/v3/watch", "{'create_request':{'key':'anNvbg==','watch_id':5}}").iterator();
     assertThat(lines.next()).startsWith("{'result':{'header':").contains("'created':true");
@@ -175,7 +175,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void theStatusCountsWatchersAndLeases() {
+  void statusCountsWatchersAndLeases() {
     client.grant(0, 600);
     var stream = client.watch(prefix("counted").setProgressNotify(true));
     next(stream);
@@ -190,7 +190,7 @@ class WatchServiceTest {
         .isEqualTo(member.member.store().view().leases().size());
   }
 
-  /** Returns the one revision that deletes them. */
+  /** Puts 1 MB values and deletes them in one revision, which it returns. */
   private long deleteMegabytes(String prefix, int keys) {
     long lease = client.grant(0, 600).getID();
     long revision = 0;

@@ -1,4 +1,4 @@
-/** Tests of the watch services. */
+/** Tests of the Watch service. */
 @NullMarked
 package dev.balsa.server.watch;
 

@@ -89,7 +89,8 @@ final class MembershipChanges implements AutoCloseable {
         cluster.client(via).call(AdminRpc.ADD_MEMBER, request, TIMEOUT);
         break;
       } catch (ClientException e) {
-        if (e.reason().contains(learner ? "is a learner already" : "is a voter already")) {
+        String reason = e.reason();
+        if (reason.contains("already") && reason.contains(learner ? "a learner" : "a voter")) {
           break;
         }
       }

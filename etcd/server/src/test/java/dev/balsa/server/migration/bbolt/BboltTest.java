@@ -56,7 +56,7 @@ class BboltTest {
 
   @ParameterizedTest
   @CsvSource({"0,8,1", "1,8,1", "5000,17,300", "41,3000,20000"})
-  void theReaderFindsWhatTheWriterWrote(int count, int keyBytes, int valueBytesMax)
+  void readsWhatWasWritten(int count, int keyBytes, int valueBytesMax)
       throws IOException {
     Map<Bytes, Bytes> pairs = pairs(count, keyBytes, valueBytesMax);
     assertThat(read(write(pairs))).isEqualTo(pairs);
@@ -69,19 +69,19 @@ class BboltTest {
     file[32]++;
     assertThat(read(file)).isEqualTo(pairs);
     file[4096 + 32]++;
-    assertThatThrownBy(() -> read(file)).hasMessageContaining("does not begin like a snapshot");
+    assertThatThrownBy(() -> read(file)).hasMessageContaining("not an etcd snapshot");
   }
 
   @Test
-  void aFileThatIsCutShortIsRefused() {
+  void rejectsTruncatedFile() {
     byte[] file = write(pairs(100, 8, 100));
     assertThatThrownBy(() -> read(Arrays.copyOf(file, file.length - 1)))
         .isInstanceOf(DamagedBackupException.class)
-        .hasMessageContaining("cut short");
+        .hasMessageContaining("truncated");
   }
 
   @Test
-  void damagedNodesCauseNoOtherExceptionThanDamage() throws IOException {
+  void corruptNodesThrowOnlyDamagedBackupException() throws IOException {
     byte[] whole = write(pairs(80, 8, 100));
     int refused = 0;
     for (int page = 3 * 4096; page < whole.length; page += 4096) {
