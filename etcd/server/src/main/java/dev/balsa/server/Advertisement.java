@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
  * The name and URLs under which a member appears in etcd's member list.
  *
  * @param peerUrls published only at the first start, because afterward only clients may change
- * them, as in etcd; if empty, the member's address in the cluster is used
+ *     them, as in etcd; if empty, the member's address in the cluster is used
  */
 public record Advertisement(String name, List<String> clientUrls, List<String> peerUrls) {
   public Advertisement {

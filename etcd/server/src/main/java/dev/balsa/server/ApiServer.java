@@ -33,11 +33,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client ports of a {@link Server}. Each serves etcd's v3 API over gRPC, and these paths over
  * HTTP/1.1:
+ *
  * <ul>
- * <li>POST /v3/…: the same methods as JSON, in the format of etcd's gateway
- * <li>GET /health, /version, /balsa/status
- * <li>GET /events, if enabled, and only to local clients: the node's events, one JSON object per
- * line; accepts {@code ?after=} with a sequence number, and {@code ?heartbeats=true}
+ *   <li>POST /v3/…: the same methods as JSON, in the format of etcd's gateway
+ *   <li>GET /health, /version, /balsa/status
+ *   <li>GET /events, if enabled, and only to local clients: the node's events, one JSON object per
+ *       line; accepts {@code ?after=} with a sequence number, and {@code ?heartbeats=true}
  * </ul>
  *
  * <p>Requests are linearizable unless they set {@code serializable}, in which case response headers
@@ -167,7 +168,7 @@ public final class ApiServer implements AutoCloseable {
       LOG.log(
           Level.WARNING,
           ("client port of member %s: limited to %s connections instead of %s by the "
-              + "open file limit; see ulimit -n")
+                  + "open file limit; see ulimit -n")
               .formatted(id, connectionsMax, settings.connections().connectionsMax()));
     }
     return new Connections(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the members, and this member's data directory, settings and observers
  * @param member the ID of this member
  * @param listeners the client ports, opened in this order; the first one must serve {@link
- * Serves#EVERYTHING}
+ *     Serves#EVERYTHING}
  * @param peerAddresses addresses to listen on for peers, in addition to the one in {@code cluster}
  * @param settings the limits and features of the client ports
  * @param advertisement the data to publish in etcd's member list, or null to publish nothing

@@ -185,9 +185,7 @@ class HttpTest {
       assertThat(first.receive().status()).isEqualTo(503);
 
       first.send(RawHttp.request("GET", "/version", ""));
-      assertThat(first.receive().status())
-          .as("the previous response has been sent")
-          .isEqualTo(200);
+      assertThat(first.receive().status()).as("the previous response has been sent").isEqualTo(200);
       served.local.heal();
       served.cluster.elect(1);
       assertThat(second.post(RANGE, body).status()).isEqualTo(200);

@@ -226,7 +226,8 @@ class KvGatewayTest {
         served.cluster.await(served.cluster.member(2).propose(StaleMember.put("a", "", 0)));
       }
       served.cluster.advanceUntil(
-          "the member has received the commit index", () -> served.local.node().status().commitIndex() == 6);
+          "the member has received the commit index",
+          () -> served.local.node().status().commitIndex() == 6);
       served.local.inject(Fault.ISOLATED);
       served.cluster.advance(50);
       assertThat(served.post(RANGE, LOCAL_RANGE).headers())

@@ -18,8 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** End-to-end test from the client port to the disk, with a single-member cluster. */
 class OneMemberTest {
   @Test
-  void writesSurviveRestartAndEventsReportElection(@TempDir Path directory)
-      throws Exception {
+  void writesSurviveRestartAndEventsReportElection(@TempDir Path directory) throws Exception {
     try (RunningMember running = new RunningMember(directory);
         EtcdClient client = new EtcdClient(running.address(), TestSettings.CLIENT)) {
       for (int i = 0; i < 100; i++) {

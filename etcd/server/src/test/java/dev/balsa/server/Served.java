@@ -140,9 +140,7 @@ public final class Served implements AutoCloseable {
             nanoClock);
   }
 
-  /**
-   * The term is 3, so that tests can distinguish it from the member ID and the first revisions.
-   */
+  /** The term is 3, so that tests can distinguish it from the member ID and the first revisions. */
   private static SteppedCluster ledByMember1() {
     SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1, 2);
     SteppedMember leader = cluster.start(1, Kind.HIGH_PRIORITY);

@@ -144,7 +144,8 @@ public final class AdminService {
       throw invalid("after must be a sequence number, not " + request.getAfter());
     } else if (!call.isLocal()) {
       call.answer(
-          ApiError.of(ApiError.PERMISSION_DENIED, "balsa: /events is available only to local clients"));
+          ApiError.of(
+              ApiError.PERMISSION_DENIED, "balsa: /events is available only to local clients"));
     } else if (!eventStreams.tryAcquire()) {
       int max = settings.connections().eventStreamsMax();
       call.answer(

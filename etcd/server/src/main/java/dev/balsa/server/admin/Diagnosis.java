@@ -57,7 +57,7 @@ final class Diagnosis {
           "This member has lost its data directory and is rejoining as "
               + MemberId.text(status.member())
               + ". It is waiting for a leader to admit it, which requires a majority of "
-                  + "the other members.");
+              + "the other members.");
       return;
     }
     if (members.isNone() && status.leader() != HardState.NONE) {
@@ -191,7 +191,7 @@ final class Diagnosis {
               + " to "
               + status.lastIndex()
               + " are waiting for a majority to store them. They are durable on this "
-                  + "member up to "
+              + "member up to "
               + status.durableIndex()
               + "; "
               + voters.stream().map(Diagnosis::holds).collect(Collectors.joining("; "))
@@ -217,7 +217,7 @@ final class Diagnosis {
                 + " committed entries and has stored none for "
                 + each.stuckMillis()
                 + " ms. It may be receiving a snapshot, or its disk may be stalled; see "
-                    + "its log.");
+                + "its log.");
       }
     }
     if (!neverHeard.isEmpty()) {
@@ -234,7 +234,10 @@ final class Diagnosis {
                     .anyMatch(each ->
                         each.member() == id && status.heardMillis(each.member()) <= SILENT_MILLIS));
     if (!confirms) {
-      lines.add("Reads are blocked: this leader has had no response from a majority for " + SILENT_MILLIS + " ms.");
+      lines.add(
+          "Reads are blocked: this leader has had no response from a majority for "
+              + SILENT_MILLIS
+              + " ms.");
     }
   }
 
@@ -256,7 +259,9 @@ final class Diagnosis {
         + " of "
         + status.commitIndex()
         + " committed entries"
-        + (silentMillis > SILENT_MILLIS ? ", and has not responded for " + silentMillis + " ms." : ".");
+        + (silentMillis > SILENT_MILLIS
+            ? ", and has not responded for " + silentMillis + " ms."
+            : ".");
   }
 
   private void change() {
@@ -269,7 +274,7 @@ final class Diagnosis {
           "A membership change is in progress: "
               + coming
               + " must catch up before voting, which does not delay other members. To "
-                  + "cancel the change, use 'balsa member remove'.");
+              + "cancel the change, use 'balsa member remove'.");
       if (status.role() == RoleName.LEADER) {
         coming.forEach(id -> lines.add("Member " + MemberId.text(id) + lacks(id)));
       }

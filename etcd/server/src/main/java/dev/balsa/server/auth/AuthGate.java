@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Authenticates the caller of each request and checks its permissions. Thread-safe. */
 public final class AuthGate implements Interceptor {
-  /**
-   * A caller whose hash matches no token. It is accepted only while authentication is disabled.
-   */
+  /** A caller whose hash matches no token. It is accepted only while authentication is disabled. */
   private static final Caller INVALID = new Caller.Bearer(Bytes.EMPTY);
 
   private final ServedMember member;

@@ -81,7 +81,7 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
           "member "
               + MemberId.text(id)
               + " is already a voter; if it has lost its data, start it with --rejoin, "
-                  + "and if its address has changed, use 'balsa member move'");
+              + "and if its address has changed, use 'balsa member move'");
     }
     if (kind == Kind.PROMOTE && !now.learners().contains(id)) {
       throw new IllegalArgumentException("member " + id + " is not a learner");

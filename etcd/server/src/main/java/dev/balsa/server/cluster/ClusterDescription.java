@@ -87,9 +87,7 @@ public record ClusterDescription(
         .orElse(0);
   }
 
-  /**
-   * Returns whether the member is a voter and the cluster still has exactly its initial voters.
-   */
+  /** Returns whether the member is a voter and the cluster still has exactly its initial voters. */
   public boolean isInitialVoter(long member) {
     return members.voters().contains(member)
         && Bootstrap.of(clusterId, members.voters()).id() == bootstrapId;

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param jwt the JWT settings, or null for simple tokens, which are kept in the store
  * @param tokenTtlSeconds the idle time after which a simple token expires; 1 to {@link
- * #TTL_SECONDS_MAX}
+ *     #TTL_SECONDS_MAX}
  * @param bcryptCost the cost of new password hashes, 4 to 31; each increment doubles the time
  * @param commonNameIsUser whether a gRPC client without a token is authenticated by its
- * certificate's common name
+ *     certificate's common name
  */
 public record AuthSettings(
     @Nullable JsonWebTokens jwt, long tokenTtlSeconds, int bcryptCost, boolean commonNameIsUser) {

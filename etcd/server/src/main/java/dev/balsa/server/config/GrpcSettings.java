@@ -6,15 +6,15 @@ import dev.balsa.core.Check;
  * The settings of gRPC connections. The defaults match etcd's.
  *
  * @param concurrentStreamsMax the maximum number of concurrent calls per connection; at least 1;
- * the default is 2^31 - 1
+ *     the default is 2^31 - 1
  * @param keepAliveMinMillis the minimum interval between client pings; a client that pings more
- * often is disconnected; the default is 5,000
+ *     often is disconnected; the default is 5,000
  * @param keepAliveIntervalMillis the idle time after which the server pings a connection, at least
- * 10 seconds, or 0 to disable pings; the default is 2 hours
+ *     10 seconds, or 0 to disable pings; the default is 2 hours
  * @param keepAliveTimeoutMillis how long to wait for the response to a ping, or 0 to disable pings;
- * the default is 20,000
+ *     the default is 20,000
  * @param callsMax the maximum number of concurrent calls on all connections, of which one client
- * may use half; at least 1; the default is one per 8 KiB of heap
+ *     may use half; at least 1; the default is one per 8 KiB of heap
  */
 public record GrpcSettings(
     int concurrentStreamsMax,

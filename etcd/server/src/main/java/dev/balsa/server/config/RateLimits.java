@@ -7,16 +7,16 @@ import dev.balsa.core.Check;
  * address.
  *
  * @param requestsPerSecond the sustained request rate, up to 10,000,000, or 0 for no limit; the
- * default is 10,000
+ *     default is 10,000
  * @param requestsBurst the maximum burst of requests; 1 to 100,000,000; the default is 20,000
  * @param bytesPerSecond the sustained rate of request and response body bytes, 64 KiB to 1 TiB, or
- * 0 for no limit; the default is 128 MiB
+ *     0 for no limit; the default is 128 MiB
  * @param bytesBurst the maximum burst of bytes; 1 to 1 TiB; the default is 256 MiB. A transfer in
- * progress is always completed, and its size is charged against later ones
+ *     progress is always completed, and its size is charged against later ones
  * @param clientsMax the number of clients that are tracked individually; all others share one
- * client's limits; 1 to 1,000,000; the default is 4,096
+ *     client's limits; 1 to 1,000,000; the default is 4,096
  * @param refusedPauseMillis how long to stop reading from a connection after a rate-limited
- * request, which keeps rejections cheap; 0 to 1,000; the default is 500
+ *     request, which keeps rejections cheap; 0 to 1,000; the default is 500
  */
 public record RateLimits(
     int requestsPerSecond,

@@ -8,7 +8,7 @@ import java.util.Set;
  * is out of range.
  *
  * @param threads the number of event loops; 1 to 64; the default is half the number of processors,
- * between 1 and 8
+ *     between 1 and 8
  * @param requests the limits on request sizes
  * @param replies the limits on response sizes
  * @param connections the limits on connections
@@ -53,11 +53,11 @@ public record ServerSettings(
    * Limits on request sizes.
    *
    * @param bodyBytesMax the maximum size of a request body; a command is one third larger as JSON;
-   * 1 KiB to 128 MiB; the default is 2.5 MiB
+   *     1 KiB to 128 MiB; the default is 2.5 MiB
    * @param bodiesBytesMax the maximum total size of the bodies of all requests in progress; {@code
-   * bodyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 128 MiB
+   *     bodyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 128 MiB
    * @param headerBytesMax the maximum size of the request line, and of all headers combined; 256 to
-   * 1 MiB; the default is 16 KiB
+   *     1 MiB; the default is 16 KiB
    * @param jsonDepthMax the maximum JSON nesting depth; 1 to 1,000; the default is 100
    */
   public record RequestLimits(
@@ -74,9 +74,9 @@ public record ServerSettings(
    * Limits on response sizes.
    *
    * @param replyBytesMax the maximum size of the keys and values in a read response; 1 KiB to 1
-   * GiB; the default is 1/16 of the heap up to 64 MiB, then 1/32 up to 512 MiB
+   *     GiB; the default is 1/16 of the heap up to 64 MiB, then 1/32 up to 512 MiB
    * @param repliesBytesMax the maximum total size of all unsent large responses; {@code
-   * replyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 1 GiB
+   *     replyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 1 GiB
    */
   public record ReplyLimits(long replyBytesMax, long repliesBytesMax) {
     public ReplyLimits {
@@ -90,7 +90,7 @@ public record ServerSettings(
    *
    * @param connectionsMax the maximum number of connections; 1 to 1,000,000; the default is 4,096
    * @param connectionsPerAddressMax the maximum number of connections from one address; 1 to {@code
-   * connectionsMax}; the default is 1,024
+   *     connectionsMax}; the default is 1,024
    * @param eventStreamsMax the maximum number of event streams; 0 to 1,000; the default is 16
    */
   public record ConnectionLimits(
@@ -106,15 +106,15 @@ public record ServerSettings(
    * The server's timeouts.
    *
    * @param idleTimeoutMillis how long a connection may be idle; 10 to 3,600,000; the default is
-   * 60,000
+   *     60,000
    * @param requestTimeoutMillis how long a request may take to arrive after its first byte; 10 to
-   * 3,600,000; the default is 20,000
+   *     3,600,000; the default is 20,000
    * @param writeTimeoutMillis how long a client may go without reading any of its response; 10 to
-   * 3,600,000; the default is 10,000
+   *     3,600,000; the default is 10,000
    * @param answerTimeoutMillis how long the member may take to respond; its own timeout is shorter,
-   * so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
+   *     so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
    * @param healthTimeoutMillis how long the read of a health check may take; 10 to 60,000; the
-   * default is 2,000
+   *     default is 2,000
    */
   public record Timeouts(
       int idleTimeoutMillis,

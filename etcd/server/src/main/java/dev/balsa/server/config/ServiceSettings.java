@@ -8,17 +8,17 @@ import java.util.Set;
  * The features that a server exposes to clients.
  *
  * @param learnersMax the maximum number of learners that etcd clients may add; 0 to 16; the default
- * is 1
+ *     is 1
  * @param gateway whether etcd's API is also served as JSON; the default is true
  * @param origins the allowed CORS origins, such as {@code https://example.org}, or {@code *} for
- * all; empty by default
+ *     all; empty by default
  * @param timesCalls whether the metrics include a latency histogram for each method; the default is
- * false
+ *     false
  * @param watches the memory limits and progress notifications of watches
  * @param auth the client authentication settings
  * @param hosts the allowed host names in addition to {@code localhost} and IP addresses, or {@code
- * *} for all. If empty, any name is allowed on a port that uses TLS or is reachable from other
- * machines, and none on other ports; see docs/server/security.md
+ *     *} for all. If empty, any name is allowed on a port that uses TLS or is reachable from other
+ *     machines, and none on other ports; see docs/server/security.md
  * @param events whether {@code /events} is served; disabled by default
  */
 public record ServiceSettings(

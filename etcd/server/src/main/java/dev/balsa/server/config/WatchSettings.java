@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
  * The watch settings of a server. The memory limits are divided equally among the event loops.
  *
  * @param progressIntervalMillis the time without events after which {@code progress_notify} sends a
- * notification; 1 ms to one year; the default is 10 minutes
+ *     notification; 1 ms to one year; the default is 10 minutes
  * @param watcherBytesMax the memory limit for all watchers; 1 KiB to 64 GiB; the default is 1/16 of
- * the heap
+ *     the heap
  * @param unsentBytesMax the memory limit for events buffered in full streams; 1 KiB to 2 GiB; the
- * default is 1/8 of the heap, between 16 MiB and 1 GiB
+ *     default is 1/8 of the heap, between 16 MiB and 1 GiB
  * @param stallMillis how long a stream may stay full while others wait for that memory; 1 to
- * 3,600,000; the default is 2,000
+ *     3,600,000; the default is 2,000
  */
 public record WatchSettings(
     long progressIntervalMillis, long watcherBytesMax, long unsentBytesMax, long stallMillis) {

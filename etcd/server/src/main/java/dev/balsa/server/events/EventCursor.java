@@ -11,7 +11,7 @@ public final class EventCursor implements AutoCloseable {
    *
    * @param sequence the sequence number of the next line
    * @param state a line with the member's state and the tail of its log, or null before its first
-   * turn
+   *     turn
    */
   record Present(long sequence, @Nullable String state) {}
 

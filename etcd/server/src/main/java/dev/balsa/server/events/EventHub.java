@@ -70,7 +70,7 @@ public final class EventHub implements NodeObserver {
    * Creates a hub that retains {@link #LINES_KEPT} lines.
    *
    * @param commandText formats a command for display; called on the node's threads while there are
-   * readers
+   *     readers
    */
   public EventHub(long member, Function<Bytes, String> commandText) {
     this(member, commandText, LINES_KEPT);
@@ -93,7 +93,7 @@ public final class EventHub implements NodeObserver {
    *
    * @param after the sequence number to start after, or 0 for all retained lines
    * @param withHeartbeats whether to include heartbeats, which are recorded only while a reader
-   * requests them
+   *     requests them
    * @param wake called on one of the node's threads when lines may be available; must not block
    */
   public synchronized EventCursor read(long after, boolean withHeartbeats, Runnable wake) {

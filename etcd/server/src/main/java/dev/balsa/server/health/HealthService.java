@@ -133,7 +133,8 @@ public final class HealthService {
           failsIf(status.phase() != NodeStatus.Phase.RUNNING, "this member has stopped");
       case LINEARIZABLE_READ ->
           status.witness()
-              ? CompletableFuture.completedFuture("this member is a witness and does not serve clients")
+              ? CompletableFuture.completedFuture(
+                  "this member is a witness and does not serve clients")
               : linearizableRead("no quorum, or this member is lagging: ");
       case NON_LEARNER ->
           failsIf(

@@ -45,7 +45,7 @@ public final class JsonWebTokens {
    *
    * @param signMethod EdDSA, or HS, RS, PS or ES with 256, 384 or 512
    * @param privateFile a PEM file or, for HS, the secret itself; null if another party issues the
-   * tokens
+   *     tokens
    * @param publicFile a PEM file with a key or a certificate; null for HS
    * @param ttl how long a new token is valid
    * @throws IllegalArgumentException if a key is missing or unreadable, or the keys do not match

@@ -128,7 +128,9 @@ final class RangeStream {
     call.answer(
         ApiError.of(
             ApiError.UNAVAILABLE,
-            "balsa: range stream closed because the client read nothing for " + stallMillis + " ms; retry the request"));
+            "balsa: range stream closed because the client read nothing for "
+                + stallMillis
+                + " ms; retry the request"));
   }
 
   private void release() {

@@ -24,9 +24,7 @@ final class RenewalQueue {
 
   /** Receives exactly one callback per renewal. */
   interface Listener {
-    /**
-     * Called when the renewal has been applied. A TTL of 0 means that the lease does not exist.
-     */
+    /** Called when the renewal has been applied. A TTL of 0 means that the lease does not exist. */
     void onRenewed(long id, long ttlSeconds, long revision);
 
     void onFailure(Throwable failure);

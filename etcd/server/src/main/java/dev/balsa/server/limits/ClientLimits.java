@@ -134,8 +134,7 @@ public final class ClientLimits {
       case FULL -> ApiError.busy();
       case OVER_SHARE -> {
         overShare.increment();
-        String over =
-            "client " + client.name() + " holds more than its fair share of " + what;
+        String over = "client " + client.name() + " holds more than its fair share of " + what;
         say(over + "; request rejected");
         yield ApiError.of(
                 ApiError.RESOURCE_EXHAUSTED,

@@ -38,7 +38,7 @@ public final class FairQuota {
    * Creates an unused quota.
    *
    * @param alwaysEach the amount that any client may hold regardless of its fair share, if enough
-   * is free
+   *     is free
    */
   public FairQuota(long most, long alwaysEach) {
     this.most = most;

@@ -56,7 +56,10 @@ public record EtcdMetrics(
         "etcd_server_has_leader",
         "1 if this member has a leader, otherwise 0.",
         truth(status.leader() != HardState.NONE));
-    out.gauge("etcd_server_is_leader", "1 if this member is the leader, otherwise 0.", truth(status.role() == RoleName.LEADER));
+    out.gauge(
+        "etcd_server_is_leader",
+        "1 if this member is the leader, otherwise 0.",
+        truth(status.role() == RoleName.LEADER));
     out.gauge(
         "etcd_server_is_learner",
         "1 if this member is a learner, otherwise 0.",
@@ -68,9 +71,7 @@ public record EtcdMetrics(
     out.gauge("etcd_server_proposals_committed_total", "The commit index.", status.commitIndex());
     out.gauge("etcd_server_proposals_applied_total", "The applied index.", status.appliedIndex());
     out.gauge(
-        "etcd_server_proposals_pending",
-        "Client writes in progress.",
-        store.pendingProposals());
+        "etcd_server_proposals_pending", "Client writes in progress.", store.pendingProposals());
     out.counter(
         "etcd_server_proposals_failed_total",
         "Client writes that failed or have an unknown outcome.",
@@ -82,9 +83,12 @@ public record EtcdMetrics(
   }
 
   private static void durations(PrometheusText out, NodeTimings timings) {
-    out.histogram("etcd_disk_wal_fsync_duration_seconds", "Latency of log syncs.", timings.logSyncs());
     out.histogram(
-        "etcd_disk_backend_commit_duration_seconds", "Latency of applying a batch of entries.", timings.applies());
+        "etcd_disk_wal_fsync_duration_seconds", "Latency of log syncs.", timings.logSyncs());
+    out.histogram(
+        "etcd_disk_backend_commit_duration_seconds",
+        "Latency of applying a batch of entries.",
+        timings.applies());
     NavigableMap<Long, Long> applies = timings.applies().cumulativeCounts();
     out.counter(
         "etcd_server_slow_apply_total",
@@ -93,18 +97,25 @@ public record EtcdMetrics(
   }
 
   private void state(PrometheusText out, StoreView view) {
-    out.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store, including its history.", view.sizeBytes());
-    out.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the store in use; always equal to the total size.", view.sizeBytes());
+    out.gauge(
+        "etcd_mvcc_db_total_size_in_bytes",
+        "Size of the store, including its history.",
+        view.sizeBytes());
+    out.gauge(
+        "etcd_mvcc_db_total_size_in_use_in_bytes",
+        "Size of the store in use; always equal to the total size.",
+        view.sizeBytes());
     out.gauge("etcd_debugging_mvcc_keys_total", "Keys in the store.", view.keyCount());
     out.gauge("etcd_debugging_mvcc_current_revision", "The current revision.", view.revision());
     out.gauge(
-        "etcd_debugging_mvcc_compact_revision", "The revision of the last compaction.", view.compactRevision());
-    out.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", watches.streamCount());
+        "etcd_debugging_mvcc_compact_revision",
+        "The revision of the last compaction.",
+        view.compactRevision());
+    out.gauge(
+        "etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", watches.streamCount());
     out.gauge("etcd_debugging_mvcc_watcher_total", "Watchers.", watches.watcherCount());
     out.gauge(
-        "etcd_debugging_mvcc_slow_watcher_total",
-        "Lagging watchers.",
-        watches.slowWatcherCount());
+        "etcd_debugging_mvcc_slow_watcher_total", "Lagging watchers.", watches.slowWatcherCount());
     out.counter("etcd_debugging_mvcc_events_total", "Watch events sent.", watches.sentEventCount());
     successes(out, "etcd_mvcc_put_total", "KV/Put");
     successes(out, "etcd_mvcc_delete_total", "KV/DeleteRange");
@@ -166,7 +177,9 @@ public record EtcdMetrics(
     info.startInstant()
         .ifPresent(start ->
             out.gauge(
-                "process_start_time_seconds", "Process start time, in seconds since the epoch.", start.getEpochSecond()));
+                "process_start_time_seconds",
+                "Process start time, in seconds since the epoch.",
+                start.getEpochSecond()));
     info.totalCpuDuration()
         .ifPresent(cpu ->
             out.counter(

@@ -75,7 +75,10 @@ public final class MetricsService {
         "balsa_messages_dropped_total",
         "Incoming peer messages that were dropped.",
         status.messagesDropped());
-    out.family("balsa_follower_match_index", "gauge", "The match index of a follower; reported by the leader.");
+    out.family(
+        "balsa_follower_match_index",
+        "gauge",
+        "The match index of a follower; reported by the leader.");
     for (FollowerStatus each : status.followers()) {
       out.sample("balsa_follower_match_index", label(each.member()), each.matchIndex());
     }
@@ -95,7 +98,10 @@ public final class MetricsService {
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample("balsa_peer_received_bytes_total", label(link.member()), link.bytesIn());
     }
-    out.family("balsa_peer_dropped_total", "counter", "Outgoing messages dropped because the send queue was full.");
+    out.family(
+        "balsa_peer_dropped_total",
+        "counter",
+        "Outgoing messages dropped because the send queue was full.");
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample("balsa_peer_dropped_total", label(link.member()), link.dropped());
     }

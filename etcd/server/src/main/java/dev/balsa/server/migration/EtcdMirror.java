@@ -92,7 +92,7 @@ public final class EtcdMirror {
    * copies its leases and compaction revision, and compares the HashKV of both.
    *
    * @throws IOException if the hashes differ, or the cluster has compacted revisions that the copy
-   * lacks
+   *     lacks
    * @throws ClientException if the cluster rejects a request or does not respond
    */
   public static EtcdImport.Result follow(SourceCluster source, EtcdImport copy, Duration idle)
@@ -167,7 +167,7 @@ public final class EtcdMirror {
     if (answer.getCompactRevision() > 0) {
       throw new IOException(
           ("the cluster has compacted its history at revision %s, but the copy is only "
-              + "at %s. Increase the compaction interval and import again")
+                  + "at %s. Increase the compaction interval and import again")
               .formatted(answer.getCompactRevision(), copy.revision()));
     }
     if (answer.getCanceled()) {

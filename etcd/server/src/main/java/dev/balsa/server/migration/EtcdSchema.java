@@ -6,9 +6,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/**
- * The bucket names, keys and number format of etcd's database. Numbers are 8 bytes, big-endian.
- */
+/** The bucket names, keys and number format of etcd's database. Numbers are 8 bytes, big-endian. */
 final class EtcdSchema {
   static final String META = "meta";
   static final String LEASE = "lease";

@@ -96,7 +96,9 @@ public final class SnapshotService {
       call.answer(
           ApiError.of(
               ApiError.RESOURCE_EXHAUSTED,
-              "balsa: this member is already sending " + SNAPSHOTS_MAX + " snapshots; retry later"));
+              "balsa: this member is already sending "
+                  + SNAPSHOTS_MAX
+                  + " snapshots; retry later"));
       return;
     }
     call.onEnd(snapshots::release);

@@ -11,24 +11,38 @@ import java.io.UncheckedIOException;
 /** The exit codes of the {@code balsa} command. */
 public enum ExitCode {
   DONE(0, "Success."),
-  FAILED(1, "The command failed without changing anything: for example, a key was not found or a check failed."),
-  USAGE(2, "An argument or the environment is invalid: for example, an unknown flag or a heap that is too small."),
+  FAILED(
+      1,
+      "The command failed without changing anything: for example, a key was not found or a check failed."),
+  USAGE(
+      2,
+      "An argument or the environment is invalid: for example, an unknown flag or a heap that is too small."),
   SECOND_COPY(3, "Another process is using the data directory."),
   ADDRESS_BUSY(4, "The address is already in use."),
   DAMAGED(5, "The data directory, backup or snapshot is corrupt."),
   WRONG_IDENTITY(6, "The data directory belongs to another cluster or member."),
-  UNAVAILABLE(7, "No member responded, or there is no leader. The request had no effect and can be retried."),
+  UNAVAILABLE(
+      7,
+      "No member responded, or there is no leader. The request had no effect and can be retried."),
   UNKNOWN(8, "The request may have taken effect. Check the result before you retry it."),
   INSECURE(9, "A port would be reachable from other machines without authentication."),
-  NODE_FAILED(10, "The member stopped because of a disk error or a command that it could not apply."),
-  RETIRED(11, "The data directory is fenced because it is a stale copy, a clone, or has lost entries."),
+  NODE_FAILED(
+      10, "The member stopped because of a disk error or a command that it could not apply."),
+  RETIRED(
+      11, "The data directory is fenced because it is a stale copy, a clone, or has lost entries."),
   DIVERGED(12, "The member stopped because its state differs from the majority's."),
-  REMOVED(13, "The member was removed from the cluster. A member that is identified by name exits with 0, as in etcd."),
+  REMOVED(
+      13,
+      "The member was removed from the cluster. A member that is identified by name exits with 0, as in etcd."),
   OTHER_MEMBERS(14, "The member list does not match the cluster's membership."),
-  DIRECTORY_GONE(15, "The data directory was deleted, renamed, replaced or unmounted while the member was running."),
+  DIRECTORY_GONE(
+      15,
+      "The data directory was deleted, renamed, replaced or unmounted while the member was running."),
   UNSUPPORTED_FORMAT(16, "The data has a format version that this release cannot read."),
   INTERRUPTED(130, "The command was interrupted with Ctrl-C."),
-  OUT_OF_MEMORY(137, "The member ran out of memory or was killed with SIGKILL. Acknowledged writes are on disk.");
+  OUT_OF_MEMORY(
+      137,
+      "The member ran out of memory or was killed with SIGKILL. Acknowledged writes are on disk.");
 
   private final int number;
   private final String description;

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * components.
  *
  * @param who supplies its identity, which is complete only after it has joined a cluster; called
- * from any thread
+ *     from any thread
  * @param node the node that executes requests
  * @param store the state machine
  * @param limits the limits on client requests

@@ -51,7 +51,7 @@ public final class StoreAccess {
    * @return the encoded response, which is delivered even if the call has already completed
    * @throws KvException if the request is invalid or exceeds a limit
    * @throws ApiException if the request changes keys or leases while this member has a CORRUPT
-   * alarm
+   *     alarm
    */
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
@@ -104,7 +104,7 @@ public final class StoreAccess {
    * are not checked.
    *
    * @return a future that completes on one of the node's threads, possibly with an {@link
-   * ErrorResponse}
+   *     ErrorResponse}
    * @throws KvException if the request is invalid or exceeds a limit
    */
   public CompletableFuture<Response> propose(Request request) {
@@ -116,7 +116,7 @@ public final class StoreAccess {
    * Passes a view of the store to {@code then}, as if by {@link Call#when}.
    *
    * @param serializable whether this member's local state suffices; otherwise the view includes
-   * every previously acknowledged write
+   *     every previously acknowledged write
    */
   public void view(Call call, boolean serializable, Consumer<StoreView> then) {
     Consumer<StoreView> checked =

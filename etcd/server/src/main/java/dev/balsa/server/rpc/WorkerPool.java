@@ -73,12 +73,11 @@ public final class WorkerPool implements AutoCloseable {
    * Runs a task that completes the exchange, or rejects the exchange if too many tasks are queued.
    *
    * @param dropped runs instead of the task if it is rejected or the request completes before it
-   * starts, and after the task if it fails
+   *     starts, and after the task if it fails
    */
   public void run(Exchange exchange, Runnable work, Runnable dropped) {
     ClientAccount client = exchange.client();
-    ApiError refused =
-        clientLimits.refusal(client, places.take(client.work, 1), "queued tasks");
+    ApiError refused = clientLimits.refusal(client, places.take(client.work, 1), "queued tasks");
     if (refused != null) {
       dropped.run();
       exchange.answer(refused);

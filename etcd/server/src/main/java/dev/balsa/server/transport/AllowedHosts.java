@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The host names under which a port accepts requests.
  *
  * @param names the lowercase names that are allowed in addition to {@code localhost} and IP
- * addresses
+ *     addresses
  * @param any whether all names are allowed
  */
 public record AllowedHosts(Set<String> names, boolean any) {
@@ -35,9 +35,7 @@ public record AllowedHosts(Set<String> names, boolean any) {
     names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
   }
 
-  /**
-   * Returns the allowed hosts for a port with the given address, security and configured names.
-   */
+  /** Returns the allowed hosts for a port with the given address, security and configured names. */
   public static AllowedHosts of(
       InetSocketAddress listening, Security security, Set<String> configured) {
     boolean guarded = !configured.isEmpty() || listening.getAddress().isLoopbackAddress();
@@ -80,7 +78,7 @@ public record AllowedHosts(Set<String> names, boolean any) {
             "balsa: host "
                 + name(headers.getFirst())
                 + " is not allowed; use localhost or an IP address, or add it to "
-                    + "--host-whitelist")
+                + "--host-whitelist")
         .with(HttpResponseStatus.MISDIRECTED_REQUEST);
   }
 

@@ -339,8 +339,7 @@ final class GrpcCall extends Call {
       } catch (IOException e) {
         answer(
             ApiError.of(
-                ApiError.INVALID_ARGUMENT,
-                "balsa: malformed protobuf request: " + e.getMessage()));
+                ApiError.INVALID_ARGUMENT, "balsa: malformed protobuf request: " + e.getMessage()));
       }
     }
 

@@ -73,8 +73,8 @@ public final class HttpPort implements AutoCloseable {
       listening
           .pipeline()
           .addLast(
-              new AcceptErrors(cause ->
-                  LOG.log(Level.WARNING, name + ": cannot accept connections: " + cause)));
+              new AcceptErrors(
+                  cause -> LOG.log(Level.WARNING, name + ": cannot accept connections: " + cause)));
       listeners.add(listening);
       return (InetSocketAddress) listening.localAddress();
     } catch (Exception e) {

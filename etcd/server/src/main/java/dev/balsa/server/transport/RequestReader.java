@@ -134,10 +134,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     return state == State.IDLE || state == State.BODY || state == State.DRAIN;
   }
 
-  /**
-   * Processes queued input. A synchronous response reenters this method, in which case the outer
-   * loop continues.
-   */
+  /** Processes queued input. If a synchronous response reenters, the outer call continues. */
   private void takeWaiting(ChannelHandlerContext ctx) {
     if (taking) {
       return;
@@ -265,7 +262,8 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
       exchange.answer(
           ApiError.of(
-              ApiError.PERMISSION_DENIED, "balsa: origin " + origin + " is not allowed; see --cors"));
+              ApiError.PERMISSION_DENIED,
+              "balsa: origin " + origin + " is not allowed; see --cors"));
     } else {
       routes.route(exchange);
     }
@@ -282,7 +280,8 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   private void malformed(ChannelHandlerContext ctx, DecoderResult result) {
     Throwable cause = result.cause();
     ApiError error =
-        ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: malformed HTTP request: " + cause.getMessage());
+        ApiError.of(
+            ApiError.INVALID_ARGUMENT, "balsa: malformed HTTP request: " + cause.getMessage());
     if (cause instanceof TooLongHttpLineException) {
       error = error.with(HttpResponseStatus.REQUEST_URI_TOO_LONG);
     } else if (cause instanceof TooLongHttpHeaderException) {
@@ -298,9 +297,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
             .with(HttpResponseStatus.REQUEST_TIMEOUT));
   }
 
-  /**
-   * Responds with an error and closes the connection, because further input cannot be interpreted.
-   */
+  /** Responds with an error and closes the connection, since further input is ambiguous. */
   private void last(ChannelHandlerContext ctx, ApiError error) {
     boolean answered = state == State.DRAIN;
     state = State.GONE;

@@ -105,9 +105,7 @@ final class WatchCall
     return access -> access.checkRange(Permission.Type.READ, request.keys());
   }
 
-  /**
-   * Formats an error as Go's gRPC does. Clients match this text to decide when to log in again.
-   */
+  /** Formats an error as Go's gRPC does. Clients match this text to decide when to log in again. */
   private static String reason(KvError refusal) {
     String code =
         switch (refusal.code()) {

@@ -127,8 +127,7 @@ class DiagnosisTest {
             "Member 2 reports that its disk is full.",
             "Member 3 has not responded in this term.",
             "Member 3 at host3:8000 is not connected: connection refused.",
-            "Reads are blocked: this leader has had no response from a majority for "
-                + "1000 ms.");
+            "Reads are blocked: this leader has had no response from a majority for " + "1000 ms.");
   }
 
   @Test
@@ -171,8 +170,7 @@ class DiagnosisTest {
                     List.of(new FollowerStatus(5, 30, false, 0))),
                 List.of()))
         .contains(
-            "Member 4 has not responded to this leader; its configured address is "
-                + "host4:8000.",
+            "Member 4 has not responded to this leader; its configured address is " + "host4:8000.",
             "Member 5 lacks 70 of 100 committed entries, and has not responded for 3000 ms.");
   }
 

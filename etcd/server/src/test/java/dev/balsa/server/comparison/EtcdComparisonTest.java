@@ -82,9 +82,7 @@ final class EtcdComparisonTest {
           .known
           .counts()
           .forEach((name, count) -> System.out.println("  known, " + count + " times: " + name));
-      assertThat(servers.outcomes().get(""))
-          .as("successful responses")
-          .isGreaterThan(answers / 5);
+      assertThat(servers.outcomes().get("")).as("successful responses").isGreaterThan(answers / 5);
     }
   }
 }

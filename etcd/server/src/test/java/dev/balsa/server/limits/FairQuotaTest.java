@@ -42,7 +42,9 @@ class FairQuotaTest {
     assertThat(quota.take(new Share(), 80)).isEqualTo(Answer.TAKEN);
     Share late = new Share();
     assertThat(quota.take(late, 15)).isEqualTo(Answer.TAKEN);
-    assertThat(quota.take(late, 5)).as("above the fair share, but below the minimum of 40").isEqualTo(Answer.TAKEN);
+    assertThat(quota.take(late, 5))
+        .as("above the fair share, but below the minimum of 40")
+        .isEqualTo(Answer.TAKEN);
     assertThat(quota.take(new Share(), 1)).isEqualTo(Answer.FULL);
   }
 

@@ -61,7 +61,9 @@ class RateLimitTest {
       assertThat(served.local.store().revision()).as("the write had no effect").isEqualTo(2);
 
       try (RawHttp another = served.connect()) {
-        assertThat(another.post(PUT, KEY).status()).as("a new connection shares the limit").isEqualTo(429);
+        assertThat(another.post(PUT, KEY).status())
+            .as("a new connection shares the limit")
+            .isEqualTo(429);
       }
       passSeconds(1);
       assertThat(http.post(PUT, KEY).status()).isEqualTo(200);
@@ -109,7 +111,9 @@ class RateLimitTest {
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[60 << 10]);
       String put = "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
-      assertThat(http.post(PUT, put).status()).as("80 KiB, started with tokens available").isEqualTo(200);
+      assertThat(http.post(PUT, put).status())
+          .as("80 KiB, started with tokens available")
+          .isEqualTo(200);
       RawHttp.Reply refused = http.post(RANGE, KEY);
       assertThat(refused.status()).isEqualTo(429);
       assertThat(refused.headers()).containsEntry("retry-after", "1");

@@ -117,7 +117,8 @@ class EtcdMirrorTest {
       }
       try (var _ = beginSnapshot(calls);
           EtcdCalls fifth = new EtcdCalls(running.address())) {
-        assertThatThrownBy(() -> beginSnapshot(fifth)).hasMessageContaining("already sending 4 snapshots");
+        assertThatThrownBy(() -> beginSnapshot(fifth))
+            .hasMessageContaining("already sending 4 snapshots");
       }
       beginSnapshot(calls).close();
     } finally {

@@ -132,8 +132,7 @@ class EtcdSnapshotTest {
   void rejectsNonEtcdBboltFile() {
     Bucket strange = Bucket.of(Map.of(Bytes.utf8("a"), Bytes.utf8("b")));
     refused(bbolt(Map.of("logs", strange)), false, "lacks etcd's buckets");
-    refused(
-        bbolt(Map.of("key", strange, "meta", strange)), false, "an invalid record");
+    refused(bbolt(Map.of("key", strange, "meta", strange)), false, "an invalid record");
   }
 
   private static byte[] bbolt(Map<String, Bucket> buckets) {

@@ -56,8 +56,7 @@ class BboltTest {
 
   @ParameterizedTest
   @CsvSource({"0,8,1", "1,8,1", "5000,17,300", "41,3000,20000"})
-  void readsWhatWasWritten(int count, int keyBytes, int valueBytesMax)
-      throws IOException {
+  void readsWhatWasWritten(int count, int keyBytes, int valueBytesMax) throws IOException {
     Map<Bytes, Bytes> pairs = pairs(count, keyBytes, valueBytesMax);
     assertThat(read(write(pairs))).isEqualTo(pairs);
   }
