@@ -11,7 +11,7 @@
 
   <artifactId>balsa-lab</artifactId>
   <name>Balsa lab</name>
-  <description>Experiments with a running cluster: scenarios, transcripts and the page.</description>
+  <description>The Raft lab: guided scenarios, transcripts, grading and the live page server.</description>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>

@@ -9,30 +9,25 @@ import dev.balsa.node.RequestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client that each node of the lab has: when its node leads it waits, so that people can look,
- * and then writes the variable, once at most. It uses nothing but the public API. Safe for use by
- * many threads.
+ * The demo client of a lab node. When its node becomes the leader, the client pauses so that users
+ * can inspect the files, and then writes the variable at most once. Uses only the public API.
+ * Thread-safe.
  */
 public final class DemoClient implements AutoCloseable {
   /*
-   * The present value decides what to write, not the former leader: no value, so the first;
-   * another value, so the second; the second value, so nothing. A third leader therefore writes
-   * nothing, and an old leader that returns as a follower has no reason to. The write is one
-   * transaction that succeeds only if the value is still the one that was read.
-   *
-   * A client that has written once writes no more: where a slow machine makes one node win two
-   * elections in a row, the second value still waits for the leader to be really lost.
-   *
-   * Leadership is asked for again after the pause and after the read. If it is lost in between,
-   * nothing happens at all.
+   * The current value determines what to write: the first value if the variable is absent, nothing
+   * if it holds the second value, and the second value otherwise. A third leader therefore writes
+   * nothing. The write is a compare-and-set against the value that was read. Each client writes at
+   * most once, so if one node wins two consecutive elections on a slow machine, the second value is
+   * still not written until another node takes over. Leadership is rechecked after the pause and
+   * after the read; if it was lost, nothing is written.
    */
 
-  /** The variable, as far as this client needs it. */
+  /** The operations that this client needs on the variable. */
   interface Variable {
-    /** A linearizable read. */
+    /** Performs a linearizable read. */
     @Nullable String get();
 
-    /** Writes if the value still equals the one that was read. */
     boolean compareAndSet(@Nullable String expected, String update);
   }
 
@@ -80,7 +75,7 @@ public final class DemoClient implements AutoCloseable {
     return client;
   }
 
-  /** The node leads in a term, or no more if the term is 0. */
+  /** Records the term in which the node is the leader, or 0 if it is no longer the leader. */
   synchronized void leads(long term) {
     leadingTerm = term;
     notifyAll();
@@ -104,7 +99,10 @@ public final class DemoClient implements AutoCloseable {
     }
   }
 
-  /** Waits for a leadership that was not served yet; 0 when closed. */
+  /**
+   * Waits until the node is the leader in a term other than {@code servedTerm}. Returns that term,
+   * or 0 if closed.
+   */
   private synchronized long awaitOther(long servedTerm) throws InterruptedException {
     while (!closed && (leadingTerm == 0 || leadingTerm == servedTerm)) {
       wait();
@@ -112,7 +110,10 @@ public final class DemoClient implements AutoCloseable {
     return closed ? 0 : leadingTerm;
   }
 
-  /** Waits while the node leads. Returns whether it still leads when the time has passed. */
+  /**
+   * Waits for the given time or until leadership is lost. Returns whether the node is still the
+   * leader.
+   */
   private synchronized boolean keepsLeading(long term, long millis) throws InterruptedException {
     long end = nowMillis() + millis;
     for (long left = millis; left > 0 && !closed && leadingTerm == term; left = end - nowMillis()) {
@@ -125,7 +126,7 @@ public final class DemoClient implements AutoCloseable {
     return System.nanoTime() / 1_000_000;
   }
 
-  /** Writes the next value, if one is due; returns whether it has. */
+  /** Writes the next value if one is due, and returns whether it was written. */
   private boolean written(long term) throws InterruptedException {
     try {
       String present = variable.get();
@@ -136,15 +137,15 @@ public final class DemoClient implements AutoCloseable {
       }
       return false;
     } catch (RequestException | KvException lost) {
-      // Leadership was lost on the way, or the store refuses: the next leader's client carries on.
+      // Leadership was lost or the store rejected the write. The next leader's client will retry.
       return false;
     } catch (CodecException foreign) {
-      // Another program keeps bytes there that are no text; they are not ours to overwrite.
+      // Another application stored non-text bytes under this key. Do not overwrite them.
       return false;
     }
   }
 
-  /** Stops; a write on its way is not waited for. Idempotent. */
+  /** Stops the client without waiting for an in-flight write. Idempotent. */
   @Override
   public void close() {
     synchronized (this) {

@@ -21,11 +21,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The commands about working folders and the processes in them. */
+/** The commands that manage working directories and their processes. */
 final class FolderCommands {
   private FolderCommands() {}
 
-  /** Something that can fail for reasons people should read. */
+  /** An action whose failure message is shown to the user. */
   interface Work {
     int run() throws IOException;
   }
@@ -39,7 +39,6 @@ final class FolderCommands {
     }
   }
 
-  /** Clears a working folder. */
   @Command(
       name = "reset",
       mixinStandardHelpOptions = true,
@@ -78,7 +77,7 @@ final class FolderCommands {
     return folder.toAbsolutePath().normalize();
   }
 
-  /** The working folder and the folders in it that are working folders too. */
+  /** Returns the given directory and those of its subdirectories that are working directories. */
   private static List<Path> folders(Path folder) throws IOException {
     List<Path> folders = new ArrayList<>(List.of(folder));
     if (Files.isDirectory(folder)) {
@@ -93,7 +92,6 @@ final class FolderCommands {
     return folders;
   }
 
-  /** Lists nodes. */
   @Command(
       name = "ps",
       mixinStandardHelpOptions = true,
@@ -120,7 +118,6 @@ final class FolderCommands {
     }
   }
 
-  /** Stops nodes. */
   @Command(
       name = "stop",
       mixinStandardHelpOptions = true,
@@ -151,7 +148,6 @@ final class FolderCommands {
     }
   }
 
-  /** Explains how far a node is. */
   @Command(
       name = "explain",
       mixinStandardHelpOptions = true,

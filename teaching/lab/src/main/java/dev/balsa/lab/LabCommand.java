@@ -41,8 +41,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code lab} command: a cluster that one can kill, with or without a person. Not safe for use
- * by many threads.
+ * The {@code lab} command: runs a cluster and injects faults, interactively or automatically. Not
+ * thread-safe.
  */
 @Command(
     name = "lab",
@@ -90,7 +90,7 @@ public final class LabCommand implements Callable<Integer> {
       description = "With --page, print the URL instead of opening a browser.")
   private boolean noBrowser;
 
-  /** A command that may find its folder or its ports busy. */
+  /** An action that fails if its directory or ports are in use. */
   private interface Act {
     boolean run(RunPlan plan, Report report)
         throws IOException, InterruptedException, BusyException;
@@ -302,7 +302,10 @@ public final class LabCommand implements Callable<Integer> {
     }
   }
 
-  /** Runs an action that begins by deleting the previous run, unless that is a finished one. */
+  /**
+   * Runs an action that first deletes the previous run. Fails instead if that run is a student's
+   * finished work.
+   */
   private static int act(RunPlan plan, int size, boolean printing, Act act) {
     Path folder = plan.folder().toAbsolutePath().normalize();
     return FolderCommands.explained(() -> {
@@ -320,7 +323,9 @@ public final class LabCommand implements Callable<Integer> {
     });
   }
 
-  /** Runs an action with a report, and explains the obstacle if it is not possible. */
+  /**
+   * Runs an action with a report. On failure, prints the cause and returns the matching exit code.
+   */
   private static int attempt(RunPlan plan, int size, boolean printing, Act act) {
     PrintStream out =
         printing

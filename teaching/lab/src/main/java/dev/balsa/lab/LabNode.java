@@ -35,17 +35,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lab's preset for a server: addresses and directories follow from the node number, and the
- * node also keeps its readable files, console log and transcript, and runs the demo client.
+ * A server preset for the lab. Addresses and directories are derived from the node number. The node
+ * also maintains its mirror files, console log and transcript, and runs the demo client.
  */
 public final class LabNode implements Server.Lifecycle {
-  /** The one command on stdin: the nodes to be cut off from, none to mend all links. */
+  /**
+   * The only command on stdin. It lists the nodes to disconnect from; an empty list restores all
+   * links.
+   */
   private static final Pattern CUT = Pattern.compile("cut ([\\d,]*)");
 
   private static final long SHOWN_MILLIS = 2_000;
   private static final int ONE_STEP_SECONDS_MAX = 60;
 
-  /** Held here, because a logger that is collected loses its level. */
+  /** A strong reference, because a garbage-collected logger loses its level. */
   private static final Logger MEMBER_LINES = Logger.getLogger("dev.balsa.member");
 
   private final LabNodeArguments arguments;
@@ -78,7 +81,8 @@ public final class LabNode implements Server.Lifecycle {
    * @return the exit code if the node cannot start or fails; after Ctrl-C the JVM exits with 130
    */
   public static int run(LabNodeArguments arguments, MemberSettings member, ServerSettings server) {
-    // The console shows what an assignment asks for; the mirrors report the leaders.
+    // Limit the console to the output that the assignment requires. The mirrors report leader
+    // changes.
     MEMBER_LINES.setLevel(Level.WARNING);
     LabNode labNode;
     try {
@@ -87,7 +91,7 @@ public final class LabNode implements Server.Lifecycle {
     } catch (IllegalArgumentException wrong) {
       return fail(wrong.getMessage(), ExitCode.USAGE);
     } catch (IOException unusable) {
-      return fail("The folder cannot be used: " + unusable, ExitCode.USAGE);
+      return fail("Cannot use the lab directory: " + unusable, ExitCode.USAGE);
     }
     return labNode.run(labNode.config(member, server));
   }
@@ -121,7 +125,7 @@ public final class LabNode implements Server.Lifecycle {
     Cluster cluster =
         (arguments.rejoin ? layout.cluster().rejoining() : layout.cluster())
             .directory(layout.store(node))
-            // A node that the lab stops plays one that crashed, so it does not transfer leadership.
+            // Stopping a lab node simulates a crash, so disable leadership transfer.
             .settings(member.with(member.node().withHandOver(0)))
             .observing(mirrors);
     return ServerConfig.of(
@@ -139,7 +143,7 @@ public final class LabNode implements Server.Lifecycle {
           "Node " + node + " has stopped: " + stopped.getMessage(),
           ExitCode.stopped(stopped.reason()));
     } catch (IOException | UncheckedIOException failed) {
-      return fail("Node " + node + " cannot run: " + failed.getMessage(), ExitCode.FAILED);
+      return fail("Node " + node + " failed: " + failed.getMessage(), ExitCode.FAILED);
     } catch (InterruptedException interrupted) {
       return ExitCode.INTERRUPTED.number();
     }
@@ -181,7 +185,7 @@ public final class LabNode implements Server.Lifecycle {
     // Closed last, so that the recording has the final content of this node's files.
     close(recorder);
     if (exiting) {
-      System.out.println("Node " + node + " stops.");
+      System.out.println("Node " + node + " is stopped.");
     }
   }
 
@@ -191,13 +195,11 @@ public final class LabNode implements Server.Lifecycle {
         part.close();
       }
     } catch (Exception failed) {
-      System.err.println("Node " + node + " while stopping: " + failed);
+      System.err.println("Node " + node + " failed to stop cleanly: " + failed);
     }
   }
 
-  /**
-   * The demo client's write is applied here; the message for people waits until the files show it.
-   */
+  /** Reports the demo client's write, after waiting for the mirror files to show it. */
   private void written() {
     try {
       mirrors.mirrors().flush(SHOWN_MILLIS);
@@ -213,11 +215,11 @@ public final class LabNode implements Server.Lifecycle {
             + node
             + " of "
             + layout.size()
-            + " runs at "
+            + " is running at "
             + layout.address(node)
-            + ", clients at "
+            + ", client port "
             + layout.client(node).getPort()
-            + ", folder "
+            + ", directory "
             + layout.folder().toAbsolutePath().normalize()
             + ", pid "
             + ProcessHandle.current().pid());
@@ -227,11 +229,11 @@ public final class LabNode implements Server.Lifecycle {
   private String explain(BalsaStartException rejected) {
     String message = String.valueOf(rejected.getMessage());
     return switch (rejected.kind()) {
-      case DIRECTORY_LOCKED -> "Node " + node + " runs already" + runningPid() + ": " + message;
+      case DIRECTORY_LOCKED -> "Node " + node + " is already running" + runningPid() + ": " + message;
       case ADDRESS_BUSY ->
           PortOwner.free(layout.peerPort(node))
               ? PortOwner.sentence(layout.clientPort(node))
-                  + " Stop that program or choose another --base-port."
+                  + " Stop that process or choose another --base-port."
               : PortOwner.sentence(layout.peerPort(node)) + " " + message;
       default -> message;
     };
@@ -255,9 +257,7 @@ public final class LabNode implements Server.Lifecycle {
     }
   }
 
-  /**
-   * Takes commands from the process that started this node, and stops when that process is gone.
-   */
+  /** Executes commands from the parent process, and exits when the parent closes stdin. */
   private void obey() {
     try (BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))) {
@@ -274,7 +274,7 @@ public final class LabNode implements Server.Lifecycle {
         }
       }
     } catch (IOException gone) {
-      System.err.println("Node " + node + " lost the process that started it.");
+      System.err.println("Node " + node + " lost the connection to its parent process.");
     }
     System.exit(ExitCode.DONE.number());
   }

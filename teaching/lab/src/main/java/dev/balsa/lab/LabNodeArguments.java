@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of one lab node, for the command line and for programs that start nodes. */
+/** The options of a lab node, for the command line and for code that starts nodes. */
 @SuppressWarnings("NullAway.Init")
 public final class LabNodeArguments {
-  /** The working folder if none is named and the current one is none. */
+  /** The working directory to use if none is given and the current directory is not one. */
   public static final String FOLDER_STANDARD = "balsa-lab";
 
-  // Constants, because the command line cannot tell the defaults of options that exclude others.
+  // Constants, because picocli cannot display the defaults of mutually exclusive options.
   private static final int PAUSE_SECONDS = 5;
   private static final String EDITION = "standard";
 
@@ -114,15 +114,16 @@ public final class LabNodeArguments {
   public boolean supervised;
 
   /**
-   * The student's number, and the values that the leaders write.
+   * Returns the student number and the values that the leaders write.
    *
-   * @throws IllegalArgumentException if the folder's file has an error, or both values are equal
+   * @throws IllegalArgumentException if a settings file in the directory is invalid, or the two
+   * values are equal
    */
   Assignment assignment() {
     return assignment(chosenFolder(), variable, first, second);
   }
 
-  /** The text that the leaders of a folder write; options replace its parts. */
+  /** Returns the assignment of a directory, overridden by the non-null arguments. */
   static Assignment assignment(
       Path folder, @Nullable String variable, @Nullable String first, @Nullable String second) {
     Assignment assignment;
@@ -137,14 +138,14 @@ public final class LabNodeArguments {
     return assignment;
   }
 
-  /** The working folder these options name. */
+  /** Returns the working directory that these options select. */
   public Path chosenFolder() {
     return chosenFolder(folder);
   }
 
   /**
-   * The folder named, else the current one if it is a working folder, else {@value
-   * #FOLDER_STANDARD} in it.
+   * Returns the given directory if it is not null, else the current directory if it is a working
+   * directory, else {@value #FOLDER_STANDARD}.
    */
   public static Path chosenFolder(@Nullable Path named) {
     if (named != null) {

@@ -48,21 +48,20 @@ final class LabOptions {
       description = "The value that the next leader writes (default: see 'balsa node --help').")
   @Nullable String second;
 
-  /** The working folder these options name. */
   Path chosenFolder() {
     return LabNodeArguments.chosenFolder(folder);
   }
 
   /**
-   * The run plan from these options.
+   * Creates a run plan from these options.
    *
-   * @param pauseStandard the pause in seconds if none was named
-   * @throws IllegalArgumentException naming the option out of range
+   * @param pauseStandard the default pause in seconds
+   * @throws IllegalArgumentException if an option is out of range
    */
   RunPlan plan(double pauseStandard, boolean thorough) {
     double pause = pauseSeconds == null ? pauseStandard : pauseSeconds;
     if (Double.isNaN(pause)) {
-      throw new IllegalArgumentException("the pause is not a number");
+      throw new IllegalArgumentException("invalid --pause: must be a number");
     }
     Assignment assignment = LabNodeArguments.assignment(chosenFolder(), variable, first, second);
     RunPlan plan =
@@ -79,9 +78,9 @@ final class LabOptions {
   }
 
   /**
-   * The settings with which the folder was made; options replace them.
+   * Returns the directory's saved settings, overridden by these options.
    *
-   * @param size the number of nodes, if it was named
+   * @param size the number of nodes, or null to use the saved value
    */
   FolderSettings settings(@Nullable Integer size) {
     return FolderSettings.read(chosenFolder()).with(size, basePort);

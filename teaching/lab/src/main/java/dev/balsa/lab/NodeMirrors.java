@@ -35,13 +35,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mirrors and the console log of a node. They start when the node's log has been opened, so
- * that a node which cannot start touches no file. Safe for use by many threads.
+ * The mirrors and the console log of a node. They start only after the node's log has been opened,
+ * so a node that fails to start modifies no file. Thread-safe.
  */
 final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseable {
   private static final int READ_BYTES_MAX = 1 << 20;
 
-  /** More than three hours of a quiet leader. */
+  /** Enough for more than three hours as the leader of an idle cluster. */
   private static final long TRANSCRIPT_BYTES_MAX = 64 << 20;
 
   private static final RangeRequest EVERYTHING =
@@ -59,10 +59,11 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
   private volatile @Nullable Mirrors mirrors;
 
   /**
-   * Prepares the mirrors.
+   * Creates the mirrors without starting them.
    *
-   * @param assignment the student's number and values, for the transcript
-   * @param oneStepSeconds how long a step of nextIndex rests, or null to use the refusals' hints
+   * @param assignment the student number and values, for the transcript
+   * @param oneStepSeconds the delay after each decrement of nextIndex, or null to use conflict
+   * hints
    */
   NodeMirrors(
       Layout layout,
@@ -95,7 +96,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
       return this;
     } catch (IOException failed) {
       throw new UncheckedIOException(
-          "the readable files in " + layout.folder() + " cannot be written: " + failed, failed);
+          "cannot write the mirror files in " + layout.folder() + ": " + failed, failed);
     }
   }
 
@@ -107,7 +108,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
         : new SingleStepBacktracking(transport, Math.round(seconds * 1_000), NanoClock.system());
   }
 
-  /** The entries that the log mirror may show. */
+  /** Returns the most recent entries, enough to fill the log mirror. */
   private static List<Entry> lastEntries(SegmentedLog log) throws IOException {
     long last = log.lastIndex();
     long next =
@@ -124,12 +125,10 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
     return entries;
   }
 
-  /** The console log of a node that has started. */
   ConsoleLog console() {
     return Objects.requireNonNull(console, "not started");
   }
 
-  /** The mirrors of a node that has started. */
   Mirrors mirrors() {
     return Objects.requireNonNull(mirrors, "not started");
   }
@@ -153,7 +152,8 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
   }
 
   /**
-   * Begins the transcript, unless messages are changed on their way: a replay could not follow it.
+   * Starts the transcript, except in single-step mode, whose rewritten messages could not be
+   * replayed.
    */
   private void record(NodeEvent.Started started) {
     long origin = System.nanoTime() - started.nowNanos();
@@ -177,11 +177,14 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
       recorder =
           new Recorder(layout.transcript(node), TRANSCRIPT_BYTES_MAX, start, console()::warn);
     } catch (IOException failed) {
-      console().warn("This node writes no transcript, so it cannot be handed in: " + failed);
+      console().warn("Cannot write this node's transcript, so the run cannot be submitted: " + failed);
     }
   }
 
-  /** Observers see no state machine, so the snapshot is read once more for the files. */
+  /**
+   * Reads the snapshot again to update the mirrors, because observers have no access to the state
+   * machine.
+   */
   private void restored(SnapshotMeta meta) {
     Store state = new Store();
     SegmentedLog opened = Objects.requireNonNull(log, "not started");
@@ -192,14 +195,14 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
     } catch (IOException failed) {
       console()
           .warn(
-              "The readable state file does not show the snapshot of entry "
+              "Cannot update the .state_machine file from the snapshot at index "
                   + meta.index()
-                  + ", the store does: "
+                  + " (the store is not affected): "
                   + failed);
     }
   }
 
-  /** Stops the lines about leaders: a node that stops loses its leader, which means nothing. */
+  /** Stops logging leader changes, because losing the leader during shutdown is expected. */
   void quiet() {
     ConsoleLog opened = console;
     if (opened != null) {

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Explains in plain words how far a node is, compared with the others. */
+/** Describes a node's replication progress relative to the other nodes. */
 final class NodeProgress {
   private static final long SILENCE_MILLIS = 1_000;
 
   private NodeProgress() {}
 
-  /** One line for each fact, the verdict last. */
+  /** Returns one line per fact, followed by a conclusion. */
   static List<String> of(long node, Map<Long, NodeView> views) {
     NodeView self = views.get(node);
     if (self == null) {

@@ -46,7 +46,7 @@ final class SubmissionCommands {
 
   private SubmissionCommands() {}
 
-  /** Ends a command with a message and an exit code. */
+  /** Terminates a command with a message and an exit code. */
   static final class ExitException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -23,7 +23,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The six terminals of the lab as panes of tmux: nodes on the left, what they say on the right. */
+/**
+ * Opens the lab's six terminals as tmux panes, with the nodes on the left and their console logs on
+ * the right.
+ */
 @Command(
     name = "tmux",
     mixinStandardHelpOptions = true,
@@ -33,9 +36,9 @@ import picocli.CommandLine.Option;
     })
 final class TmuxCommand implements Callable<Integer> {
   /*
-   * The session runs on a tmux server of its own, so it works from within another session and
-   * nothing of the user's is touched. In the left panes a shell runs the node: Ctrl-C ends the node
-   * and not the pane, and the arrow key brings the command back.
+   * The session uses a dedicated tmux server, so it works inside another session and does not
+   * affect the user's setup. Each left pane runs its node from a shell, so Ctrl-C stops the node
+   * without closing the pane, and the Up key recalls the command.
    */
 
   private static final String SERVER = "balsa-lab";
@@ -61,7 +64,7 @@ final class TmuxCommand implements Callable<Integer> {
       return ExitCode.FAILED.number();
     }
     if (!detached && !Terminal.present()) {
-      System.err.println("'lab tmux' needs a terminal.");
+      System.err.println("'lab tmux' requires an interactive terminal.");
       return ExitCode.USAGE.number();
     }
     FolderSettings settings = options.settings(size);
@@ -132,7 +135,7 @@ final class TmuxCommand implements Callable<Integer> {
   }
 
   private static void nameKeys(String session) throws IOException, InterruptedException {
-    // Inside another tmux, that one takes Ctrl-B.
+    // An enclosing tmux session would intercept Ctrl-B.
     boolean inside = System.getenv("TMUX") != null;
     String prefix = inside ? "Ctrl-A" : "Ctrl-B";
     tmux("set-option", "-t", session, "prefix", inside ? "C-a" : "C-b");
@@ -145,7 +148,7 @@ final class TmuxCommand implements Callable<Integer> {
     tmux("set-option", "-t", session, "status-right-length", "60");
   }
 
-  /** Makes a pane for each node out of one. */
+  /** Splits a pane into one row per node. */
   private static void splitIntoRows(String session, int pane, Layout layout)
       throws IOException, InterruptedException {
     int rows = layout.size();
@@ -165,7 +168,10 @@ final class TmuxCommand implements Callable<Integer> {
     return layout.folder().toAbsolutePath().normalize().toString();
   }
 
-  /** Panes show a short command instead of how a JVM is started. */
+  /**
+   * Writes a start script so that the panes show a short command instead of the full JVM command
+   * line.
+   */
   private void writeStartScript(Layout layout) throws IOException {
     List<String> words = new ArrayList<>(Launch.current().with("node", "--dir", "."));
     if (options.pauseSeconds != null) {
@@ -178,9 +184,8 @@ final class TmuxCommand implements Callable<Integer> {
     Path script = layout.hidden(START_SCRIPT);
     Files.writeString(
         script,
-        "#!/bin/sh\n"
-            + "# Starts node $1 of this folder. Ctrl-C is for the node; the script goes on.\n"
-            + "trap : INT\n"
+        "#!/bin/sh\n# Starts node $1 in this directory. Ctrl-C stops the node but not "
+            + "this script.\ntrap : INT\n"
             + String.join(" ", quoted)
             + " --node \"$1\"\n"
             + "echo \"Node $1 has exited. Press Up and Enter to restart it.\"\n");
@@ -197,7 +202,7 @@ final class TmuxCommand implements Callable<Integer> {
   private static void tmux(String... arguments) throws IOException, InterruptedException {
     if (command(arguments).start().waitFor() != 0) {
       throw new IOException(
-          "tmux " + String.join(" ", arguments) + " failed; is it older than 3.1?");
+          "tmux " + String.join(" ", arguments) + " failed; tmux 3.1 or later is required");
     }
   }
 

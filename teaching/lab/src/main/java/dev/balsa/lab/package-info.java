@@ -1,7 +1,4 @@
-/**
- * Experiments for people: scenarios that break a running cluster on purpose, and the transcripts
- * that describe the results.
- */
+/** The lab commands, which inject faults into a running cluster and record the results. */
 @NullMarked
 package dev.balsa.lab;
 

@@ -1,13 +1,13 @@
 package dev.balsa.lab.check;
 
 /**
- * One check: observed facts, and a judgement on them. Judging changes nothing and sends no
+ * A check of observed facts against a requirement. Evaluating it has no side effects and sends no
  * requests.
  */
 public interface Criterion {
-  /** The line of the contract it proves. */
+  /** Returns the requirement that this check verifies. */
   Requirement requirement();
 
-  /** Judges the facts. */
+  /** Evaluates the check. */
   Outcome judge();
 }

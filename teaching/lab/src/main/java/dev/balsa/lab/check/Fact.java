@@ -9,12 +9,12 @@ package dev.balsa.lab.check;
  */
 public record Fact(Requirement requirement, boolean holds, String expected, String found)
     implements Criterion {
-  /** Two things that must be equal. */
+  /** Returns a check that two values are equal. */
   public static Fact equal(Requirement requirement, Object expected, Object found) {
     return new Fact(requirement, expected.equals(found), expected.toString(), found.toString());
   }
 
-  /** Something measured that must not be above a limit. */
+  /** Returns a check that a measurement does not exceed a limit. */
   public static Fact atMost(Requirement requirement, long limit, long found, String unit) {
     return new Fact(
         requirement, found <= limit, "at most " + limit + " " + unit, found + " " + unit);

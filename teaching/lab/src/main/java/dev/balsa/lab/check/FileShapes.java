@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Checks of the form of the readable files, each file on its own. */
+/** Checks of the format of individual mirror files. */
 public final class FileShapes {
   private FileShapes() {}
 
-  /** Every file parses and ends with a line feed. */
+  /** Checks that every file parses and ends with a line feed. */
   public record Parse(List<NodeFiles> nodes) implements Criterion {
     @Override
     public Requirement requirement() {
@@ -24,13 +24,13 @@ public final class FileShapes {
       for (NodeFiles files : nodes) {
         String fault = fault(files);
         if (fault != null) {
-          return Outcome.fail("three files that parse at node " + files.node(), fault);
+          return Outcome.fail("three well-formed files at node " + files.node(), fault);
         }
       }
       return Outcome.pass(3 * nodes.size() + " files");
     }
 
-    /** The fault in the files of a node, or null. */
+    /** Returns a description of the first defect in a node's files, or null if there is none. */
     public static @Nullable String fault(NodeFiles files) {
       for (String text : List.of(files.log(), files.storage(), files.state())) {
         if (!text.isEmpty() && !text.endsWith("\n")) {
@@ -48,7 +48,7 @@ public final class FileShapes {
     }
   }
 
-  /** Each line of each log is exactly as Python would print it. */
+  /** Checks that every log line is formatted exactly as Python would print it. */
   public record PythonStyle(List<NodeFiles> nodes) implements Criterion {
     @Override
     public Requirement requirement() {
@@ -72,7 +72,7 @@ public final class FileShapes {
     }
   }
 
-  /** The files with term and vote have the right form, and the term has not decreased. */
+  /** Checks that the {@code .storage} files are well formed and that no term has decreased. */
   public record Storage(List<NodeFiles> nodes, Map<Long, Long> leastTerms) implements Criterion {
     private static final Pattern SHAPE =
         Pattern.compile("\\{\"term\": \\d+, \"voted_for\": (null|\"127\\.0\\.0\\.1:\\d+\")\\}\\n");
@@ -100,7 +100,7 @@ public final class FileShapes {
     }
   }
 
-  /** The state file of each node equals the fold of its own log file. */
+  /** Checks that each node's state file equals the result of applying its log file. */
   public record StateIsFold(List<NodeFiles> nodes) implements Criterion {
     @Override
     public Requirement requirement() {

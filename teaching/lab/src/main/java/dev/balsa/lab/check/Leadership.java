@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
 
-/** Checks of the leader, and of its name in the console logs. */
+/** Checks of leader election and of the leader lines in the console logs. */
 public final class Leadership {
   private Leadership() {}
 
   /**
-   * One node leads in the highest term and every console log names it.
+   * Checks that the highest term has exactly one leader and that every console log names it.
    *
-   * @param views the status of the live nodes
-   * @param files their files
-   * @param address how the leader must be written, given its number
+   * @param views the status of the running nodes
+   * @param files the files of those nodes
+   * @param address maps a node number to the expected address
    */
   public record OneLeader(List<NodeView> views, List<NodeFiles> files, LongFunction<String> address)
       implements Criterion {
@@ -46,7 +46,7 @@ public final class Leadership {
     }
   }
 
-  /** None of the nodes asked knows a leader. */
+  /** Checks that none of the queried nodes has a leader. */
   public record NoLeader(Requirement requirement, List<NodeView> views, long windowMillis)
       implements Criterion {
     @Override
@@ -60,7 +60,7 @@ public final class Leadership {
     }
   }
 
-  /** The term did not change over a window of time. */
+  /** Checks that the term and the leader did not change during an interval. */
   public record Quiet(List<NodeView> before, List<NodeView> after, double seconds)
       implements Criterion {
     @Override
@@ -88,13 +88,14 @@ public final class Leadership {
   }
 
   /**
-   * A survivor wrote exactly the loss of the leader and the new one.
+   * Checks that each surviving node logged the loss of the leader, then the new leader, and no
+   * other change.
    *
-   * @param lines console lines of each survivor since before the leader was stopped, demo lines
-   *     included
-   * @param oldTerm term before
-   * @param newTerm term after
-   * @param millis from the stop until all survivors had named the new leader
+   * @param lines each survivor's console lines since the leader was stopped, including those of the
+   * demo client
+   * @param oldTerm the term before the failover
+   * @param newTerm the term after the failover
+   * @param millis the time from the stop until all survivors had logged the new leader
    */
   public record Failover(
       List<List<String>> lines, String newLeader, long oldTerm, long newTerm, long millis)
@@ -130,8 +131,8 @@ public final class Leadership {
   }
 
   /**
-   * No console log has the loss of a leader twice in a row. The same leader twice is right if the
-   * node was restarted in between: a new process names the leader it finds.
+   * Checks that no console log reports the loss of the leader twice in a row. The same leader may
+   * appear twice, because a restarted node logs the current leader again.
    */
   public record LossOnce(List<NodeFiles> files) implements Criterion {
     @Override

@@ -16,22 +16,22 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The readable files of one node as they were at one moment.
+ * The contents of a node's mirror files and console log at one point in time.
  *
- * @param node which node
- * @param log text of its {@code .log}
- * @param storage text of its {@code .storage}
- * @param state text of its {@code .state_machine}
- * @param console text of its console log
+ * @param node the node number
+ * @param log the text of the {@code .log} file
+ * @param storage the text of the {@code .storage} file
+ * @param state the text of the {@code .state_machine} file
+ * @param console the text of the console log
  */
 public record NodeFiles(long node, String log, String storage, String state, String console) {
-  /** How a console line about the leader begins. */
+  /** The prefix of a console line that reports the leader. */
   public static final String LEADER_LINE = "Leader is now: ";
 
-  /** A line of the {@code .log}. */
+  /** A line of the {@code .log} file. */
   public record LogLine(long term, Map<String, @Nullable Object> command) {}
 
-  /** Reads them; a file that is not there counts as empty. */
+  /** Reads the files of a node. A missing file is treated as empty. */
   public static NodeFiles read(Layout layout, long node) throws IOException {
     return new NodeFiles(
         node,
@@ -41,7 +41,7 @@ public record NodeFiles(long node, String log, String storage, String state, Str
         text(layout.customLog(node)));
   }
 
-  /** Reads those of some nodes. */
+  /** Reads the files of the given nodes. */
   public static List<NodeFiles> read(Layout layout, List<Long> nodes) throws IOException {
     List<NodeFiles> all = new ArrayList<>();
     for (long node : nodes) {
@@ -59,9 +59,9 @@ public record NodeFiles(long node, String log, String storage, String state, Str
   }
 
   /**
-   * The lines of the {@code .log}.
+   * Returns the parsed lines of the {@code .log} file.
    *
-   * @throws IllegalArgumentException if one does not parse
+   * @throws IllegalArgumentException if a line is malformed
    */
   public List<LogLine> logLines() {
     List<LogLine> lines = new ArrayList<>();
@@ -72,27 +72,33 @@ public record NodeFiles(long node, String log, String storage, String state, Str
     return lines;
   }
 
-  /** The term in the {@code .storage}, 0 if there is none yet. */
+  /** Returns the term in the {@code .storage} file, or 0 if the file is empty. */
   public long term() {
     return storage.isEmpty() ? 0 : term(JsonObjects.parse(storage));
   }
 
-  /** The address in the {@code .storage} that was voted for, "" if there is none. */
+  /**
+   * Returns the vote in the {@code .storage} file as an address, or an empty string if there is
+   * none.
+   */
   public String votedFor() {
     return storage.isEmpty() ? "" : JsonObjects.parse(storage).path("voted_for").stringValue("");
   }
 
-  /** The fields of the {@code .state_machine}. */
+  /** Returns the fields of the {@code .state_machine} file. */
   public Map<String, @Nullable Object> stateFields() {
     return state.isEmpty() ? Map.of() : toMap(JsonObjects.parse(state));
   }
 
-  /** The lines of the console log. */
+  /** Returns the lines of the console log. */
   public List<String> consoleLines() {
     return console.lines().toList();
   }
 
-  /** The leader that the node named last: an address, "None", or "" if it never named one. */
+  /**
+   * Returns the leader that the node logged last: an address, "None", or an empty string if it has
+   * logged none.
+   */
   public String leader() {
     String last = "";
     for (String line : consoleLines()) {
@@ -103,7 +109,7 @@ public record NodeFiles(long node, String log, String storage, String state, Str
     return last;
   }
 
-  /** The console lines that were added since an earlier look. */
+  /** Returns the console lines that were appended since {@code before} was read. */
   public List<String> consoleSince(NodeFiles before) {
     return console
         .substring(Math.min(before.console().length(), console.length()))
@@ -115,7 +121,7 @@ public record NodeFiles(long node, String log, String storage, String state, Str
     return fields
         .path("term")
         .longValueOpt()
-        .orElseThrow(() -> new IllegalArgumentException("no number \"term\" in " + fields));
+        .orElseThrow(() -> new IllegalArgumentException("missing numeric \"term\" in " + fields));
   }
 
   private static Map<String, @Nullable Object> toMap(JsonNode json) {

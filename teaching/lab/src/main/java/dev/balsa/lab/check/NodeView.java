@@ -10,16 +10,16 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * The status of a live node.
+ * The status of a running node.
  *
- * @param node which node
- * @param role its role, in lower case
- * @param term its term
- * @param leader the node it takes for the leader, 0 for none
- * @param lastIndex end of its log
- * @param commitIndex index of the last entry that it knows to be committed
- * @param appliedIndex index of the last entry that it has applied
- * @param lastContactMillis since it last heard from the leader, -1 if never
+ * @param node the node number
+ * @param role the role, in lowercase
+ * @param term the current term
+ * @param leader the leader according to this node, or 0 if unknown
+ * @param lastIndex the index of the last log entry
+ * @param commitIndex the index of the last entry known to be committed
+ * @param appliedIndex the index of the last applied entry
+ * @param lastContactMillis the time since the last message from the leader, or -1 if there was none
  */
 public record NodeView(
     long node,
@@ -41,7 +41,7 @@ public record NodeView(
     try {
       status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance(), timeout);
     } catch (ClientException e) {
-      throw new IOException("node " + node + " does not respond: " + e.reason(), e);
+      throw new IOException("node " + node + " is not responding: " + e.reason(), e);
     }
     return new NodeView(
         MemberId.number(status.getMember()),
@@ -54,7 +54,7 @@ public record NodeView(
         status.getLastContactMillis());
   }
 
-  /** Whether it leads. */
+  /** Returns whether the node is the leader. */
   public boolean leads() {
     return role.equals("leader");
   }

@@ -8,17 +8,17 @@ package dev.balsa.lab.check;
  *     values
  */
 public record Outcome(boolean passed, String text) {
-  /** It was met. */
+  /** Returns a passing outcome. */
   public static Outcome pass(String found) {
     return new Outcome(true, found);
   }
 
-  /** It was not met. */
+  /** Returns a failing outcome. */
   public static Outcome fail(String expected, Object actual) {
     return new Outcome(false, "expected " + expected + ", found " + actual);
   }
 
-  /** The same with more facts behind it. */
+  /** Returns a copy with the given text appended. */
   public Outcome with(String more) {
     return new Outcome(passed, text + more);
   }

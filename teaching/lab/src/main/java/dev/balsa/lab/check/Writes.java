@@ -12,7 +12,7 @@ public final class Writes {
 
   private Writes() {}
 
-  /** All nodes show the same single line, the same state and the same term. */
+  /** Checks that all nodes have the same single log line, the same state and the same term. */
   public record SameFirst(List<NodeFiles> nodes, String variable, String value)
       implements Criterion {
     @Override
@@ -41,7 +41,10 @@ public final class Writes {
     }
   }
 
-  /** The survivors show two lines, the second in a higher term, and the second value. */
+  /**
+   * Checks that the surviving nodes have two log lines, the second with a higher term, and hold the
+   * second value.
+   */
   public record SecondAdded(List<NodeFiles> nodes, String variable, String first, String second)
       implements Criterion {
     @Override
@@ -69,7 +72,7 @@ public final class Writes {
     }
   }
 
-  /** Nothing of a node's files has changed. */
+  /** Checks that a node's files are unchanged. */
   public record Untouched(Requirement requirement, NodeFiles before, NodeFiles after)
       implements Criterion {
     @Override
@@ -80,7 +83,9 @@ public final class Writes {
     }
   }
 
-  /** Of some nodes exactly one, the leader, said that it was done, in the two lines it must use. */
+  /**
+   * Checks that only the leader reported the write, exactly once and with the two required lines.
+   */
   public record DoneOnce(Map<Long, List<String>> lines, long leader, String variable)
       implements Criterion {
     @Override
@@ -103,7 +108,7 @@ public final class Writes {
     }
   }
 
-  /** A node does not report a write. */
+  /** Checks that a node did not report a write. */
   public record NotDone(Requirement requirement, long node, List<String> lines)
       implements Criterion {
     @Override
@@ -117,7 +122,10 @@ public final class Writes {
     }
   }
 
-  /** The returned node's files equal those of the others, and leader and term are as before. */
+  /**
+   * Checks that a restarted node's files match those of the others, and that the leader and term
+   * are unchanged.
+   */
   public record CaughtUp(
       NodeFiles returned,
       List<NodeFiles> others,

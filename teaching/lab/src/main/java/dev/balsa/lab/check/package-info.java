@@ -1,6 +1,6 @@
 /**
- * The requirements of the lab, line by line: each check is a small record that judges the facts it
- * gets.
+ * The lab's requirements and their checks. Each check is a small record that evaluates observed
+ * facts.
  */
 @NullMarked
 package dev.balsa.lab.check;

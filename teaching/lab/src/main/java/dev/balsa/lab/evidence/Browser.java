@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A browser that is installed here, for making a PDF of a page.
+ * A locally installed browser, used to print a page to PDF.
  *
- * @param program Chromium, or one of its kind
+ * @param program the path of a Chromium-based browser
  */
 public record Browser(Path program) {
   private static final List<String> NAMES =
@@ -25,7 +25,7 @@ public record Browser(Path program) {
       Path.of("/Applications/Google Chrome.app/Contents/MacOS/Google Chrome");
   private static final long SECONDS_MAX = 60;
 
-  /** The first one found. */
+  /** Returns the first supported browser that is installed, if any. */
   public static Optional<Browser> find() {
     String path = System.getenv().getOrDefault("PATH", "");
     Stream<Path> onPath =
@@ -39,9 +39,9 @@ public record Browser(Path program) {
   }
 
   /**
-   * Prints a page.
+   * Prints an HTML file to PDF.
    *
-   * @return whether there is a PDF now
+   * @return whether the PDF was created
    */
   public boolean print(Path html, Path pdf) throws IOException, InterruptedException {
     Path profile = Files.createTempDirectory("balsa-report");
@@ -57,7 +57,7 @@ public record Browser(Path program) {
                 "--user-data-dir=" + profile,
                 "--print-to-pdf=" + pdf.toAbsolutePath()));
     if (System.getProperty("user.name").equals("root")) {
-      // Chromium's sandbox refuses to work for root.
+      // Chromium's sandbox cannot run as root.
       command.add("--no-sandbox");
     }
     command.add(html.toUri().toString());
@@ -81,7 +81,8 @@ public record Browser(Path program) {
         Files.deleteIfExists(each);
       }
     } catch (IOException | UncheckedIOException busy) {
-      // A process of the browser still writes there; the system clears its temporary folder.
+      // A browser process is still writing there. Leave the temporary directory for the OS to clean
+      // up.
       return;
     }
   }

@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The report as one HTML file: steps 1a, 2a, 2b and 2c, each with a picture that bears the name of
- * the working folder. It needs no other file, no network and no script.
+ * Renders the report as one self-contained HTML file without scripts. It covers steps 1a, 2a, 2b
+ * and 2c, each labeled with the name of the working directory.
  */
 public final class EvidencePage {
   private static final long BEFORE_NANOS = 2_000_000_000L;
@@ -81,11 +81,11 @@ public final class EvidencePage {
   }
 
   /**
-   * Writes the report.
+   * Returns the report as HTML.
    *
-   * @param inspection of a run that shows every step
-   * @param folder name of the working folder
-   * @param machine what step 1a found, a fact on each line
+   * @param inspection the inspection of a run that contains every step
+   * @param folder the name of the working directory
+   * @param machine the findings of step 1a, one per line
    */
   public static String html(
       Inspection inspection, String folder, Layout layout, List<String> machine) {

@@ -14,8 +14,8 @@ import dev.balsa.server.text.CommandText;
 import java.util.List;
 
 /**
- * A picture with a lane for each node: when it ran, when it led and in which term, and when it knew
- * a command to be committed. Used by one thread.
+ * An SVG timeline with one lane per node. It shows when the node was running, when and in which
+ * term it was the leader, and when it learned that a command was committed. Not thread-safe.
  */
 final class Lanes {
   private static final double WIDTH = 960;
@@ -37,9 +37,9 @@ final class Lanes {
   private final StringBuilder out = new StringBuilder();
 
   /**
-   * Prepares a picture of a stretch of time.
+   * Creates a timeline of the given interval.
    *
-   * @param moments of the whole run, in their order
+   * @param moments the events of the whole run, in chronological order
    */
   Lanes(Layout layout, List<Moment> moments, long from, long to) {
     this.layout = layout;
@@ -48,11 +48,7 @@ final class Lanes {
     this.to = to;
   }
 
-  /**
-   * The picture.
-   *
-   * @param title stands in it
-   */
+  /** Returns the timeline as SVG, with the given title. */
   String svg(String title) {
     double height = TOP + LANE * layout.size() + 30;
     out.append("<svg viewBox=\"0 0 ")
@@ -123,7 +119,7 @@ final class Lanes {
     }
   }
 
-  /** When a node that began to lead ceased to. */
+  /** Returns the time at which the leadership that starts at the given position ends. */
   private long end(List<Moment> own, int leads) {
     for (Moment each : own.subList(leads + 1, own.size())) {
       boolean another = each instanceof Names names && names.leader() != each.node();
@@ -189,7 +185,7 @@ final class Lanes {
     }
   }
 
-  /** Writes to the right of a mark, or to the left of it if there is no room. */
+  /** Draws a label to the right of a mark, or to the left if it does not fit. */
   private void beside(double x, double y, String words, String kind) {
     boolean fits = x + 9 + words.length() * LETTER < WIDTH;
     say(fits ? x + 9 : x - 9, y, fits ? kind : kind + " before", words);

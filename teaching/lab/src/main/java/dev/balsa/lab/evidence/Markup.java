@@ -2,11 +2,11 @@ package dev.balsa.lab.evidence;
 
 import java.util.Locale;
 
-/** Text and numbers for HTML and SVG. */
+/** Formats text and numbers for HTML and SVG. */
 final class Markup {
   private Markup() {}
 
-  /** A text that may hold anything, as text. */
+  /** Escapes arbitrary text. */
   static String text(String plain) {
     StringBuilder out = new StringBuilder(plain.length() + 16);
     for (int i = 0; i < plain.length(); i++) {
@@ -22,7 +22,7 @@ final class Markup {
     return out.toString();
   }
 
-  /** A length in pixels. */
+  /** Formats a length in pixels. */
   static String length(double pixels) {
     return String.format(Locale.ROOT, "%.1f", pixels);
   }

@@ -1,4 +1,4 @@
-/** The report of the lab: one page for people, with pictures drawn from the recorded run. */
+/** The lab report: an HTML page with diagrams generated from the recorded run. */
 @NullMarked
 package dev.balsa.lab.evidence;
 

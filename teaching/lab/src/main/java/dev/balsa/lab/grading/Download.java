@@ -22,7 +22,7 @@ import java.util.zip.ZipFile;
 
 /** Finds the uploads in a directory tree or ZIP file. Follows no symbolic links below the root. */
 final class Download {
-  /** The most uploads in one ZIP file. */
+  /** The maximum number of uploads in one ZIP file. */
   static final int UPLOADS_MAX = 10_000;
 
   private static final Pattern OTHER_ARCHIVE =
@@ -32,7 +32,9 @@ final class Download {
 
   private final List<Upload> uploads = new ArrayList<>();
 
-  /** Receipts and other files, which show who uploaded something even if it is no archive. */
+  /**
+   * Receipts and other files, which identify students who uploaded something other than an archive.
+   */
   private final List<Upload> otherFiles = new ArrayList<>();
 
   private Download() {}

@@ -28,7 +28,7 @@ public record Result(
     @Nullable Quiz quiz,
     @Nullable Challenges challenges,
     List<String> notes) {
-  /** The longest fault, note or path, in characters. */
+  /** The maximum length of a fault, note or path, in characters. */
   static final int TEXT_LENGTH_MAX = 500;
 
   public Result {

@@ -3,13 +3,13 @@ package dev.balsa.lab.grading;
 import java.nio.file.Path;
 
 /**
- * Something in a download that a student uploaded. It has not been checked.
+ * An unchecked student upload within a download.
  *
  * @param path its path in the download, with forward slashes; untrusted
  * @param modifiedMillis its modification time in the download
  */
 record Upload(String path, long modifiedMillis, Source source) {
-  /** Where the content is. */
+  /** The location of the content. */
   sealed interface Source {}
 
   /** A ZIP file. */
@@ -24,7 +24,7 @@ record Upload(String path, long modifiedMillis, Source source) {
   /** An unpacked archive inside the download's ZIP file; the path is "" or ends with a slash. */
   record NestedDirectory(Path download, String directory) implements Source {}
 
-  /** Something that cannot be graded. */
+  /** An upload that cannot be graded. */
   record Unusable(String reason) implements Source {}
 
   String fileName() {

@@ -24,10 +24,10 @@ import java.util.zip.ZipFile;
  * @param scratch a directory for temporary files
  */
 record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path scratch) {
-  /** The most levels of archives inside an upload. */
+  /** The maximum nesting depth of archives inside an upload. */
   static final int NESTING_MAX = 2;
 
-  /** The most archives side by side in an upload; more indicate a bulk download. */
+  /** The maximum number of sibling archives in an upload; more indicate a bulk download. */
   static final int NESTED_ARCHIVES_MAX = 5;
 
   private static final String MACHINE_UNVERIFIED = "As reported by the student; not verified.";

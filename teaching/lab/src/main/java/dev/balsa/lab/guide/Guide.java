@@ -1,6 +1,6 @@
 package dev.balsa.lab.guide;
 
-/** The texts of the guided run. Each step leaves room for the nodes on an 80 by 24 terminal. */
+/** The texts of the guided run. Each step fits on an 80 by 24 terminal together with the nodes. */
 final class Guide {
   /**
    * One screen. Its texts may contain the placeholders of {@link Leaders#fill}.

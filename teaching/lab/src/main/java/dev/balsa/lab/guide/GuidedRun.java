@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads a person through steps 2a to 2c on a terminal. One thread draws and takes keys, another one
- * acts.
+ * Guides a user through steps 2a to 2c on a terminal. One thread draws the screen and reads keys,
+ * and another runs the steps.
  */
 public final class GuidedRun {
   private static final String KEYS = "f files   o open the page   q quit";
@@ -28,12 +28,10 @@ public final class GuidedRun {
   private static final String ACTING = " Please wait ...   " + KEYS;
   private static final String STUCK = " " + KEYS;
 
-  /** The action of a key. */
   private interface Action {
     void act() throws IOException, InterruptedException;
   }
 
-  /** A step and its action. */
   private record Scene(Guide.Step step, Action action) {}
 
   private final LabCluster labCluster;
@@ -77,9 +75,9 @@ public final class GuidedRun {
   }
 
   /**
-   * Leads through the steps until the person leaves, and stops all nodes.
+   * Runs the steps until the user quits, and then stops all nodes.
    *
-   * @return whether every check that was reached was met
+   * @return whether all checks that ran passed
    */
   public static boolean run(RunPlan plan, Report report) throws IOException, BusyException {
     Folder.clear(plan.layout("", 3));

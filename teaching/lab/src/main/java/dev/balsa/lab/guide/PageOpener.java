@@ -6,7 +6,7 @@ import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the page on the nodes of a guided run when a person asks for it. Used by one thread. */
+/** Opens the live page for a guided run on request. Not thread-safe. */
 final class PageOpener implements AutoCloseable {
   private final LabCluster labCluster;
   private @Nullable Thread opening;
@@ -17,7 +17,7 @@ final class PageOpener implements AutoCloseable {
     this.labCluster = labCluster;
   }
 
-  /** Opens it, which takes a while if the page has to be built first. */
+  /** Opens the page in a browser, building it in the background first if necessary. */
   void open() {
     PageServer present = server;
     if (present != null) {
@@ -41,7 +41,7 @@ final class PageOpener implements AutoCloseable {
     }
   }
 
-  /** Where the page is, or why it is not there; null until it is asked for. */
+  /** Returns the page's URL or status as a message, or null if the page has not been requested. */
   @Nullable String news() {
     return news;
   }

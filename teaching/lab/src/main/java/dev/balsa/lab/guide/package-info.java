@@ -1,6 +1,4 @@
-/**
- * The lab with a person in front of it: every step explained, shown while it happens, and checked.
- */
+/** The interactive lab, which explains, displays and checks each step. */
 @NullMarked
 package dev.balsa.lab.guide;
 

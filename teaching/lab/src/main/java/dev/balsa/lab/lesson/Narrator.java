@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Describes the changes of logs, one line each: how a leader finds the place where a follower's log
- * differs, which entries are removed, and where a snapshot replaces entries. Used by the consensus
+ * Prints a line for each step of log repair: how the leader finds where a follower's log diverges,
+ * which entries are removed, and where a snapshot replaces entries. Called only by the consensus
  * thread.
  */
 public final class Narrator implements NodeObserver {
@@ -48,11 +48,11 @@ public final class Narrator implements NodeObserver {
   private long lastIndex;
 
   /**
-   * Begins to listen.
+   * Creates a narrator.
    *
-   * @param lastIndex end of the node's log
-   * @param addressOf how a member is written
-   * @param say takes a line
+   * @param lastIndex the last index of the node's log
+   * @param addressOf maps a member ID to its address
+   * @param say receives each line
    */
   public Narrator(long lastIndex, LongFunction<String> addressOf, Consumer<String> say) {
     this.lastIndex = lastIndex;

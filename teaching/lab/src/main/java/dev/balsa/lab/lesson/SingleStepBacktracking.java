@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stands between a member and its connections, and makes it rebuild logs as Figure 2 has it: a
- * refused AppendEntries takes nextIndex back by one. Safe for use by many threads.
+ * A transport decorator that makes a leader repair logs as in Figure 2: each rejected AppendEntries
+ * decrements nextIndex by one. Thread-safe.
  */
 public final class SingleStepBacktracking implements Transport {
   /*
-   * A refusal tells how far the logs can agree at most, and the leader goes there at once (§5.3,
-   * last paragraphs). Here the refusal is passed on without what it tells. While the pause after a
-   * step lasts it is passed on as the answer to an older question, which a leader takes as a sign
-   * of life and nothing more; it asks again with its next heartbeat.
+   * A rejection carries a conflict hint that lets the leader skip entries (end of §5.3). This class
+   * removes the hint. During the pause after a step, it rewrites rejections as responses to an
+   * older request, which the leader treats only as proof that the follower is alive. The leader
+   * then retries with its next heartbeat.
    */
   private static final long ANY_TERM = Long.MAX_VALUE;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -28,9 +28,9 @@ public final class SingleStepBacktracking implements Transport {
   private final Map<Long, Long> steppedNanos = new ConcurrentHashMap<>();
 
   /**
-   * Puts itself before a transport.
+   * Wraps a transport.
    *
-   * @param pauseMillis how long a step stays to be looked at; 0 to 60,000
+   * @param pauseMillis the pause after each step, 0 to 60,000
    */
   public SingleStepBacktracking(Transport transport, long pauseMillis, NanoClock clock) {
     this.transport = transport;

@@ -1,4 +1,4 @@
-/** The additional behaviour and texts of a lab node, so that people can follow it. */
+/** Behavior and messages that a lab node adds to make log repair easy to follow. */
 @NullMarked
 package dev.balsa.lab.lesson;
 

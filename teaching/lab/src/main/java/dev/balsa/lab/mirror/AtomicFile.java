@@ -13,27 +13,22 @@ import java.nio.file.attribute.FileTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that is replaced in one step: readers see all of the old content or all of the new. It
- * notices changes by other programs. Used by one thread.
+ * A file that is replaced atomically, so readers see either the old or the new content. Detects
+ * changes by other processes. Not thread-safe.
  */
 final class AtomicFile {
   /*
-   * The new content goes to a file of its own in the same folder, which then takes the name: a
-   * rename within a folder is one step for every reader, and for kill -9. Nothing is forced to the
-   * disk, because what these files show is kept elsewhere.
-   *
-   * A rename keeps the inode, size and time of the new file, so what it looked like before the
-   * rename is what it must look like until our next one. An edit in place changes size or time, a
-   * replacement the inode.
+   * The new content is written to a temporary file in the same directory and then renamed, which is
+   * atomic for readers and under kill -9. Nothing is synced, because the data is durable in the
+   * store. A rename preserves the inode, size and modification time, so the temporary file's
+   * attributes are the expected ones until the next replacement. An in-place edit changes the size
+   * or time, and a replacement changes the inode.
    */
 
-  /**
-   * Ends the names of files that are being written; one that is left over after a kill may be
-   * deleted.
-   */
+  /** The suffix of temporary files. One that is left behind after a kill is safe to delete. */
   static final String UNFINISHED_SUFFIX = ".unfinished";
 
-  /** The visible attributes of a file. */
+  /** The attributes that reveal a change to a file. */
   private record Stamp(@Nullable Object key, long bytes, FileTime changed) {
     static Stamp of(Path path) throws IOException {
       BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
@@ -55,7 +50,7 @@ final class AtomicFile {
   }
 
   /**
-   * Deletes the unfinished file of a killed process, and takes the present content, if any, as the
+   * Deletes any temporary file left by a killed process, and accepts the current content as the
    * expected one.
    */
   void open() throws IOException {
@@ -63,7 +58,6 @@ final class AtomicFile {
     expected = Files.exists(path) ? Stamp.of(path) : null;
   }
 
-  /** Replaces the whole content. */
   void replace(ByteBuffer content) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
@@ -82,8 +76,8 @@ final class AtomicFile {
   }
 
   /**
-   * How another program touched the file since the last call or replacement: "deleted", "changed",
-   * or null. Reported once.
+   * Returns "deleted" or "changed" if another process modified the file since the last call or
+   * replacement, and null otherwise.
    */
   @Nullable String tampered() throws IOException {
     Stamp known = expected;

@@ -14,20 +14,19 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Appends the messages of a node, one line at a time, to files that it creates if they are absent
- * and never shortens. Safe for use by many threads; callers never wait for the disk.
+ * Appends a node's messages to its console log files, which are created if absent and never
+ * truncated. Thread-safe; callers never block on disk I/O.
  */
 public final class ConsoleLog implements NodeObserver, AutoCloseable {
   /*
-   * Each line is one append of its own with its line feed, so that `tail -f` never shows half a
-   * line, and the next line makes the file anew if it was deleted or moved away.
-   *
-   * A leader can only be replaced through a new term, which begins without a leader. If the
-   * consensus thread learns of both in one turn, the loss is still written: every change from one
-   * leader to another reads as "None", then the new one.
+   * Each line is appended with its line feed in a single write, so `tail -f` never shows a partial
+   * line, and a file that was deleted or moved is recreated by the next line. A new leader requires
+   * a new term, which starts without a leader. The loss is logged even if the consensus thread
+   * learns of both in one turn, so every leader change appears as "None" followed by the new
+   * leader.
    */
 
-  /** Lines that may wait for the disk; beyond it lines are dropped and counted. */
+  /** The maximum number of queued lines. Further lines are dropped and counted. */
   static final int WAITING_MAX = 10_000;
 
   private sealed interface Task {
@@ -47,7 +46,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
   private long dropped;
 
   /**
-   * Creates the files that are absent and starts.
+   * Creates any missing files and starts the writer thread.
    *
    * @throws IOException if a file cannot be created
    */
@@ -59,7 +58,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
     thread = Thread.ofPlatform().name("console log").daemon().start(this::run);
   }
 
-  /** Creates files that are absent, empty. */
+  /** Creates an empty file for each path that does not exist. */
   public static void createAbsent(List<Path> files) throws IOException {
     for (Path file : files) {
       if (!Files.exists(file)) {
@@ -80,9 +79,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
     }
   }
 
-  /**
-   * Writes that a member leads now, or none, unless the last line about the leader said the same.
-   */
+  /** Logs the new leader, or its absence, if it differs from the one logged last. */
   public synchronized void leaderIs(long member) {
     if (member == leader) {
       return;
@@ -96,17 +93,17 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
     hadLeader = hadLeader || address != null;
   }
 
-  /** Writes that the demo client's variable is written. */
+  /** Logs that the demo client has written the variable. */
   public synchronized void done(String variable) {
     say(wording.done(variable));
   }
 
-  /** Writes a line of its own. */
+  /** Logs a line of text. */
   public synchronized void tell(String text) {
     say(List.of(new ConsoleWording.Line(0, text)));
   }
 
-  /** Writes a warning, here and to stderr. */
+  /** Logs a warning and also prints it to standard error. */
   public synchronized void warn(String text) {
     System.err.println(text);
     say(List.of(new ConsoleWording.Line(0, text)));
@@ -153,7 +150,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
     }
   }
 
-  /** Writes the waiting lines and stops; later lines are ignored. Idempotent. */
+  /** Writes the queued lines and stops. Later lines are ignored. Idempotent. */
   @Override
   public void close() {
     synchronized (this) {

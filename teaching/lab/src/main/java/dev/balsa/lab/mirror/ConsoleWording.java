@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The texts of a node's messages, and the files to which it writes them. */
+/** The wording of a node's messages and the files that they are written to. */
 public enum ConsoleWording {
   /** One file, {@code nodeK_CUSTOMLOG.log}. */
   STANDARD {
@@ -28,7 +28,7 @@ public enum ConsoleWording {
   },
 
   /**
-   * The edition of 2021: addresses in {@code task2_nodeK.txt}, node numbers in {@code
+   * The 2021 edition: addresses in {@code task2_nodeK.txt}, node numbers in {@code
    * task3_nodeK.txt}.
    */
   EDITION_2021 {
@@ -56,31 +56,31 @@ public enum ConsoleWording {
   };
 
   /**
-   * A line and where it goes.
+   * A line and its destination.
    *
-   * @param file position in {@link #files}
+   * @param file an index into {@link #files}
    */
   record Line(int file, String text) {}
 
-  /** The files of a node; the first one also takes warnings. */
+  /** Returns the files of a node. Warnings go to the first one. */
   public abstract List<Path> files(Layout layout, long node);
 
   /**
-   * The lines for a change of the leader that a node knows.
+   * Returns the lines that report a leader change.
    *
-   * @param address of the leader, or null if there is none
-   * @param leader its number, or 0
-   * @param first whether it is the first leader since this node started
+   * @param address the leader's address, or null if there is no leader
+   * @param leader the leader's number, or 0
+   * @param first whether this is the first leader since the node started
    */
   abstract List<Line> leader(@Nullable String address, long leader, boolean first);
 
-  /** The lines for a write of the demo client that is committed and applied. */
+  /** Returns the lines that report a committed and applied write by the demo client. */
   abstract List<Line> done(String variable);
 
   /**
-   * The wording with a name as on the command line: {@code standard} or {@code 2021}.
+   * Returns the wording with the given command-line name, {@code standard} or {@code 2021}.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the name is unknown
    */
   public static ConsoleWording named(String name) {
     return switch (name) {
@@ -88,11 +88,11 @@ public enum ConsoleWording {
       case "2021" -> EDITION_2021;
       default ->
           throw new IllegalArgumentException(
-              "unknown edition '" + name + "'; there are: standard, 2021");
+              "unknown edition '" + name + "'; expected standard or 2021");
     };
   }
 
-  /** The name of this wording on the command line. */
+  /** Returns the command-line name of this wording. */
   public String label() {
     return this == STANDARD ? "standard" : "2021";
   }

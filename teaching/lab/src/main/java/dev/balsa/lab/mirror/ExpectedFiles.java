@@ -13,20 +13,20 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expected content of a node's readable files.
+ * The expected content of a node's mirror files.
  *
- * @param log text of its {@code .log}
- * @param storage text of its {@code .storage}
- * @param state text of its {@code .state_machine}
+ * @param log the text of the {@code .log} file
+ * @param storage the text of the {@code .storage} file
+ * @param state the text of the {@code .state_machine} file
  */
 public record ExpectedFiles(String log, String storage, String state) {
   /**
-   * The content when a node's files are up to date.
+   * Returns the content of a node's files when they are up to date.
    *
-   * @param entries the entries of its log
-   * @param committed everything that it has applied, from the first entry on
-   * @param addressOf how a member is written
-   * @throws RuntimeException if a command is none of the key-value store
+   * @param entries the entries in its log
+   * @param committed all entries that it has applied, starting with the first
+   * @param addressOf maps a member ID to its address
+   * @throws RuntimeException if a command is not a key-value command
    */
   public static ExpectedFiles of(
       HardState hardState,

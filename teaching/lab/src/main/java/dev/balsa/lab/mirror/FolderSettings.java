@@ -9,14 +9,14 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a working folder. Commands use them unless options say otherwise, so that all
- * commands mean the same nodes.
+ * The saved settings of a working directory. Commands use them as defaults, so that they all
+ * address the same nodes.
  *
- * @param size number of nodes, as in {@link Layout}
- * @param basePort as in {@link Layout}
+ * @param size the number of nodes; see {@link Layout}
+ * @param basePort the first peer port; see {@link Layout}
  */
 public record FolderSettings(int size, int basePort) {
-  /** For a folder without settings. */
+  /** The settings of a directory that has none saved. */
   public static final FolderSettings STANDARD = new FolderSettings(3, 8000);
 
   private static final String FILE = "settings";
@@ -24,10 +24,10 @@ public record FolderSettings(int size, int basePort) {
   private static final String BASE_PORT = "base-port";
 
   /**
-   * Reads them.
+   * Reads the settings of a directory.
    *
-   * @return {@link #STANDARD} if the folder has none
-   * @throws IllegalArgumentException naming the file if it cannot be read or holds something else
+   * @return {@link #STANDARD} if the directory has none
+   * @throws IllegalArgumentException if the file is unreadable or invalid
    */
   public static FolderSettings read(Path folder) {
     Path file = file(folder);
@@ -54,13 +54,13 @@ public record FolderSettings(int size, int basePort) {
     }
   }
 
-  /** The same settings, with the values of a command's options; null keeps a value. */
+  /** Returns a copy in which each non-null argument replaces the current value. */
   public FolderSettings with(@Nullable Integer toldSize, @Nullable Integer toldBasePort) {
     return new FolderSettings(
         toldSize == null ? size : toldSize, toldBasePort == null ? basePort : toldBasePort);
   }
 
-  /** Has the folder remember them; makes the folder if there is none. */
+  /** Saves the settings in a directory, creating it if necessary. */
   public void write(Path folder) throws IOException {
     Path file = file(folder);
     Files.createDirectories(file.toAbsolutePath().getParent());
@@ -71,9 +71,9 @@ public record FolderSettings(int size, int basePort) {
   }
 
   /**
-   * Where everything of the folder's nodes is.
+   * Returns the layout of a directory with these settings.
    *
-   * @throws IllegalArgumentException as {@link Layout} does
+   * @throws IllegalArgumentException if the size or base port is out of range
    */
   public Layout layout(Path folder) {
     return new Layout(folder, size, basePort);

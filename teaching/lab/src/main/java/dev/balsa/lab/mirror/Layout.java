@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Where everything of a lab cluster is: its folder, its files, its addresses. Node k is {@code
+ * The directory, file names and addresses of a lab cluster. Node k listens on {@code
  * 127.0.0.1:(basePort+k-1)}.
  *
- * @param folder the working folder
- * @param size number of nodes, 1 to {@value #SIZE_MAX}
- * @param basePort port on which node 1 listens to the other nodes; 1,024 to 64,000
+ * @param folder the working directory
+ * @param size the number of nodes, 1 to {@value #SIZE_MAX}
+ * @param basePort the peer port of node 1, 1,024 to 64,000
  */
 public record Layout(Path folder, int size, int basePort) {
-  /** The most nodes a lab may have. */
+  /** The maximum number of nodes. */
   public static final int SIZE_MAX = 9;
 
-  /** A node listens to clients on its peer port plus this. */
+  /** The offset of a node's client port from its peer port. */
   public static final int CLIENT_PORT_OFFSET = 1000;
 
-  /** The folder inside the working folder for files that are not meant for readers. */
+  /** The subdirectory of the working directory that holds internal files. */
   public static final String HIDDEN = ".lab";
 
   /** The cluster name of all labs. */
@@ -34,9 +34,9 @@ public record Layout(Path folder, int size, int basePort) {
   private static final String HOST = "127.0.0.1";
 
   /**
-   * Checks the numbers.
+   * Validates the arguments.
    *
-   * @throws IllegalArgumentException naming the number and its range
+   * @throws IllegalArgumentException if the size or base port is out of range
    */
   public Layout {
     if (size < 1 || size > SIZE_MAX) {
@@ -45,42 +45,42 @@ public record Layout(Path folder, int size, int basePort) {
     Check.range("the base port", basePort, 1024, 64_000);
   }
 
-  /** The numbers of all nodes. */
+  /** Returns the numbers of all nodes. */
   public List<Long> nodes() {
     return LongStream.rangeClosed(1, size).boxed().toList();
   }
 
-  /** The cluster that the nodes are. */
+  /** Returns the cluster that consists of these nodes. */
   public Cluster cluster() {
     return Cluster.of(nodes().stream().map(id -> Member.of(id, address(id))).toList())
         .name(CLUSTER_NAME);
   }
 
-  /** The address of a node: its host and peer port. */
+  /** Returns the peer address of a node as {@code host:port}. */
   public String address(long node) {
     return HOST + ":" + peerPort(node);
   }
 
   /**
-   * Where a node listens to the others.
+   * Returns the peer port of a node.
    *
-   * @param node its number, or the id of any of its data directories
+   * @param node the node number, or the member ID of any of its data directories
    */
   public int peerPort(long node) {
     return basePort + (int) MemberId.number(node) - 1;
   }
 
-  /** Where a node listens to clients. */
+  /** Returns the client port of a node. */
   public int clientPort(long node) {
     return peerPort(node) + CLIENT_PORT_OFFSET;
   }
 
-  /** The client address of a node. */
+  /** Returns the client address of a node. */
   public InetSocketAddress client(long node) {
     return new InetSocketAddress(InetAddress.ofLiteral(HOST), clientPort(node));
   }
 
-  /** The readable files of a node. */
+  /** Returns the paths of a node's mirror files. */
   public MirrorFiles mirrors(long node) {
     String stem = address(node).replace(':', '_');
     return new MirrorFiles(
@@ -90,27 +90,30 @@ public record Layout(Path folder, int size, int basePort) {
         hidden("node" + node + ".shown"));
   }
 
-  /** The file that a node's console lines go to in the default wording. */
+  /** Returns the path of a node's console log in the default wording. */
   public Path customLog(long node) {
     return folder.resolve("node" + node + "_CUSTOMLOG.log");
   }
 
-  /** The file with every turn of a node's core, over all its incarnations. */
+  /**
+   * Returns the path of a node's transcript, which records every turn of its core across all
+   * incarnations.
+   */
   public Path transcript(long node) {
     return folder.resolve("node" + node + "_TRANSCRIPT.ndjson");
   }
 
-  /** The folder of a node's durable store. */
+  /** Returns the data directory of a node. */
   public Path store(long node) {
     return folder.resolve("node" + node);
   }
 
-  /** A file that is not meant for readers. */
+  /** Returns the path of an internal file. */
   public Path hidden(String name) {
     return folder.resolve(HIDDEN).resolve(name);
   }
 
-  /** The same addresses in another folder. */
+  /** Returns a copy with the given directory. */
   public Layout in(Path otherFolder) {
     return new Layout(otherFolder, size, basePort);
   }

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * The lines of the {@code .log} mirror, rendered once each: one JSON object per client command.
- * Used under the lock of its owner.
+ * The lines of the {@code .log} mirror: one JSON object per client command, each rendered once.
+ * Guarded by the owner's lock.
  */
 final class LogLines {
-  /** An entry; one that is no command has no text. */
+  /** A log entry. The text is empty unless the entry is a client command. */
   private record Line(long index, long term, Bytes text) {
     boolean isHidden() {
       return text.isEmpty();
@@ -25,15 +25,15 @@ final class LogLines {
   /**
    * Creates an empty list.
    *
-   * @param linesMax keeps at most this many of the last lines
-   * @param bytesMax and of these only the last ones that fit into this many bytes, but always one
+   * @param linesMax the maximum number of lines; the oldest are dropped first
+   * @param bytesMax the maximum total size; the latest line is always kept
    */
   LogLines(int linesMax, int bytesMax) {
     this.linesMax = linesMax;
     this.bytesMax = bytesMax;
   }
 
-  /** The log now ends before an index: Raft replaced its tail. */
+  /** Removes the entries at and after the given index. */
   void cutFrom(long index) {
     while (!lines.isEmpty() && lines.getLast().index() >= index) {
       forget(lines.removeLast());
@@ -41,8 +41,8 @@ final class LogLines {
   }
 
   /**
-   * The log now begins after an entry, because a snapshot replaces the entries before. Later
-   * entries stay if the log had that entry; otherwise the log is empty now.
+   * Removes the entries that a snapshot covers. Later entries are kept only if the log contained
+   * the snapshot's last entry.
    */
   void beginAfter(long index, long term) {
     boolean held = lines.isEmpty() || lines.getFirst().index() > index;
@@ -66,7 +66,7 @@ final class LogLines {
     }
   }
 
-  /** Adds an entry that is no command, and so has no line. */
+  /** Adds an entry that is not a client command and therefore has no line. */
   void addHidden(long index, long term) {
     add(new Line(index, term, Bytes.EMPTY));
   }

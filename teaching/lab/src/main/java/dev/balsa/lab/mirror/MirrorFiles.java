@@ -3,12 +3,12 @@ package dev.balsa.lab.mirror;
 import java.nio.file.Path;
 
 /**
- * Where the readable files of one node are.
+ * The paths of one node's mirror files.
  *
- * @param log the client commands of its log
+ * @param log the client commands in its log
  * @param storage its term and vote
  * @param state the state after the committed commands
- * @param shown the highest index that the state file has ever shown, an index as a decimal number;
- *     not meant for readers
+ * @param shown an internal file with the highest index that the state file has ever reflected, in
+ * decimal
  */
 public record MirrorFiles(Path log, Path storage, Path state, Path shown) {}

@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The rendered content of the mirrors, with the changed ones. Used under the lock of its owner. */
+/**
+ * Holds the rendered content of the mirrors and tracks which of them changed. Guarded by the
+ * owner's lock.
+ */
 final class MirrorState {
   /**
-   * New contents of files; null for those that did not change.
+   * The new content of each file, or null if it is unchanged.
    *
-   * @param appliedIndex the last entry that the state includes
+   * @param appliedIndex the index of the last entry that the state includes
    */
   record Changes(
       @Nullable ByteBuffer storage,
@@ -89,8 +92,8 @@ final class MirrorState {
   }
 
   /**
-   * The files to write since the last call; the state only if it is not older than the one shown
-   * before.
+   * Returns the changes since the last call. Omits the state if it is older than {@code
+   * shownIndex}.
    */
   Changes changes(long shownIndex) {
     Changes changes =
@@ -105,14 +108,13 @@ final class MirrorState {
     return changes;
   }
 
-  /** The last changes could not be written. */
+  /** Marks all files as changed, so that a failed write is retried. */
   void allChanged() {
     storageChanged = true;
     logChanged = true;
     stateChanged = true;
   }
 
-  /** The state as it is now. */
   ByteBuffer state() {
     return state.content();
   }

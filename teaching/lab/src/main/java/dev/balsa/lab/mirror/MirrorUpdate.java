@@ -8,24 +8,24 @@ import dev.balsa.kv.requests.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An event of a node for its mirrors. */
+/** A node event that affects the mirrors. */
 sealed interface MirrorUpdate {
   /**
-   * A write is on disk; the first entry may lie inside the log, which then ended before it.
+   * A write that has become durable. Its entries replace any existing ones from the same index on.
    *
-   * @param start where the log begins from now on, if that changed
+   * @param start the new start of the log, or null if unchanged
    */
   record Durable(@Nullable HardState hardState, @Nullable LogId start, List<Entry> entries)
       implements MirrorUpdate {}
 
-  /** An entry was applied. */
+  /** An applied entry and its result. */
   record Applied(Entry entry, Bytes result) implements MirrorUpdate {}
 
   /**
-   * A snapshot replaced the state.
+   * A snapshot that replaced the state.
    *
-   * @param index the last entry in it
-   * @param pairs its whole content
+   * @param index the index of its last entry
+   * @param pairs its entire content
    */
   record Restored(long index, List<KeyValue> pairs) implements MirrorUpdate {}
 }

@@ -22,24 +22,20 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Keeps the {@code .log}, {@code .storage} and {@code .state_machine} files of one node up to date,
- * on a thread of its own.
+ * Keeps the {@code .log}, {@code .storage} and {@code .state_machine} files of one node up to date
+ * on a dedicated thread.
  *
- * <p>Safe for use by many threads. {@link #on} never waits for a file.
+ * <p>Thread-safe. {@link #on} never blocks on file I/O.
  */
 public final class Mirrors implements NodeObserver, AutoCloseable {
   /*
-   * Three stages. The log writer and the applier only put references into the inbox. Folding takes
-   * everything out of the inbox and renders each entry once. Writing replaces the files that
-   * changed, and then rests nine times as long as it took: however long the files grow, they cost
-   * at most a tenth of one core, and a burst of writes is one replacement, not thousands.
-   *
-   * When the inbox is full, the caller that adds to it folds it: slower for that caller, but
-   * nothing is lost and memory is bounded.
-   *
-   * After a restart the commands are applied again from the first. The state file must not show
-   * that walk through the past, so the highest index it ever showed is kept beside it, written
-   * first, and nothing below it is shown again.
+   * Updates pass through three stages. The log writer and the applier only add references to the
+   * inbox. Folding drains the inbox and renders each entry once. Writing replaces the changed files
+   * and then sleeps nine times as long as the work took, which limits the cost to about a tenth of
+   * a core and coalesces bursts of writes. If the inbox is full, the caller folds it, which slows
+   * that caller but bounds memory without losing updates. After a restart, the commands are applied
+   * again from the start. To keep the state file from moving backward, the highest index that it
+   * has reflected is written to a separate file first, and older states are skipped.
    */
 
   private static final int REST_FACTOR = 9;
@@ -86,12 +82,12 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
   }
 
   /**
-   * Writes the files from the durable store and starts to follow it.
+   * Writes the files from the durable store and starts keeping them up to date.
    *
-   * @param recovered the entries in the store, oldest first; only the last entries matter
-   * @param addressOf how a member is written
-   * @param complaints gets one line, on the mirrors' thread, about each of the files that another
-   *     program changed or that cannot be written
+   * @param recovered the entries in the store, oldest first; only the most recent are needed
+   * @param addressOf maps a member ID to its address
+   * @param complaints receives a warning, on the mirrors' thread, if a file was changed by another
+   * process or cannot be written
    * @throws IOException if a file cannot be written
    */
   public static Mirrors start(
@@ -141,10 +137,10 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
   }
 
   /**
-   * A snapshot replaced the state.
+   * Called when a snapshot has replaced the state.
    *
-   * @param index the last entry in it
-   * @param pairs everything the store holds then
+   * @param index the index of the snapshot's last entry
+   * @param pairs the entire content of the store
    */
   public void restored(long index, List<KeyValue> pairs) {
     long bytes = 0;
@@ -171,9 +167,9 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
   }
 
   /**
-   * Waits until the files show everything that was reported before this call.
+   * Waits until the files reflect all updates that were reported before this call.
    *
-   * @return whether they did within the time
+   * @return false if the timeout elapses first
    */
   public boolean flush(long timeoutMillis) throws InterruptedException {
     long nanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -193,7 +189,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
     }
   }
 
-  /** Writes the last changes and stops. Idempotent. */
+  /** Writes any pending changes and stops. Idempotent. */
   @Override
   public void close() {
     inboxLock.lock();
@@ -243,7 +239,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
         rest(Math.min(REST_FACTOR * (System.nanoTime() - begun), REST_NANOS_MAX));
       } catch (IOException failed) {
         if (!complained) {
-          complaints.accept("The readable files cannot be written, the store goes on: " + failed);
+          complaints.accept("Cannot write the mirror files (the store is not affected): " + failed);
           complained = true;
         }
         rest(RETRY_NANOS);
@@ -315,7 +311,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
     }
   }
 
-  /** The state comes last: no reader sees a value before its command is in the log. */
+  /** Writes the state last, so that no reader sees a value before its command is in the log. */
   private void write(MirrorState.Changes changes) throws IOException {
     if (changes.storage() != null) {
       storageFile.replace(changes.storage());
@@ -342,15 +338,15 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
             file.path().toAbsolutePath().normalize()
                 + " was "
                 + what
-                + " by another program while this node runs (pid "
+                + " by another process while this node was running (pid "
                 + ProcessHandle.current().pid()
-                + "). It is only a view: the store is not affected, and the file comes back with "
-                + "its next change.");
+                + "). The file is only a view: the store is not affected, and the next "
+                    + "update rewrites it.");
       }
     }
   }
 
-  /** The number in a file, 0 if there is none. */
+  /** Returns the number in a file, or 0 if the file is missing or invalid. */
   private static long number(Path path) throws IOException {
     try {
       return Files.exists(path) ? Long.parseLong(Files.readString(path).strip()) : 0;

@@ -28,7 +28,7 @@ import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.server.text.CommandText;
 import java.util.List;
 
-/** Repeats in the {@link StateFields} what a command changed in the store. Stateless. */
+/** Applies the effects of a store command to the {@link StateFields}. Stateless. */
 final class StateChanges {
   private StateChanges() {}
 

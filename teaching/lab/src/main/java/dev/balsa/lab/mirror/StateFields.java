@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The one object of the {@code .state_machine} mirror: keys in the order in which they first
- * appeared, values rendered once. Used under the lock of its owner.
+ * The JSON object in the {@code .state_machine} mirror. Keys are in creation order, and each value
+ * is rendered once. Guarded by the owner's lock.
  */
 final class StateFields {
   private final int bytesMax;
@@ -28,10 +28,10 @@ final class StateFields {
   private int bytes;
 
   /**
-   * Makes an empty one.
+   * Creates an empty object.
    *
-   * @param bytesMax beyond this the oldest keys are left out; the same on every node, because all
-   *     apply the same commands
+   * @param bytesMax the size above which the oldest keys are omitted; all nodes omit the same keys
+   * because they apply the same commands
    */
   StateFields(int bytesMax) {
     this.bytesMax = bytesMax;
@@ -51,7 +51,7 @@ final class StateFields {
     }
   }
 
-  /** Notes the lease of a key that is shown; 0 for none. */
+  /** Records the lease of a key in the mirror; 0 means no lease. */
   void attach(Bytes key, long lease) {
     if (lease != 0 && fields.containsKey(key)) {
       leases.put(key, lease);
@@ -60,7 +60,7 @@ final class StateFields {
     }
   }
 
-  /** Removes the keys of leases that have ended. */
+  /** Removes the keys of leases that have expired or were revoked. */
   void leasesEnded(List<Long> ids) {
     if (!ids.isEmpty()) {
       Set<Long> ended = Set.copyOf(ids);
@@ -69,8 +69,8 @@ final class StateFields {
   }
 
   /**
-   * Ends a command. The keys that it created get their own order, because a snapshot does not store
-   * which of them came first.
+   * Completes a command. The keys that it created are sorted, because a snapshot does not record
+   * their relative creation order.
    */
   void commandEnds() {
     if (created.size() > 1) {
@@ -85,7 +85,7 @@ final class StateFields {
     created.clear();
   }
 
-  /** Shows nothing but these pairs, in the order in which their keys were created. */
+  /** Replaces the content with the given pairs, in creation order. */
   void replace(List<KeyValue> pairs) {
     fields.clear();
     leases.clear();
@@ -97,7 +97,6 @@ final class StateFields {
     created.clear();
   }
 
-  /** Removes the keys that a test accepts. */
   void removeIf(Predicate<Bytes> test) {
     Iterator<Map.Entry<Bytes, byte[]>> all = fields.entrySet().iterator();
     while (all.hasNext()) {
@@ -110,7 +109,6 @@ final class StateFields {
     }
   }
 
-  /** Removes one key if it is there. */
   void remove(Bytes key) {
     leases.remove(key);
     byte[] before = fields.remove(key);

@@ -1,6 +1,6 @@
 /**
- * The readable files of a lab node: views of its durable store, replaced atomically, never read
- * back as truth.
+ * The mirror files of a lab node: human-readable views of its durable store. They are replaced
+ * atomically and never used for recovery.
  */
 @NullMarked
 package dev.balsa.lab.mirror;

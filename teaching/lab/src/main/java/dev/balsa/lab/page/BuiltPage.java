@@ -6,21 +6,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** The finished page, which the launcher builds when it is first asked for, and the browser. */
+/** Loads the page, which the launcher builds on first use, and opens it in a browser. */
 public final class BuiltPage {
-  /** The launcher sets this to the path of the finished page. */
+  /** The system property that the launcher sets to the path of the built page. */
   public static final String FILE_PROPERTY = "balsa.page";
 
-  /** The launcher sets this to its own path, so that it can be called to build the page. */
+  /**
+   * The system property that the launcher sets to its own path, so that it can be run to build the
+   * page.
+   */
   private static final String LAUNCHER_PROPERTY = "balsa.launcher";
 
   private BuiltPage() {}
 
   /**
-   * Reads the page. Builds it first if necessary, which may take a minute.
+   * Reads the page, building it first if necessary, which may take a minute.
    *
-   * @param progress for the launcher's progress messages
-   * @throws IOException if there is no page, with what to do
+   * @param progress the destination of the launcher's progress messages
+   * @throws IOException if the page is unavailable and cannot be built
    */
   public static byte[] read(ProcessBuilder.Redirect progress)
       throws IOException, InterruptedException {
@@ -30,7 +33,7 @@ public final class BuiltPage {
     }
     String launcher = System.getProperty(LAUNCHER_PROPERTY);
     if (launcher == null) {
-      throw new IOException("This jar carries no page. Run ./balsa page in a checkout of Balsa.");
+      throw new IOException("This jar does not include the page. Run ./balsa page in a checkout of Balsa.");
     }
     Path folder = Files.createTempDirectory("balsa-page");
     Path copy = folder.resolve("index.html");
@@ -53,7 +56,8 @@ public final class BuiltPage {
   }
 
   /**
-   * Opens an address in the browser. Where there is none, the address that is printed is enough.
+   * Opens a URL in the browser. Does nothing if there is no browser, so callers should also print
+   * the URL.
    */
   public static void open(URI address) {
     boolean isMac = System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("mac");

@@ -23,20 +23,21 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The clusters behind some client ports.
+ * The result of discovering the clusters at a set of client addresses.
  *
- * @param members the voters and learners, each with its client address if that is among the ports
- * @param clusters the cluster of each port that answered
- * @param silent the ports that did not answer, and why
+ * @param members the voters and learners, each with its client address if that was among those
+ * queried
+ * @param clusters the cluster ID for each address that responded
+ * @param silent the error for each address that did not respond
  */
 public record ClusterSearch(
     List<ObservedMember> members,
     Map<InetSocketAddress, String> clusters,
     Map<InetSocketAddress, String> silent) {
   /**
-   * Asks all ports at once.
+   * Queries all addresses concurrently.
    *
-   * @param clients makes a client of one port
+   * @param clients creates a client for one address
    */
   public static ClusterSearch among(
       List<InetSocketAddress> ports, Function<InetSocketAddress, EtcdClient> clients) {

@@ -9,14 +9,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One event, in the form for the page.
+ * An event in the format that the page reads.
  *
- * @param nanos when, by the clock of this machine
- * @param order the order of lines with the same time
- * @param kind as in {@code GET /events}
- * @param node the member that reported it, 0 for none
- * @param pair the same for a message that was sent and its arrival; empty for all else
- * @param fields the other fields of the line
+ * @param nanos the time on this machine's clock
+ * @param order the tiebreaker for events with the same time
+ * @param kind the event kind, as in {@code GET /events}
+ * @param node the member that reported it, or 0 for none
+ * @param pair the key that matches a sent message with its arrival; empty for other events
+ * @param fields the remaining fields of the line
  */
 record EventLine(long nanos, long order, String kind, long node, String pair, ObjectNode fields)
     implements Comparable<EventLine> {
@@ -25,7 +25,7 @@ record EventLine(long nanos, long order, String kind, long node, String pair, Ob
 
   private static final String ENTRIES = "entries";
 
-  /** Entries of a message that are shown; the picture has no room for more. */
+  /** The maximum number of entries shown per message, limited by the space in the diagram. */
   private static final int ENTRIES_SENT_MAX = 4;
 
   @Override
@@ -40,11 +40,11 @@ record EventLine(long nanos, long order, String kind, long node, String pair, Ob
   }
 
   /**
-   * The lines to write, none longer than {@link Recording#LINE_BYTES_MAX}: a write of many entries
-   * becomes several lines with the same meaning.
+   * Returns the event as JSON lines of at most {@link Recording#LINE_BYTES_MAX} bytes. A write with
+   * many entries is split into several equivalent lines.
    *
-   * @param more numbers to add
-   * @param numbers replaces the member IDs
+   * @param more additional numeric fields
+   * @param numbers maps member IDs to node numbers
    */
   List<String> json(Map<String, Long> more, NodeNumbers numbers) {
     List<JsonNode> entries = fields.path(ENTRIES).valueStream().toList();

@@ -15,28 +15,30 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Brings the event streams of several members into one order of time, and finds out when each
- * message arrived. Safe for use by many threads.
+ * Merges the event streams of several members in chronological order, and matches each message with
+ * its arrival. Thread-safe.
  *
- * <p>A line is held back for {@link #HOLD_NANOS}, so that an earlier event which another member
- * reports later still comes before it. Members on one machine share a clock. That of another
- * machine is shifted by the difference of the wall clocks, and then until no message arrives before
- * it was sent.
+ * <p>Each line is delayed by {@link #HOLD_NANOS}, so that an earlier event that another member
+ * reports late still precedes it. Members on the same machine share a clock. The clock of another
+ * machine is offset by the difference between the wall clocks, and then adjusted until no message
+ * arrives before it was sent.
  */
 public final class EventMerger {
-  /** How long an event is held back, so that earlier ones of other members can still arrive. */
+  /** How long an event is delayed so that earlier events from other members can arrive. */
   static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  /** Events that a member kept from before are left out if they are older than this. */
+  /** The maximum age of buffered events; older ones are skipped. */
   static final long HISTORY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** Lines a second, for each member, about events that come with every write. */
+  /** The maximum number of lines per second and member for high-volume events. */
   static final int LINES_PER_SECOND_MAX = 2_000;
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** Wall clocks of one machine that are read one after the other differ by less. */
+  /**
+   * Clock differences below this threshold are taken to mean that the member is on this machine.
+   */
   private static final long SAME_MACHINE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** The kinds of events that are passed on, with their fields. */
@@ -76,10 +78,10 @@ public final class EventMerger {
   private static final Set<String> RARE =
       Set.of("started", "state", "role", "leader", "restore-snapshot");
 
-  /** Longer texts of messages are cut by members, behind words of different length. */
+  /** Members truncate longer message texts, and the length of the first word varies. */
   private static final int PAIR_LENGTH_MAX = 900;
 
-  /** The events of one member. */
+  /** The state of one member's event stream. */
   private static final class Stream {
     private long latestNanos = Long.MIN_VALUE;
     private long toldUntilNanos = Long.MIN_VALUE;
@@ -98,7 +100,7 @@ public final class EventMerger {
   private final Map<String, Deque<EventLine>> arrivals = new HashMap<>();
 
   /**
-   * Arrivals that were reported before their message, because a sender reports it only after
+   * Arrivals that were reported before their send event, which the sender reports only after
    * sending.
    */
   private final Deque<EventLine> early = new ArrayDeque<>();
@@ -117,7 +119,10 @@ public final class EventMerger {
     skippedUntilNanos = nanos;
   }
 
-  /** A member's stream begins, perhaps again: lines that it has already sent are skipped. */
+  /**
+   * Called when a member's stream starts or restarts. Lines that it has already delivered will be
+   * skipped.
+   */
   synchronized void begins(long member) {
     Stream stream = stream(member);
     stream.begun = true;
@@ -130,10 +135,10 @@ public final class EventMerger {
   }
 
   /**
-   * Takes a line of {@code GET /events}.
+   * Adds a line of {@code GET /events}.
    *
    * @param nowNanos this machine's {@link System#nanoTime}
-   * @param nowMillis its wall clock
+   * @param nowMillis this machine's wall-clock time
    * @throws JacksonException if the line is not valid JSON
    */
   synchronized void take(long member, String line, long nowNanos, long nowMillis) {
@@ -153,7 +158,7 @@ public final class EventMerger {
       long difference =
           (json.path("millis").asLong() - nowMillis) * NANOS_PER_MILLI - (own - nowNanos);
       stream.shiftNanos = Math.abs(difference) < SAME_MACHINE_NANOS ? 0 : difference;
-      // Lines that were lost before there was a reader are no gap.
+      // Lines dropped before the first reader connected do not count as a gap.
       stream.dropped = 0;
     }
     long nanos = Math.min(own + stream.shiftNanos, nowNanos);
@@ -184,7 +189,7 @@ public final class EventMerger {
       if (!json.path("entries").isEmpty()) {
         tell("log", member, fields(json, List.of("entries")), nanos);
       }
-      // This line comes with each heartbeat because of a deadline that is not shown here.
+      // Skip duplicates: every heartbeat changes a deadline that is not among these fields.
       if (fields.equals(stream.state) && nanos < stream.stateNanos + SECOND_NANOS) {
         return;
       }
@@ -216,7 +221,7 @@ public final class EventMerger {
     return stream.inSecond > LINES_PER_SECOND_MAX;
   }
 
-  /** Behind its first word the text of a message is the same on both sides. */
+  /** Strips the first word, after which the sender's and the receiver's texts are identical. */
   private static String pair(String text) {
     String message = text.substring(text.indexOf(' ') + 1);
     return message.substring(0, Math.min(message.length(), PAIR_LENGTH_MAX));
@@ -242,7 +247,10 @@ public final class EventMerger {
     held.add(new EventLine(nanos, order++, kind, member, "", fields));
   }
 
-  /** The events until {@link #HOLD_NANOS} ago that were not released yet, in order, as JSON. */
+  /**
+   * Removes the events that are at least {@link #HOLD_NANOS} old, and returns them in order as
+   * JSON.
+   */
   synchronized List<String> release(long nowNanos) {
     while (!early.isEmpty() && early.peek().nanos() < nowNanos - 2 * HOLD_NANOS) {
       forget(early.remove());
@@ -253,7 +261,7 @@ public final class EventMerger {
         next = held.peek()) {
       held.remove();
       releasedNanos = Math.max(releasedNanos, next.nanos());
-      // An event that came too late for its place gets a later time, so that time never goes back.
+      // Move a late event forward so that timestamps never decrease.
       lines.addAll(release(next.at(releasedNanos)));
     }
     return lines;
@@ -264,7 +272,7 @@ public final class EventMerger {
       case "send" -> sent(line);
       case "received" -> {
         early.add(line);
-        // An arrival is shown with its message; of the others only votes are counted.
+        // Arrivals are merged into their send events. Only granted votes also get a separate line.
         yield line.fields().path("granted").asBoolean(false)
             ? line.json(Map.of(), numbers)
             : List.of();
@@ -306,7 +314,7 @@ public final class EventMerger {
     }
   }
 
-  /** Two clocks differ by more than was thought: nothing arrives before it was sent. */
+  /** Corrects a clock offset after a message appeared to arrive before it was sent. */
   private void shift(long sender, long receiver, long nanos) {
     Stream from = stream(sender);
     Stream to = stream(receiver);
@@ -317,12 +325,14 @@ public final class EventMerger {
     }
   }
 
-  /** Whether a member's own stream contains its state once a second. */
+  /** Returns whether the member's own stream reports its state once per second. */
   synchronized boolean tellsState(long member) {
     return stream(member).tellsState;
   }
 
-  /** By how much a member's clock is shifted, in nanoseconds; 0 if it has that of this machine. */
+  /**
+   * Returns the offset of a member's clock in nanoseconds, or 0 if it shares this machine's clock.
+   */
   synchronized long shiftNanos(long member) {
     return stream(member).shiftNanos;
   }

@@ -12,14 +12,14 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Carries out the page's actions on the nodes of a lab, with the same names as for simulated ones.
- * Safe for use by many threads.
+ * Performs the page's actions on lab nodes. The action names match those of the simulation.
+ * Thread-safe.
  */
 public final class LabActions {
-  /** Time after which the page gets the message that a write was not answered. */
+  /** How long to wait for a write before reporting a timeout to the page. */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The most actions in one request: all links of the largest lab. */
+  /** The maximum number of actions per request, enough for all links of the largest lab. */
   private static final int ACTIONS_MAX = 100;
 
   private final LocalCluster cluster;
@@ -30,18 +30,19 @@ public final class LabActions {
   }
 
   /**
-   * Carries out a list of actions.
+   * Performs a list of actions.
    *
-   * @param actions objects with {@code what}, {@code one}, and for some {@code two} or {@code text}
-   * @throws IOException naming the action that failed, and the reason
-   * @throws IllegalArgumentException if there is no such action or node
+   * @param actions objects with the fields {@code what} and {@code one}, and optionally {@code two}
+   * or {@code text}
+   * @throws IOException if an action fails
+   * @throws IllegalArgumentException if an action or node is unknown
    */
   void act(JsonNode actions) throws IOException {
     if (!actions.isArray()) {
       throw new IllegalArgumentException("expected an array of actions");
     }
     if (actions.size() > ACTIONS_MAX) {
-      throw new IllegalArgumentException("more than " + ACTIONS_MAX + " actions at once");
+      throw new IllegalArgumentException("more than " + ACTIONS_MAX + " actions in one request");
     }
     for (JsonNode action : actions) {
       act(action.path("what").asString(), action);
@@ -63,19 +64,19 @@ public final class LabActions {
       case "cut" -> link(one, node(action.path("two")), true);
       case "mend" -> link(one, node(action.path("two")), false);
       case "propose" -> write(one, Recording.JSON.readTree(action.path("text").asString()));
-      default -> throw new IllegalArgumentException("there is no action '" + what + "'");
+      default -> throw new IllegalArgumentException("unknown action '" + what + "'");
     }
   }
 
   private long node(JsonNode number) {
     long node = number.asLong();
     if (!cluster.ids().contains(node)) {
-      throw new IllegalArgumentException("there is no node " + node);
+      throw new IllegalArgumentException("unknown node " + node);
     }
     return node;
   }
 
-  /** Either end can cut a link, so both must mend it. */
+  /** Updates one end of a link. Either end can block it, so healing must update both. */
   private void link(long from, long to, boolean isCut) throws IOException {
     if (!cluster.isAlive(from)) {
       return;
@@ -88,7 +89,7 @@ public final class LabActions {
 
   private void write(long node, JsonNode command) throws IOException {
     if (!command.isObject()) {
-      throw new IllegalArgumentException("a write is an object with a key and its value");
+      throw new IllegalArgumentException("a write must be a JSON object of keys and values");
     }
     for (Map.Entry<String, JsonNode> pair : command.properties()) {
       try {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * running yet. Thread-safe.
  */
 public final class Observation implements AutoCloseable {
-  /** The file in the lab's hidden directory that the process that records has locked. */
+  /** The file in the lab's hidden directory that the recording process locks. */
   private static final String LOCK_FILE = "recording.lock";
 
   private static final int STOP_MILLIS_MAX = 5_000;
@@ -79,7 +79,7 @@ public final class Observation implements AutoCloseable {
     return recording(layout, variable, cluster, ClusterEvents.LINES_KEPT);
   }
 
-  /** Observes nodes that were started by hand, and changes nothing in their directory. */
+  /** Observes manually started nodes without modifying their directory. */
   public static Observation readOnly(Layout layout) throws IOException {
     return new Observation(layout, Assignment.VARIABLE, null, null, ClusterEvents.LINES_KEPT);
   }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A member of an observed cluster.
  *
  * @param id the member ID, without the part that identifies a replaced data directory
- * @param name the name that operators know it by
+ * @param name the display name
  * @param address its peer address
  * @param isLearner whether it replicates the log without voting
  * @param client its client address, or null if that is unknown

@@ -21,27 +21,26 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * Serves the page to browsers on this machine: it listens on loopback only, and answers to no name
- * but those of loopback, so that no web site can reach it by a name of its own.
+ * Serves the page to local browsers. It listens only on the loopback interface and accepts only
+ * loopback host names, which prevents DNS rebinding.
  *
- * <p>The events of members, and the actions on them, are only for pages with a key. It stands
- * behind the {@code #} of the address, where browsers keep it to themselves, and comes back in a
- * header that no form and no other site can send.
+ * <p>Events and actions require a key. The key is passed in the URL fragment, which browsers never
+ * transmit, and the page sends it in a header that forms and other origins cannot set.
  */
 public final class PageServer implements AutoCloseable {
-  /** The source that the page shows beside the simulation. */
+  /** The data source that the page offers in addition to the simulation. */
   public sealed interface Source {
     /**
      * A recording.
      *
-     * @param lines all of it
+     * @param lines its entire content
      */
     record Recorded(String lines) implements Source {}
 
     /**
      * Running members.
      *
-     * @param actions the actions on them, or null for none
+     * @param actions the available actions, or null for a read-only view
      */
     record Live(ClusterEvents events, @Nullable LabActions actions) implements Source {}
   }
@@ -69,10 +68,10 @@ public final class PageServer implements AutoCloseable {
   private final String key;
 
   /**
-   * Begins to listen.
+   * Starts the server.
    *
-   * @param port 0 for any that is free
-   * @param source the members to show, or null for the simulation alone
+   * @param port the port, or 0 for any free port
+   * @param source the members to show, or null for the simulation only
    * @throws java.net.BindException if the port is in use
    */
   public PageServer(byte[] page, int port, @Nullable Source source) throws IOException {
@@ -89,7 +88,7 @@ public final class PageServer implements AutoCloseable {
     server.start();
   }
 
-  /** Where the page is, with the key if it needs one. */
+  /** Returns the URL of the page, including the key if one is required. */
   public URI address() {
     String address = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
     return URI.create(source == null ? address : address + "#key=" + key);
@@ -101,15 +100,15 @@ public final class PageServer implements AutoCloseable {
       headers.set("X-Content-Type-Options", "nosniff");
       headers.set("Referrer-Policy", "no-referrer");
       headers.set("Cache-Control", "no-store");
-      // The page itself names the sources that it may load; only a header can forbid frames around
-      // it.
+      // The page declares the rest of its policy itself, but frame-ancestors works only as a
+      // header.
       headers.set("Content-Security-Policy", "frame-ancestors 'none'");
       String host = exchange.getRequestHeaders().getFirst("Host");
       if (!isLoopback(host)) {
         exchange.sendResponseHeaders(MISDIRECTED, NO_BODY);
         return;
       }
-      // Browsers name the site that a request comes from; programs name none.
+      // Browsers send an Origin header; other clients do not.
       String origin = exchange.getRequestHeaders().getFirst("Origin");
       if (origin != null && !origin.equals("http://" + host)) {
         exchange.sendResponseHeaders(FORBIDDEN, NO_BODY);
@@ -156,7 +155,7 @@ public final class PageServer implements AutoCloseable {
     say(
         exchange,
         FORBIDDEN,
-        "This page is from an earlier start. Open the address that was printed last.");
+        "This page belongs to an earlier run. Open the most recently printed URL.");
     return false;
   }
 
@@ -218,13 +217,13 @@ public final class PageServer implements AutoCloseable {
       return;
     }
     if (!(source instanceof Source.Live live) || live.actions() == null) {
-      say(exchange, FORBIDDEN, "This page only shows the cluster; it changes nothing there.");
+      say(exchange, FORBIDDEN, "This page is read-only and cannot modify the cluster.");
       return;
     }
     byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
     try {
       if (body.length > BODY_BYTES_MAX) {
-        throw new IllegalArgumentException("more than " + BODY_BYTES_MAX + " bytes");
+        throw new IllegalArgumentException("the request exceeds " + BODY_BYTES_MAX + " bytes");
       }
       live.actions().act(Recording.JSON.readTree(new String(body, UTF_8)));
       exchange.sendResponseHeaders(OK, NO_BODY);

@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports what a lab's processes cannot report themselves: that one has exited, was paused or was
- * partitioned. It polls them, so the cause does not matter. Not thread-safe.
+ * Reports events that a lab's processes cannot report themselves: exits, pauses and partitions. It
+ * polls the processes, so it detects these events regardless of their cause. Not thread-safe.
  */
 final class ProcessEvents {
   private static final int KILLED_EXIT_CODE = 137;
@@ -88,8 +88,8 @@ final class ProcessEvents {
   }
 
   /**
-   * Searches the registry for nodes that were started by hand. The first search also reports the
-   * nodes that are not running: the previous recorder may have been one of them.
+   * Searches the registry for manually started nodes. The first search also reports the nodes that
+   * are not running, because the previous recorder may have been one of them.
    */
   void search() {
     for (long node : layout.nodes()) {

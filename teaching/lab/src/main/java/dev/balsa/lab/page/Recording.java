@@ -16,20 +16,20 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The format of a recording: JSON lines in the order of time, the first of which names the members.
- * The page has the same limits in {@code recording.js}.
+ * The recording format: JSON lines in chronological order, the first of which lists the members.
+ * The page enforces the same limits in {@code recording.js}.
  */
 public final class Recording {
-  /** The name of the file that a run of the lab leaves in its folder. */
+  /** The name of the recording that a lab run writes to its directory. */
   public static final String FILE = "run.ndjson";
 
-  /** The largest file, in bytes. */
+  /** The maximum file size, in bytes. */
   public static final long BYTES_MAX = 64L << 20;
 
-  /** The most lines, the first one included. */
+  /** The maximum number of lines, including the header. */
   public static final int LINES_MAX = 1_000_000;
 
-  /** The longest line, in bytes, without its end. */
+  /** The maximum line length in bytes, excluding the terminator. */
   public static final int LINE_BYTES_MAX = 4096;
 
   /** Reads and builds the JSON of events and actions, which may be nested 100 levels deep. */
@@ -76,9 +76,10 @@ public final class Recording {
   }
 
   /**
-   * Reads a recording that strangers may have written; the page checks each line.
+   * Reads an untrusted recording. Only the header and the limits are checked here; the page
+   * validates each line.
    *
-   * @throws RefusedException if it is none, or above a limit
+   * @throws RefusedException if the file is not a recording or exceeds a limit
    */
   public static String read(Path file) throws IOException, RefusedException {
     byte[] bytes;
@@ -116,18 +117,18 @@ public final class Recording {
     try {
       JsonNode head = JSON.readTree(line);
       if (!head.path("kind").asString().equals("recording")) {
-        throw new RefusedException("its first line does not say so");
+        throw new RefusedException("its first line is not a recording header");
       }
       if (head.path("schema").asLong() != SCHEMA) {
         throw new RefusedException(
-            "it has schema " + head.path("schema").asLong() + ", and this program reads " + SCHEMA);
+            "it has schema " + head.path("schema").asLong() + ", but this release reads schema " + SCHEMA);
       }
     } catch (JacksonException noJson) {
-      throw new RefusedException("its first line does not say so");
+      throw new RefusedException("its first line is not a recording header");
     }
   }
 
-  /** A file is not a recording that can be shown; the message has the reason. */
+  /** Thrown if a file is not a valid recording. The message gives the reason. */
   public static final class RefusedException extends Exception {
     private static final long serialVersionUID = 1;
 

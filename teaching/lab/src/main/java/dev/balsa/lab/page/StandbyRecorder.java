@@ -5,9 +5,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a lab whose nodes were started by hand. Every such node has one of these. The one that
- * holds the recording's lock records all nodes, and when its process exits or is killed, another
- * one continues (decision 0053). Thread-safe.
+ * Records a lab whose nodes were started manually. Each such node has one instance. The instance
+ * that holds the recording's lock records all nodes, and another takes over when its process exits
+ * or is killed (decision 0053). Thread-safe.
  */
 public final class StandbyRecorder implements AutoCloseable {
   private final long node;

@@ -7,16 +7,16 @@ import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Turns the members' status answers into lines for the page. */
+/** Converts status responses into events for the page. */
 final class StatusLines {
-  /** A follower that has not answered its leader for longer is taken for stopped. */
+  /** A follower that has not responded to its leader for this long is considered stopped. */
   private static final long HEARD_MILLIS_MAX = 3_000;
 
   private static final int EXPLAINED_CHARACTERS_MAX = 2_000;
 
   private StatusLines() {}
 
-  /** The state of a member that does not send its events. */
+  /** Returns the state of a member whose event stream does not report it. */
   static ObjectNode state(MemberStatus status) {
     return state(
         status.getPhase().equals("running"),
@@ -41,8 +41,8 @@ final class StatusLines {
   }
 
   /**
-   * Returns the state of a member that is not polled, as far as another member's status reveals it.
-   * A leader knows about all members, and a follower only about its leader.
+   * Returns the state of a member that is not polled, as inferred from another member's status. A
+   * leader's status covers all members, and a follower's only its leader.
    */
   static Optional<ObjectNode> inferred(MemberStatus status, long member) {
     ObjectNode state;
@@ -72,7 +72,7 @@ final class StatusLines {
     return Optional.of(state);
   }
 
-  /** The facts that its events leave out. */
+  /** Returns the status fields that a member's events do not include. */
   static ObjectNode facts(MemberStatus status, long shiftNanos) {
     return Recording.JSON
         .createObjectNode()
@@ -81,7 +81,7 @@ final class StatusLines {
         .put("shiftNanos", shiftNanos);
   }
 
-  /** As many sentences as fit into a line of a recording. */
+  /** Returns as many of the sentences as fit on one line of a recording. */
   static ObjectNode explained(List<String> sentences) {
     ObjectNode fields = Recording.JSON.createObjectNode();
     ArrayNode fitting = fields.putArray("lines");

@@ -1,5 +1,5 @@
 /**
- * The events of a cluster's members, merged into one order: for the page in a browser, and for
+ * Merges the events of a cluster's members in chronological order, for the browser page and for
  * recordings.
  */
 @NullMarked

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a port of this machine is free, and which process has it if not. */
+/** Checks whether a local port is free, and finds the process that uses it. */
 public final class PortOwner {
   private static final String LISTENING = "0A";
 
   private PortOwner() {}
 
-  /** Whether one can listen on a port now. */
+  /** Returns whether the port can currently be bound. */
   public static boolean free(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
@@ -30,8 +30,8 @@ public final class PortOwner {
   }
 
   /**
-   * The process that listens on a port. Only Linux reveals it, and only for the user's own
-   * processes.
+   * Returns the ID of the process that listens on a port. Works only on Linux, and only for the
+   * user's own processes.
    */
   public static OptionalLong of(int port) {
     try {
@@ -42,11 +42,11 @@ public final class PortOwner {
     }
   }
 
-  /** One sentence about the process that has a port. */
+  /** Returns a message that names the process that uses a port. */
   public static String sentence(int port) {
     OptionalLong owner = of(port);
     if (owner.isEmpty()) {
-      return "Port " + port + " is in use by another program.";
+      return "Port " + port + " is in use by another process.";
     }
     String command =
         ProcessHandle.of(owner.getAsLong())

@@ -6,26 +6,24 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A running node, as the ledger has it. The system reuses process ids, but not together with the
- * same start time.
+ * The registry entry of a node's process. Process IDs are reused, so the start time is part of its
+ * identity.
  *
- * @param pid process id
- * @param startedMillis when the process started, milliseconds since 1970
- * @param node which node it runs
+ * @param pid the process ID
+ * @param startedMillis the start time of the process, in milliseconds since the epoch
+ * @param node the node number
  */
 public record ProcessRecord(long pid, long startedMillis, long node) {
-  /**
-   * The start time that a system reports for one process may differ from call to call by this much.
-   */
+  /** The amount by which the reported start time of a process may vary between calls. */
   static final long TOLERANCE_MILLIS = 2_000;
 
-  /** The record of the current process. */
+  /** Returns a record for the current process. */
   public static ProcessRecord current(long node) {
     ProcessHandle self = ProcessHandle.current();
     return new ProcessRecord(self.pid(), startedMillis(self), node);
   }
 
-  /** The process, if it is still that one and runs. */
+  /** Returns the process if it is still running and its ID has not been reused. */
   public Optional<ProcessHandle> alive() {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)

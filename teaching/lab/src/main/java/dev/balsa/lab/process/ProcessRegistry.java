@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The nodes that run in a working folder; each adds itself when it starts. The lab never touches
- * other processes. Safe for use by many processes.
+ * Tracks the nodes that run in a working directory. Each node registers itself at startup, and the
+ * lab never signals other processes. Safe for concurrent use by multiple processes.
  */
 public final class ProcessRegistry {
   private static final String SUFFIX = ".process";
@@ -25,18 +25,18 @@ public final class ProcessRegistry {
 
   private final Path folder;
 
-  /** The ledger of a working folder, which need not exist yet. */
+  /** Creates the registry of a working directory, which need not exist yet. */
   public ProcessRegistry(Path workingFolder) {
     this.folder = workingFolder.resolve(Layout.HIDDEN);
   }
 
-  /** Writes down the current process as a node. */
+  /** Registers the current process as the given node. */
   public void enter(long node) throws IOException {
     Files.createDirectories(folder);
     Files.writeString(file(node), ProcessRecord.current(node).line());
   }
 
-  /** Takes the current process out, if it is the one written down. */
+  /** Unregisters the given node if it is registered to the current process. */
   public void leave(long node) throws IOException {
     for (ProcessRecord record : all()) {
       if (record.node() == node && record.pid() == ProcessHandle.current().pid()) {
@@ -50,7 +50,7 @@ public final class ProcessRegistry {
     return read(file(node));
   }
 
-  /** The nodes that are alive, by number. */
+  /** Returns the running nodes, sorted by number. */
   public List<ProcessRecord> alive() throws IOException {
     List<ProcessRecord> alive = new ArrayList<>();
     for (ProcessRecord record : all()) {
@@ -62,9 +62,9 @@ public final class ProcessRegistry {
   }
 
   /**
-   * Stops every node that is alive, politely first, and returns those that were stopped.
+   * Stops all running nodes, gracefully at first and then forcibly, and returns their records.
    *
-   * @throws IOException if one survives even that
+   * @throws IOException if a process cannot be stopped
    */
   public List<ProcessRecord> stopAll() throws IOException {
     List<ProcessRecord> records = alive();
@@ -86,7 +86,7 @@ public final class ProcessRegistry {
     try {
       Signals.resume(handle.pid());
     } catch (IOException gone) {
-      // A paused process only notices after it is resumed; one that is gone need not.
+      // A paused process must be resumed to handle SIGTERM. This fails only if it has exited.
     }
     if (!gone(handle)) {
       handle.destroyForcibly();

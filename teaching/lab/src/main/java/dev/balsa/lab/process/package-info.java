@@ -1,7 +1,4 @@
-/**
- * Real processes: starting, stopping, killing and pausing lab nodes, and finding out which ones are
- * alive.
- */
+/** Starts, finds and stops the operating system processes of lab nodes. */
 @NullMarked
 package dev.balsa.lab.process;
 

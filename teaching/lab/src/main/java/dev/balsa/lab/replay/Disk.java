@@ -12,13 +12,13 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a node's disk, from the writes of its core. Used by one thread. */
+/** A model of a node's disk, built from the writes that its core requests. Not thread-safe. */
 final class Disk {
   /**
-   * A possible content of a disk.
+   * A possible state of the disk.
    *
    * @param start the start of the log
-   * @param entries all entries after it
+   * @param entries all entries after the start
    */
   record Content(HardState hardState, LogId start, List<Entry> entries) {
     static final Content NOTHING = new Content(HardState.INITIAL, LogId.ORIGIN, List.of());
@@ -55,7 +55,7 @@ final class Disk {
       return new Content(newHardState, newStart, log);
     }
 
-    /** Whether a node that found this on its disk would report it so. */
+    /** Returns whether recovery from this content would produce {@code found}. */
     private boolean fits(Recovered found) {
       if (!hardState.equals(found.hardState())
           || !start.equals(found.start())
@@ -83,16 +83,16 @@ final class Disk {
   private long asked;
   private long settled;
 
-  /** The core wants something written. */
+  /** Records a write that the core requested. */
   void write(Effect.Persist write) {
     waiting.add(write);
     asked = write.sequence();
   }
 
   /**
-   * The disk reports that it holds everything up to a write.
+   * Marks all writes up to the given sequence number as durable.
    *
-   * @return whether that is possible
+   * @return false if that write was never requested or is already durable
    */
   boolean settle(long sequence) {
     if (sequence <= settled || sequence > asked) {
@@ -106,7 +106,8 @@ final class Disk {
   }
 
   /**
-   * All that the disk may hold now: first the settled content, then that with each write under way.
+   * Returns all possible states of the disk: the durable one, followed by the state after each
+   * pending write.
    */
   List<Content> candidates() {
     List<Content> all = new ArrayList<>(List.of(content));
@@ -116,7 +117,7 @@ final class Disk {
     return all;
   }
 
-  /** An entry, on disk or on its way there. */
+  /** Returns the entry at an index, whether durable or pending, or null if there is none. */
   @Nullable Entry entry(long index) {
     for (var writes = waiting.descendingIterator(); writes.hasNext(); ) {
       for (Entry each : writes.next().entries()) {
@@ -129,11 +130,11 @@ final class Disk {
   }
 
   /**
-   * The node starts again.
+   * Checks the state that a node recovered at a restart, and continues from it.
    *
    * @param killed whether the end of its transcript may be missing
-   * @param committed up to here the log cannot have changed
-   * @return the fault in the recovered content, or null
+   * @param committed the index up to which the log must be unchanged
+   * @return a description of the inconsistency, or null if there is none
    */
   @Nullable String restart(Recovered found, boolean killed, long committed) {
     Content before = content;
@@ -166,9 +167,7 @@ final class Disk {
     return null;
   }
 
-  /**
-   * Whether the last moments of a killed process, missing in its transcript, explain the change.
-   */
+  /** Returns whether turns missing from a killed process's transcript could explain the change. */
   private static boolean goesOn(Content before, Recovered found, long committed) {
     HardState then = before.hardState();
     HardState now = found.hardState();
@@ -187,8 +186,7 @@ final class Disk {
   }
 
   /**
-   * The content that a node found on its disk, completed by the earlier writes that the node does
-   * not report.
+   * Returns the recovered content, completed with the older entries that recovery does not report.
    */
   private static Content content(Content before, Recovered found) {
     long older = found.lastIndex() - found.recent().size();

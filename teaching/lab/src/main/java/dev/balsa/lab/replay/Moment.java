@@ -2,40 +2,42 @@ package dev.balsa.lab.replay;
 
 import dev.balsa.core.Entry;
 
-/** An important moment of a run: a node starts, leads, names a leader, commits, ends. */
+/**
+ * A significant event in a run: a node starts, is elected, learns of a leader, commits or exits.
+ */
 public sealed interface Moment {
-  /** The number of the node. */
+  /** Returns the node number. */
   long node();
 
-  /** When, in nanoseconds on the clock of the machine. */
+  /** Returns the time in nanoseconds on the machine's clock. */
   long nanos();
 
-  /** The line of the node's transcript. */
+  /** Returns the line number in the node's transcript. */
   long line();
 
-  /** A node has started, for the first time or again. */
+  /** A node started or restarted. */
   record Started(long node, long nanos, long line, long term) implements Moment {}
 
   /**
-   * A node has ended.
+   * A node exited.
    *
-   * @param killed whether its transcript breaks off
+   * @param killed whether its transcript lacks an end line
    */
   record Ended(long node, long nanos, long line, boolean killed) implements Moment {}
 
-  /** A node leads from now on. */
+  /** A node became the leader. */
   record Leads(long node, long nanos, long line, long term) implements Moment {}
 
   /**
-   * A node knows another leader, or none.
+   * A node learned of a new leader or lost its leader.
    *
-   * @param leader the number of a node, 0 for none
+   * @param leader the leader's number, or 0 for none
    */
   record Names(long node, long nanos, long line, long term, long leader) implements Moment {}
 
-  /** A node knows that a client's command is committed. */
+  /** A node learned that a client command is committed. */
   record Committed(long node, long nanos, long line, Entry entry) implements Moment {}
 
-  /** A node learns for the first time that an entry of this term is committed. */
+  /** A node learned for the first time that an entry of this term is committed. */
   record TermCommitted(long node, long nanos, long line, long term) implements Moment {}
 }

@@ -7,14 +7,14 @@ import java.util.List;
 /**
  * The state of a node at the end of its transcript.
  *
- * @param node its number
- * @param committedIndex index of the last entry that it knew to be committed
- * @param killed whether its last process was killed, so that its last moments are unknown
- * @param held the possible contents of its disk; several if writes were in progress
- * @param runs numbers that are different for each process there ever was
+ * @param node the node number
+ * @param committedIndex the index of the last entry known to be committed
+ * @param killed whether its last process was killed, in which case its final turns are unknown
+ * @param held the possible states of its disk; more than one if writes were in progress
+ * @param runs the random seed of each of its processes
  */
 public record NodeEnd(
     long node, long committedIndex, boolean killed, List<Held> held, List<Long> runs) {
-  /** Term, vote and log. */
+  /** The term, vote and log on a disk. */
   public record Held(HardState hardState, List<Entry> entries) {}
 }

@@ -24,11 +24,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats one node of a recorded run on its own: its core gets the events of the transcript, and
- * must have the same effects as then. Used by one thread.
+ * Replays one node of a recorded run in isolation. Its core receives the recorded events and must
+ * produce the recorded effects. Not thread-safe.
  */
 final class NodeReplay {
-  /** How often a node may have been started. */
+  /** The maximum number of starts per node. */
   static final int STARTS_MAX = 1_000;
 
   /**
@@ -47,7 +47,7 @@ final class NodeReplay {
     void sent(Message message, Time time);
   }
 
-  /** A moment whose place on the timeline is known only after all nodes are replayed. */
+  /** A moment whose position on the timeline is known only after all nodes are replayed. */
   private record Unplaced(Time time, LongFunction<Moment> at) {}
 
   private final long node;
@@ -76,7 +76,7 @@ final class NodeReplay {
     this.sending = sending;
   }
 
-  /** Does the whole transcript again, up to the first line that does not fit. */
+  /** Replays the transcript up to its first inconsistency. */
   void run() throws IOException {
     try {
       Line line = reader.next();
@@ -104,7 +104,7 @@ final class NodeReplay {
     return node;
   }
 
-  /** The first line that does not fit by itself, or null. */
+  /** Returns the first inconsistency within this transcript, or null if there is none. */
   @Nullable MisfitException misfit() {
     return misfit;
   }
@@ -126,7 +126,7 @@ final class NodeReplay {
     return moments.stream().map(each -> each.at().apply(each.time().nanos())).toList();
   }
 
-  /** The state of the node at the end of its transcript. */
+  /** Returns the state of the node at the end of its transcript. */
   NodeEnd end() {
     List<NodeEnd.Held> held =
         disk.candidates().stream()
@@ -135,12 +135,12 @@ final class NodeReplay {
     return new NodeEnd(node, commitIndex, killed, held, seeds);
   }
 
-  /** Its committed entries, as far as its log holds them. */
+  /** Returns the node's committed entries by index, excluding those that were never in its log. */
   Map<Long, Entry> committed() {
     return committed;
   }
 
-  /** When processes of the node were killed, so that their last moments are unknown. */
+  /** Returns the times at which the node's processes were killed. */
   List<Long> killedNanos() {
     return kills.stream().map(Time::nanos).toList();
   }

@@ -17,27 +17,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recorded run, done again: each node by itself, and then each message that a node took in must
- * be one that another node had sent.
+ * Replays a recorded run. Each node is replayed in isolation, and then every received message is
+ * matched with one that another node sent.
  */
 public final class Replay {
   /*
-   * Of all that does not fit, the earliest is named: what comes after a forged line often fails,
-   * too. For the same reason messages of a node that has failed already are not looked for.
-   *
-   * What a process did just before it was killed may be missing in its transcript. Its messages of
-   * that moment are believed, if their receiver can have taken them in by then.
+   * Only the earliest inconsistency is reported, because a forged line often invalidates later
+   * ones. For the same reason, messages from a node whose replay has already failed are not
+   * matched. The last turns of a killed process may be missing from its transcript, so unmatched
+   * messages from it are accepted if they could have been received around the time of the kill.
    */
-  /** How far the clocks of two nodes may lie apart, on a machine that has far too much to do. */
+  /** The maximum clock skew between two nodes on a heavily overloaded machine. */
   static final long SKEW_NANOS_MAX = 30_000_000_000L;
 
-  /** How far they usually do. */
+  /** The typical clock skew between two nodes. */
   private static final long SKEW_NANOS = 20_000_000;
 
-  /** How much may be missing at the end of a killed node's transcript. */
+  /** The maximum time span that may be missing from the end of a killed node's transcript. */
   private static final long UNSEEN_NANOS_MAX = 5_000_000_000L;
 
-  /** How often a message was sent and not taken in yet, and when for the first time. */
+  /** The number of in-flight copies of a message, and the time at which the first was sent. */
   private static final class UnderWay {
     private final Time time;
     private int count;
@@ -57,7 +56,7 @@ public final class Replay {
   /**
    * Replays a run up to its first inconsistency; see {@link #misfit}.
    *
-   * @param transcripts of node 1 and the nodes after it
+   * @param transcripts the transcripts in node order, starting with node 1
    */
   public static Replay of(List<TranscriptReader> transcripts, Terms terms) throws IOException {
     Replay replay = new Replay();
@@ -144,12 +143,12 @@ public final class Replay {
     return all;
   }
 
-  /** The state of each node at the end of its transcript. */
+  /** Returns the state of each node at the end of its transcript. */
   public List<NodeEnd> ends() {
     return nodes.stream().map(NodeReplay::end).toList();
   }
 
-  /** All committed entries up to an index. */
+  /** Returns the committed entries up to the given index. */
   public List<Entry> committed(long lastIndex) {
     List<Entry> entries = new ArrayList<>();
     for (long index = 1; index <= lastIndex; index++) {

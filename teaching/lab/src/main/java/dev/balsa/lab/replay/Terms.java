@@ -9,19 +9,19 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions under which a run counts.
+ * The conditions that a run must meet to be accepted.
  *
- * @param assignment the student's number and values that the run must have
- * @param nodes how many nodes there must be
- * @param build the core that must have run, or null for any that does the same as this one
+ * @param assignment the required student number and values
+ * @param nodes the required number of nodes
+ * @param build the required build of the core, or null to accept any that behaves identically
  */
 public record Terms(Assignment assignment, int nodes, @Nullable String build) {
-  /** The usual ones: the core must be that of this program. */
+  /** Returns conditions that require the current build of the core. */
   public static Terms of(Assignment assignment, int nodes) {
     return new Terms(assignment, nodes, CoreBuild.digest());
   }
 
-  /** The fault in a node's start, or null. */
+  /** Returns why a node's start line violates the conditions, or null if it does not. */
   @Nullable String fault(Line.Start start, long node) {
     if (start.schema() != Line.Start.SCHEMA) {
       return "the transcript has format version "
@@ -66,7 +66,10 @@ public record Terms(Assignment assignment, int nodes, @Nullable String build) {
     return values.variable() + " = " + values.first() + " and " + values.second();
   }
 
-  /** Whether all settings are standard, except those that depend on the machine's memory. */
+  /**
+   * Returns whether all settings have their defaults, ignoring those that depend on the available
+   * memory.
+   */
   private static boolean isStandard(Settings settings) {
     Settings standard = Settings.STANDARD;
     return settings.equals(

@@ -1,6 +1,6 @@
 /**
- * Runs a recorded run of the lab once more, through the core that this program has, and finds the
- * first thing that does not fit.
+ * Replays a recorded lab run through the current build of the core, and finds the first
+ * inconsistency.
  */
 @NullMarked
 package dev.balsa.lab.replay;

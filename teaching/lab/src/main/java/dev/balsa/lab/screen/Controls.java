@@ -4,9 +4,9 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
 
-/** Applies keys to the nodes of a test cluster. Used by one thread. */
+/** Maps keys to actions on the nodes of a lab cluster. Not thread-safe. */
 public final class Controls {
-  /** The keys, on one line. */
+  /** A one-line summary of the keys. */
   public static final String KEYS =
       " 1-9 node  s start  c stop  k kill  p pause  i isolate  a all  f files  q quit";
 
@@ -16,33 +16,33 @@ public final class Controls {
   private boolean showFiles;
   private String message = "";
 
-  /** Controls of a test cluster that is on the screen. */
+  /** Creates the controls for a displayed cluster. */
   public Controls(LabCluster labCluster, Pictures pictures) {
     this.labCluster = labCluster;
     this.pictures = pictures;
   }
 
-  /** The node that keys act on. */
+  /** Returns the selected node. */
   public long selected() {
     return selected;
   }
 
-  /** Whether to show files instead of console logs. */
+  /** Returns whether files are shown instead of console logs. */
   public boolean showFiles() {
     return showFiles;
   }
 
-  /** The result of the last key. */
+  /** Returns the message that describes the result of the last action. */
   public String message() {
     return message;
   }
 
-  /** Shows files instead of console logs, or the other way round. */
+  /** Switches between files and console logs. */
   public void toggleFiles() {
     showFiles = !showFiles;
   }
 
-  /** Carries out a key's action; if that is impossible, shows the reason. */
+  /** Performs the action for a key. If it fails, the error becomes the current message. */
   public void press(char key) {
     try {
       if (key >= '1' && key <= '9' && key - '0' <= labCluster.layout().size()) {

@@ -7,20 +7,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when terms rise again and again though no node is stopped, and names possible causes.
- * Safe for many threads.
+ * Detects repeated elections that no deliberate fault explains, and suggests possible causes.
+ * Thread-safe.
  */
 public final class Flapping {
-  /** New terms within the window that are too many. */
+  /** The number of term changes within the window that counts as flapping. */
   static final int CHANGES = 3;
 
-  /** The window, in seconds. */
+  /** The length of the window, in seconds. */
   static final long WINDOW_SECONDS = 20;
 
   private final ArrayDeque<Long> changesNanos = new ArrayDeque<>();
   private long term;
 
-  /** Takes note of the highest term at a moment; 0 if none is known. */
+  /** Records the highest term observed at the given time, or 0 if none is known. */
   public synchronized void see(long nowNanos, long newTerm) {
     if (newTerm > term) {
       if (term != 0) {
@@ -30,12 +30,12 @@ public final class Flapping {
     }
   }
 
-  /** Forgets the changes so far: their cause is known. */
+  /** Discards the recorded term changes, because their cause is known. */
   public synchronized void forget() {
     changesNanos.clear();
   }
 
-  /** The advice for people, or null if there is none. */
+  /** Returns advice for the user, or null if the leader is not flapping. */
   public synchronized @Nullable String advice(long nowNanos) {
     while (!changesNanos.isEmpty()
         && nowNanos - changesNanos.getFirst() > TimeUnit.SECONDS.toNanos(WINDOW_SECONDS)) {

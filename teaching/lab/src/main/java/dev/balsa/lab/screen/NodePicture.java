@@ -8,23 +8,22 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The picture of one node.
+ * The displayed state of one node.
  *
- * @param node which node
- * @param address how it is written
- * @param life what its process does: "running (pid 12)", "not started" and the like
- * @param view its status, or null if it does not answer
- * @param files its readable files
+ * @param node the node number
+ * @param address its peer address
+ * @param life the state of its process, such as "not started"
+ * @param view its status, or null if it is not responding
+ * @param files its mirror files and console log
  */
 public record NodePicture(
     long node, String address, String life, @Nullable NodeView view, NodeFiles files) {
-  /** The heading of its area. */
   String title() {
     String role = view == null ? "" : " " + view.role().toUpperCase(Locale.ROOT);
     return "node " + node + " " + address + role;
   }
 
-  /** The node's state and activity, most important first. */
+  /** Returns lines that describe the node, most important first. */
   List<String> facts() {
     List<String> lines = new ArrayList<>();
     lines.add(life);
@@ -47,7 +46,7 @@ public record NodePicture(
     return lines;
   }
 
-  /** Term and vote in few words; an unreadable file is shown as it is. */
+  /** Summarizes the term and vote. Returns the raw text if the file is malformed. */
   private String storage() {
     if (files.storage().isBlank()) {
       return "no term yet";
@@ -70,7 +69,7 @@ public record NodePicture(
     return "leader: node " + view.leader() + ", heard " + view.lastContactMillis() + " ms ago";
   }
 
-  /** Returns the readable files, with as many of the latest log entries as fit. */
+  /** Returns the mirror files, with as many of the latest log entries as fit. */
   List<String> fileLines(int width, int height) {
     List<String> lines = new ArrayList<>();
     lines.addAll(Text.wrap(".storage " + files.storage().strip(), width));

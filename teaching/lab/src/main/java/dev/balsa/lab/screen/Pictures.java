@@ -17,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state of all nodes of a test cluster a few times per second, on a thread of its own.
- * Safe for use by many threads.
+ * Polls the state of all nodes of a lab cluster several times per second on a dedicated thread.
+ * Thread-safe.
  */
 public final class Pictures implements AutoCloseable {
   private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(120);
@@ -31,7 +31,7 @@ public final class Pictures implements AutoCloseable {
   private volatile List<NodePicture> latest = List.of();
   private volatile @Nullable String advice;
 
-  /** Starts to look. */
+  /** Starts polling. */
   public Pictures(LabCluster labCluster) throws IOException {
     this.labCluster = labCluster;
     this.latest = look();
@@ -91,22 +91,22 @@ public final class Pictures implements AutoCloseable {
     return state + ", pid " + process.get().pid();
   }
 
-  /** The latest look. */
+  /** Returns the result of the latest poll. */
   public List<NodePicture> latest() {
     return latest;
   }
 
-  /** Advice about leaders that change too often, or null if they do not. */
+  /** Returns advice if the leader changes too often, or null otherwise. */
   public @Nullable String advice() {
     return advice;
   }
 
-  /** Whether a node is cut off from the others. */
+  /** Returns whether a node is partitioned from the others. */
   public boolean isIsolated(long node) {
     return !labCluster.cluster().partitionedFrom(node).isEmpty();
   }
 
-  /** Cuts a node off, or ends that. */
+  /** Isolates a node, or reconnects it if it is isolated. */
   public void toggleIsolated(long node) throws IOException {
     if (isIsolated(node)) {
       labCluster.cluster().partition(node, Set.of());
@@ -115,7 +115,7 @@ public final class Pictures implements AutoCloseable {
     }
   }
 
-  /** A node was stopped or started on purpose: the next change of leader is no sign of a fault. */
+  /** Resets flapping detection after the user has deliberately stopped or started a node. */
   public void forgiveChanges() {
     flapping.forget();
   }

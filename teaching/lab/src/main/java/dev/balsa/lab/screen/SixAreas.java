@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The nodes on the left and their console logs on the right, one row of areas per node.
+ * A screen with one row per node: its state on the left and its console log on the right.
  *
  * @param heading the first line
- * @param text explanation above the areas; may be empty
- * @param nodes from top to bottom
- * @param selected the node that keys act on, 0 for none
- * @param showFiles whether the right side shows the readable files instead of the console log
- * @param footer the last line: the keys and their actions
+ * @param text the explanation above the rows; may be empty
+ * @param nodes the nodes, from top to bottom
+ * @param selected the selected node, or 0 for none
+ * @param showFiles whether the right side shows the mirror files instead of the console log
+ * @param footer the last line, which lists the keys
  */
 public record SixAreas(
     String heading,
@@ -20,16 +20,16 @@ public record SixAreas(
     long selected,
     boolean showFiles,
     String footer) {
-  /** The smallest terminal on which this can be read. */
+  /** The minimum terminal width. */
   public static final int COLUMNS_MIN = 80;
 
-  /** The smallest terminal on which this can be read. */
+  /** The minimum terminal height. */
   public static final int ROWS_MIN = 24;
 
-  /** Two for each file, at the smallest width, when the first value is written. */
+  /** Two rows per file, enough at the minimum width after the first value is written. */
   private static final int FILE_ROWS = 6;
 
-  /** Exactly {@code rows} lines of exactly {@code columns} characters. */
+  /** Renders exactly {@code rows} lines of exactly {@code columns} characters. */
   public List<String> draw(int columns, int rows) {
     List<String> lines = new ArrayList<>();
     lines.add(Text.fit(heading, columns));
@@ -62,7 +62,10 @@ public record SixAreas(
     return wrapped;
   }
 
-  /** The text gets what it needs, but each node keeps its title and a line, or its files. */
+  /**
+   * Returns the height of the text, leaving each node space for its title and one line, or for its
+   * files.
+   */
   private int textRows(int columns, int rows) {
     int forNode = 1 + (showFiles ? FILE_ROWS : 1);
     int atMost = Math.max(0, rows - 2 - forNode * nodes.size());

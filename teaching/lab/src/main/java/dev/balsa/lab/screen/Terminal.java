@@ -14,15 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terminal in a mode in which single keys arrive at once and a frame replaces the one before.
- * Used by one thread, except {@link #close}.
+ * A full-screen terminal with unbuffered key input. Not thread-safe, except for {@link #close}.
  */
 public final class Terminal implements AutoCloseable {
   /*
-   * The system's stty sets the mode and tells the size, so no native code is needed. Reads give up
-   * after a tenth of a second, which is the clock of everything that is drawn. Whatever ends this
-   * process short of kill -9, the hook puts the terminal back as it was. Ctrl-Z arrives as a key:
-   * a stopped process could not put anything back, and would not know that it goes on.
+   * The stty command sets the mode and reports the size, so no native code is needed. Reads time
+   * out after 100 ms, which sets the frame rate. A shutdown hook restores the terminal on any exit
+   * except kill -9. Ctrl-Z is read as a key, so that the process can restore the terminal before it
+   * is suspended and set it up again when it resumes.
    */
 
   private static final File DEVICE = new File("/dev/tty");
@@ -51,22 +50,22 @@ public final class Terminal implements AutoCloseable {
     this.out = out;
   }
 
-  /** Whether this program talks to a person, on a terminal on which it can draw. */
+  /** Returns whether this process is attached to an interactive terminal that supports drawing. */
   public static boolean present() {
     String kind = System.getenv("TERM");
     boolean canDraw = kind != null && !kind.isEmpty() && !kind.equals("dumb");
     return canDraw && isTerminal(System.console()) && DEVICE.canRead();
   }
 
-  /** Java 25 has no console where no terminal is. */
+  /** In Java 25, the console is null if there is no terminal. */
   private static boolean isTerminal(@Nullable Console console) {
     return console != null && console.isTerminal();
   }
 
   /**
-   * Takes the terminal over.
+   * Switches the terminal to full-screen mode.
    *
-   * @throws IOException if there is none
+   * @throws IOException if there is no terminal
    */
   public static Terminal open() throws IOException {
     String saved = stty("-g").strip();
@@ -84,28 +83,31 @@ public final class Terminal implements AutoCloseable {
     drawn = List.of();
   }
 
-  /** Gives the terminal to the shell, as Ctrl-Z does with any program, until it says fg. */
+  /**
+   * Restores the terminal and suspends the job, as Ctrl-Z normally does, until the shell resumes
+   * it.
+   */
   private void suspend() throws IOException {
     write(LEAVE);
     stty(saved);
-    // Process 0 stands for all that the shell started as this job.
+    // Process ID 0 signals the whole process group.
     run("sh", "-c", "kill -TSTP 0");
     enter();
   }
 
-  /** Height in lines, measured at most a second ago. */
+  /** Returns the height in lines, measured at most a second ago. */
   public int rows() {
     return rows;
   }
 
-  /** Width in characters, measured at most a second ago. */
+  /** Returns the width in characters, measured at most a second ago. */
   public int columns() {
     return columns;
   }
 
   /**
-   * The next key, or 0 if none was pressed for about a tenth of a second. Keys that send several
-   * characters, such as arrows, count as no key.
+   * Returns the next key, or 0 if none is pressed within about 100 ms. Escape sequences, such as
+   * arrow keys, also return 0.
    */
   public char key() throws IOException {
     measure();
@@ -127,8 +129,8 @@ public final class Terminal implements AutoCloseable {
   }
 
   /**
-   * Shows areas that fill the screen; the first and the last line stand out. Nothing is sent if
-   * nothing changed.
+   * Draws a full screen with the first and last lines highlighted. Writes nothing if the screen is
+   * unchanged.
    */
   public void show(SixAreas areas) throws IOException {
     show(TooSmallNotice.orElse(areas, columns, rows));
@@ -209,7 +211,7 @@ public final class Terminal implements AutoCloseable {
     }
   }
 
-  /** Puts the terminal back as it was. Idempotent. */
+  /** Restores the terminal. Idempotent. */
   @Override
   public void close() {
     restore();

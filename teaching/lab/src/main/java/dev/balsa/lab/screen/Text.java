@@ -3,13 +3,11 @@ package dev.balsa.lab.screen;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Fitting text into a rectangle of characters. Only printable characters ever reach the terminal.
- */
+/** Fits text into rectangles of characters. Control characters never reach the terminal. */
 public final class Text {
   private Text() {}
 
-  /** Fits a text to an exact width: cut with "~" at the end, or filled with blanks. */
+  /** Pads text with spaces to the given width, or truncates it with a trailing "~". */
   public static String fit(String text, int width) {
     String clean = clean(text);
     if (clean.length() > width) {
@@ -18,16 +16,14 @@ public final class Text {
     return clean + " ".repeat(width - clean.length());
   }
 
-  /**
-   * The same text with a dot for every control character, so that no value can steer the terminal.
-   */
+  /** Replaces each control character with a dot, so that values cannot inject escape sequences. */
   public static String clean(String text) {
     StringBuilder clean = new StringBuilder(text.length());
     text.codePoints().forEach(c -> clean.appendCodePoint(Character.isISOControl(c) ? '.' : c));
     return clean.toString();
   }
 
-  /** Breaks a text into lines at blanks; a word that is longer than a line is broken anywhere. */
+  /** Wraps text at spaces. Words longer than a line are split. */
   public static List<String> wrap(String text, int width) {
     List<String> lines = new ArrayList<>();
     for (String paragraph : text.split("\n", -1)) {
@@ -54,13 +50,13 @@ public final class Text {
     return lines;
   }
 
-  /** A line of dashes with a title in it. */
+  /** Returns a line of dashes that contains a title. */
   public static String rule(String title, int width) {
     return fit("-- " + clean(title) + " " + "-".repeat(Math.max(0, width)), width)
         .replace('~', '-');
   }
 
-  /** Fits lines to an exact height and width; keeps the last ones if there are too many. */
+  /** Fits lines to an exact height and width, keeping the last ones if there are too many. */
   public static List<String> block(List<String> lines, int width, int height) {
     List<String> block = new ArrayList<>();
     for (String line : lines.subList(Math.max(0, lines.size() - height), lines.size())) {
@@ -72,7 +68,7 @@ public final class Text {
     return block;
   }
 
-  /** Two blocks of the same height side by side, a bar between them. */
+  /** Joins two blocks of equal height side by side, separated by a vertical bar. */
   public static List<String> beside(List<String> left, List<String> right) {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < left.size(); i++) {

@@ -3,11 +3,11 @@ package dev.balsa.lab.screen;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The picture for a terminal that is too small for the areas. */
+/** The notice that is shown if the terminal is too small. */
 final class TooSmallNotice {
   private TooSmallNotice() {}
 
-  /** The areas, or a request for a larger terminal. */
+  /** Renders the areas if they fit, or else a request to enlarge the terminal. */
   static List<String> orElse(SixAreas areas, int columns, int rows) {
     if (columns >= SixAreas.COLUMNS_MIN && rows >= SixAreas.ROWS_MIN) {
       return areas.draw(columns, rows);

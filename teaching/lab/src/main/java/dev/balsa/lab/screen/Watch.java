@@ -4,7 +4,7 @@ import dev.balsa.lab.script.LabCluster;
 import java.io.IOException;
 import java.util.List;
 
-/** All nodes in one terminal, and keys to start, stop and break them. */
+/** Shows all nodes in one terminal, with keys to start and stop them and to inject faults. */
 public final class Watch {
   private static final String HINT = "Press a to start all nodes, or q to stop them and quit.";
 

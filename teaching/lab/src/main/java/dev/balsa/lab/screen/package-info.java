@@ -1,4 +1,4 @@
-/** Text on a terminal: raw keys, frames of lines, the six areas. */
+/** The terminal user interface: key input, text layout and the node display. */
 @NullMarked
 package dev.balsa.lab.screen;
 

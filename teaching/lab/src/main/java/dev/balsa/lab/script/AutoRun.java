@@ -14,30 +14,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The whole lab without a person: steps 1a to 2c, the stale value and the repair of logs, each
- * checked. Used by one thread.
+ * Runs and checks the whole lab unattended: steps 1a to 2c, the stale value scenario, and log
+ * repair. Not thread-safe.
  */
 public final class AutoRun {
-  /** The most nodes that run at a time. */
+  /** The maximum number of nodes that run concurrently. */
   public static final int SIZE_MAX = 5;
 
-  /** How long the leader rests at each step in a run without viewers. */
+  /** The leader's pause after each repair step in an unattended run. */
   private static final double STEP_SECONDS = 0;
 
   private final RunPlan plan;
   private final Report report;
 
-  /** Prepares a run. */
   public AutoRun(RunPlan plan, Report report) {
     this.plan = plan;
     this.report = report;
   }
 
   /**
-   * Acts everything.
+   * Runs all steps.
    *
-   * @return whether every check was met
-   * @throws BusyException if something stands in the way of starting
+   * @return whether all checks passed
+   * @throws BusyException if a port or the directory is in use
    */
   public boolean run() throws IOException, InterruptedException, BusyException {
     if (machine()) {
@@ -136,7 +135,7 @@ public final class AutoRun {
     survivors("five");
   }
 
-  /** Repeats the run from the transcripts of its nodes. */
+  /** Replays the run from the transcripts of its nodes. */
   private void transcripts(String inside, boolean withSteps) throws IOException {
     Path folder = plan.layout(inside, 3).folder();
     Assignment assignment =

@@ -8,19 +8,19 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Ends the leader and starts it again, in many rounds: in turn by Ctrl-C and by kill -9. Used by
- * one thread.
+ * Stops and restarts the leader repeatedly, alternating between Ctrl-C and kill -9. Not
+ * thread-safe.
  */
 public final class CrashRounds {
-  /** Terms that twenty rounds may use up, by the contract. */
+  /** The maximum average number of terms per round (LC-32). */
   private static final double TERMS_PER_ROUND_MAX = 1.5;
 
   private CrashRounds() {}
 
   /**
-   * Acts the rounds.
+   * Runs the rounds.
    *
-   * @return whether every check was met
+   * @return whether all checks passed
    */
   public static boolean run(RunPlan plan, Report report, int count)
       throws IOException, InterruptedException, BusyException {

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All nodes die, one of them is made a new cluster, and then operators start the others as well, so
- * that two clusters serve the same clients. Used by one thread.
+ * Kills all nodes, recovers one as a new cluster, and then restarts the others, as an operator
+ * might by mistake, so that two clusters serve the same clients. Not thread-safe.
  */
 final class DisasterRecovery implements AutoCloseable {
   private static final String NEW_CLUSTER = Layout.CLUSTER_NAME + "-recovered";
@@ -30,7 +30,7 @@ final class DisasterRecovery implements AutoCloseable {
    * Kills all nodes and recovers one of them.
    *
    * @param survivor a node with all acknowledged writes
-   * @throws IOException if the node cannot be recovered, or does not serve after that
+   * @throws IOException if the node cannot be recovered or does not start afterward
    */
   DisasterRecovery(LabCluster labCluster, long survivor) throws IOException, InterruptedException {
     this.labCluster = labCluster;
@@ -69,7 +69,10 @@ final class DisasterRecovery implements AutoCloseable {
         () -> labCluster.view(survivor).leads());
   }
 
-  /** The others go on as the former cluster; checks that {@code status} reports two clusters. */
+  /**
+   * Restarts the other nodes as the former cluster, and checks that {@code status} reports two
+   * clusters.
+   */
   Fact startOthers() throws IOException, InterruptedException {
     for (long node : labCluster.layout().nodes()) {
       if (node != survivor) {

@@ -29,11 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stale value: what a node that was away may answer, and what a leader that is cut off may
- * promise. Used by one thread.
+ * The five-node scenarios: reads from a node that missed a write, and writes to an isolated leader.
+ * Not thread-safe.
  */
 final class FiveNodes {
-  /** The variable of the scenario. */
+  /** The key that the scenarios write. */
   static final String VARIABLE = "COOLEST_HACKATHON";
 
   private static final String OLD = "somerandomhackathon";
@@ -54,7 +54,9 @@ final class FiveNodes {
     this.report = report;
   }
 
-  /** A value is written while one node is down; that node never answers with the old one. */
+  /**
+   * Writes a value while one node is down, and checks that the node never returns the old value.
+   */
   void staleValue() throws IOException, InterruptedException {
     report.check(Requirement.LC_24, labCluster.awaitLeader());
     NodeView leader = labCluster.leader();
@@ -87,8 +89,8 @@ final class FiveNodes {
   }
 
   /**
-   * Reads from the first instant at which anything answers; the node may refuse, but not answer
-   * with the old value. On a busy machine all these reads take long, so each has a time of its own.
+   * Reads from a node as soon as it responds. It may reject a read, but must not return the old
+   * value. The timeout restarts after each response, because the reads are slow on a busy machine.
    */
   private void readAtReturn(long node) throws IOException, InterruptedException {
     EtcdClient client = labCluster.cluster().client(node);
@@ -157,12 +159,13 @@ final class FiveNodes {
                         age.ageMillis())));
   }
 
-  /** A leader that is cut off with a client waiting. */
+  /** An isolated leader with a pending client request. */
   private record Cut(
       long node, String value, CompletableFuture<Optional<ClientException>> reply, Outcome seen) {}
 
   /**
-   * The leader is cut off with a client waiting: the client gets an error, the entry is taken back.
+   * Isolates the leader with a pending write, and checks that the client receives an error and the
+   * entry is overwritten.
    */
   void minority() throws IOException, InterruptedException {
     Cut cut = cutOff();
@@ -193,8 +196,8 @@ final class FiveNodes {
   }
 
   /**
-   * On a busy machine the leader may notice that it is alone before the client reaches it, and take
-   * nothing in; then another one is tried.
+   * Retries with the next leader if necessary: on a busy machine, the isolated leader may step down
+   * before the write reaches it.
    */
   private Cut cutOff() throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
@@ -253,7 +256,10 @@ final class FiveNodes {
     return 0;
   }
 
-  /** A file is deleted under a live node: the node reports it, and the store is not affected. */
+  /**
+   * Deletes a file of a running node, and checks that the node reports it and that the store is not
+   * affected.
+   */
   void deletedMirror() throws IOException, InterruptedException {
     long node = labCluster.cluster().aliveIds().getLast();
     Path file = labCluster.layout().mirrors(node).state();
@@ -277,8 +283,8 @@ final class FiveNodes {
   }
 
   /**
-   * A bit of a node's log is flipped while it is down: it refuses to start, and names the damage
-   * and its place.
+   * Flips a bit in a stopped node's log, and checks that the node fails to start and names the
+   * corrupt file.
    */
   void damagedStore() throws IOException, InterruptedException {
     long node = labCluster.aliveBut(labCluster.leader().node()).getFirst();
@@ -307,7 +313,7 @@ final class FiveNodes {
     }
   }
 
-  /** Flips one bit of the first value that was ever written. Doing it twice does nothing. */
+  /** Flips one bit of the first value that was written. A second call restores it. */
   private static void flip(Path segment) throws IOException {
     byte[] value = OLD.substring(1).getBytes(StandardCharsets.US_ASCII);
     byte[] bytes = Files.readAllBytes(segment);

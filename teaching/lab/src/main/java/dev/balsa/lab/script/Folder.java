@@ -12,15 +12,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes and clears working folders. It deletes only files with names that the lab itself gives. */
+/** Creates and clears working directories. Only files with names that the lab uses are deleted. */
 public final class Folder {
   private Folder() {}
 
   /**
-   * Deletes what nodes of the lab left in a folder and creates the console logs, empty.
+   * Deletes the nodes' files from a directory and creates empty console logs.
    *
-   * @return the names deleted
-   * @throws IOException if a node of the folder is alive; nothing is deleted then
+   * @return the names of the deleted files
+   * @throws IOException if a node of the directory is running, in which case nothing is deleted
    */
   public static List<String> clear(Layout layout) throws IOException {
     List<ProcessRecord> alive = new ProcessRegistry(layout.folder()).alive();

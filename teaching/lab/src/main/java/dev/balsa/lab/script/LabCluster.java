@@ -27,14 +27,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A cluster for the steps of the lab: its processes, its files, and the answers of its nodes. Used
- * by one thread.
+ * The cluster on which lab steps run, with access to its processes, files and node status. Not
+ * thread-safe.
  */
 public final class LabCluster implements AutoCloseable {
-  /** How long anything may take that has no tighter limit of its own. */
+  /** The timeout for operations that have no tighter limit. */
   public static final long PATIENCE_MILLIS = 20_000;
 
-  /** How long the start of a node may take, also when the machine has other things to do. */
+  /** The timeout for starting a node, which allows for a busy machine. */
   private static final long START_MILLIS = 60_000;
 
   private final RunPlan plan;
@@ -50,10 +50,10 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * Prepares a test cluster without starting its nodes. Their later events are recorded in their
-   * folder.
+   * Creates a cluster without starting its nodes. Their events are recorded in the working
+   * directory.
    *
-   * @throws BusyException if something stands in the way of starting
+   * @throws BusyException if a port or the directory is in use
    */
   public static LabCluster set(RunPlan plan, Layout layout, List<String> moreOptions)
       throws IOException, BusyException {
@@ -65,9 +65,9 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * Shows its nodes on a page, where one can break them.
+   * Serves a live page that shows the nodes and can inject faults.
    *
-   * @param page the finished page
+   * @param page the built page
    */
   public PageServer serve(byte[] page) throws IOException {
     LabActions actions = new LabActions(cluster);
@@ -78,12 +78,12 @@ public final class LabCluster implements AutoCloseable {
     return plan;
   }
 
-  /** Its processes. */
+  /** Returns the cluster's processes. */
   public LocalCluster cluster() {
     return cluster;
   }
 
-  /** Where everything is. */
+  /** Returns the cluster's paths and addresses. */
   public Layout layout() {
     return layout;
   }
@@ -98,9 +98,9 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * Sends a put to one node, once.
+   * Sends a put to one node, without retrying.
    *
-   * @return the failure, or nothing if the write took effect
+   * @return the failure, or empty if the write succeeded
    */
   public Optional<ClientException> tryPut(long node, String key, String value, long timeoutMillis) {
     try {
@@ -114,9 +114,9 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * Sends a put to one node, once.
+   * Sends a put to one node, without retrying.
    *
-   * @throws IOException if it fails
+   * @throws IOException if the write fails
    */
   public void put(long node, String key, String value) throws IOException {
     Optional<ClientException> failure = tryPut(node, key, value, PATIENCE_MILLIS);
@@ -133,22 +133,22 @@ public final class LabCluster implements AutoCloseable {
         .orElse("an acknowledgment");
   }
 
-  /** The present files of all nodes. */
+  /** Reads the files of all nodes. */
   public List<NodeFiles> files() throws IOException {
     return NodeFiles.read(layout(), layout().nodes());
   }
 
-  /** The present files of one node. */
+  /** Reads the files of one node. */
   public NodeFiles files(long node) throws IOException {
     return NodeFiles.read(layout(), node);
   }
 
-  /** The present files of some nodes. */
+  /** Reads the files of the given nodes. */
   public List<NodeFiles> files(List<Long> nodes) throws IOException {
     return NodeFiles.read(layout(), nodes);
   }
 
-  /** The status of the live nodes. */
+  /** Returns the status of the running nodes. */
   public List<NodeView> views() throws IOException {
     List<NodeView> views = new ArrayList<>();
     for (long node : cluster.aliveIds()) {
@@ -157,21 +157,21 @@ public final class LabCluster implements AutoCloseable {
     return views;
   }
 
-  /** One node leads, as of now and in the eyes of all live nodes. */
+  /** Returns a check that all running nodes currently agree on one leader. */
   public Leadership.OneLeader oneLeader() throws IOException {
     List<Long> alive = cluster.aliveIds();
     return new Leadership.OneLeader(views(), files(alive), layout()::address);
   }
 
-  /** Waits for a leader that all live nodes know. */
+  /** Waits until all running nodes agree on a leader. */
   public Outcome awaitLeader() throws InterruptedException {
     return Poll.until(PATIENCE_MILLIS, this::oneLeader);
   }
 
   /**
-   * The leader, waited for if there is none at the moment.
+   * Returns the leader, waiting for an election if necessary.
    *
-   * @throws IOException if there is none for long
+   * @throws IOException if no leader is elected in time
    */
   public NodeView leader() throws IOException, InterruptedException {
     NodeView[] found = new NodeView[1];
@@ -186,7 +186,7 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * The present leader in the eyes of the live nodes.
+   * Returns the current leader among the running nodes.
    *
    * @throws IOException if there is none
    */
@@ -199,12 +199,12 @@ public final class LabCluster implements AutoCloseable {
         .orElseThrow(() -> new IOException("there is no leader: " + views));
   }
 
-  /** The live nodes but one. */
+  /** Returns the running nodes except the given one. */
   public List<Long> aliveBut(long node) {
     return cluster.aliveIds().stream().filter(each -> each != node).toList();
   }
 
-  /** Starts a node and waits until it answers. */
+  /** Starts a node and waits until it responds. */
   public ChildProcess startAndAwait(long node) throws IOException, InterruptedException {
     ChildProcess process = cluster.start(node);
     awaitAnswer(node);
@@ -216,7 +216,7 @@ public final class LabCluster implements AutoCloseable {
     return cluster.spawn(LabNodes.member(layout, node), cluster.members());
   }
 
-  /** Starts all nodes and waits until they answer. */
+  /** Starts all nodes and waits until they respond. */
   public void startAll() throws IOException, InterruptedException {
     cluster.startAll();
     for (long node : layout().nodes()) {
@@ -224,7 +224,7 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until a node answers. */
+  /** Waits until a node responds. */
   public void awaitAnswer(long node) throws IOException, InterruptedException {
     Poll.millisUntil(
         "the start of node " + node,
@@ -237,7 +237,7 @@ public final class LabCluster implements AutoCloseable {
         });
   }
 
-  /** A node ended while it was needed. */
+  /** Thrown if a node has exited unexpectedly. */
   static final class DeadNodeException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -246,12 +246,12 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
-  /** The output of a node to stdout since the folder was made. */
+  /** Returns a node's standard output since the directory was cleared. */
   public String printed(long node) throws IOException {
     return text(layout().hidden("node" + node + ".out"));
   }
 
-  /** The output of a node to stderr since the folder was made. */
+  /** Returns a node's standard error since the directory was cleared. */
   public String errors(long node) throws IOException {
     return text(layout().hidden("node" + node + ".err"));
   }
@@ -261,8 +261,7 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /**
-   * The names and sizes of the nodes' files in the working folder, to check that nothing was
-   * touched.
+   * Returns the names and sizes of the nodes' files in a directory, for detecting modifications.
    */
   public static List<String> listing(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
@@ -279,7 +278,7 @@ public final class LabCluster implements AutoCloseable {
     return lines;
   }
 
-  /** Stops all nodes, and ends the recording when they have stopped. */
+  /** Stops all nodes and then completes the recording. */
   @Override
   public void close() {
     cluster.close();

@@ -11,15 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts that step 1a shows of the machine.
+ * The information about the machine that step 1a reports.
  *
- * @param lines one fact each
- * @param fault the obstacle to remove before the lab can run, or null
+ * @param lines one line per fact
+ * @param fault the problem that prevents the lab from running, or null if there is none
  */
 public record MachineFacts(List<String> lines, @Nullable String fault) {
   private static final int JAVA_RELEASE = 25;
 
-  /** Looks around. */
+  /** Inspects this machine. */
   public static MachineFacts gather(Layout layout) {
     List<String> lines = new ArrayList<>();
     String fault = null;
@@ -75,7 +75,7 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
     return new MachineFacts(lines, fault);
   }
 
-  /** Whether a program is on the path. */
+  /** Returns whether an executable is on the {@code PATH}. */
   public static boolean onPath(String program) {
     String path = System.getenv("PATH");
     if (path == null) {

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A thread that reads the mirrors of all nodes all the time and parses them: none may ever be seen
- * half written.
+ * Continuously reads and parses the mirrors of all nodes on a dedicated thread, to detect partially
+ * written files.
  */
 public final class MirrorReader implements AutoCloseable {
   private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /** It pauses this many times as long as it worked, so that the nodes have the processors. */
+  /** The ratio of sleep time to work time, which leaves most of the CPU to the nodes. */
   private static final int REST_FACTOR = 4;
 
   private static final int FAULTS_MAX = 10;
@@ -29,7 +29,7 @@ public final class MirrorReader implements AutoCloseable {
   private final AtomicLong files = new AtomicLong();
   private final List<String> faults = new ArrayList<>();
 
-  /** Starts it. */
+  /** Starts reading. */
   public MirrorReader(Layout layout) {
     this.layout = layout;
     this.thread = Thread.ofPlatform().name("mirror reader").daemon().start(this::run);
@@ -62,12 +62,12 @@ public final class MirrorReader implements AutoCloseable {
     }
   }
 
-  /** How many files were read and parsed. */
+  /** Returns the number of files read so far. */
   public long files() {
     return files.get();
   }
 
-  /** The first files that did not parse. */
+  /** Returns the first few read or parse errors. */
   public List<String> faults() {
     synchronized (faults) {
       return List.copyOf(faults);

@@ -6,22 +6,22 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Checks again and again until a condition holds or its time has passed. */
+/** Polls until a condition holds or a timeout elapses. */
 public final class Poll {
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
 
   private Poll() {}
 
-  /** Reads a value; throws an {@link IOException} if it is not there yet. */
+  /** Supplies a value, or throws an {@link IOException} if it is not available yet. */
   public interface Look<T> {
-    /** Looks once. */
+    /** Returns the current value. */
     T now() throws IOException, InterruptedException;
   }
 
   /**
-   * Waits until a check holds.
+   * Waits until a check passes or the timeout elapses.
    *
-   * @return the last outcome, whether it holds or not
+   * @return the last outcome
    */
   public static Outcome until(long timeoutMillis, Look<? extends Criterion> look)
       throws InterruptedException {
@@ -47,8 +47,8 @@ public final class Poll {
   /**
    * Waits until a condition holds.
    *
-   * @return the milliseconds it took
-   * @throws IOException naming the condition if it did not hold in time
+   * @return the elapsed time in milliseconds
+   * @throws IOException if the timeout elapses
    */
   public static long millisUntil(String what, long timeoutMillis, Look<Boolean> condition)
       throws IOException, InterruptedException {
@@ -72,7 +72,7 @@ public final class Poll {
     }
   }
 
-  /** Lets time pass while something must not change; the caller compares before and after. */
+  /** Sleeps for an observation period. The caller compares the state before and after it. */
   public static void watch(long millis) throws InterruptedException {
     pause(TimeUnit.MILLISECONDS.toNanos(millis));
   }

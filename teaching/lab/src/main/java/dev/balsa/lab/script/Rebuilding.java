@@ -24,20 +24,20 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Figure 7 of the paper on real disks: a follower's log ends in uncommitted entries of old terms,
- * and the leader finds out where the two logs part. Used by one thread.
+ * Reproduces Figure 7 of the paper on real disks: a follower's log ends with uncommitted entries
+ * from old terms, and the leader finds where the logs diverge. Not thread-safe.
  */
 final class Rebuilding {
-  /** The node that leads. */
+  /** The node that becomes the leader. */
   static final long LEADER = 1;
 
-  /** The node with the log that is rebuilt. */
+  /** The node whose log is repaired. */
   static final long FOLLOWER = 3;
 
-  /** Terms of the leader's entries, as in the figure. */
+  /** The terms of the leader's entries, as in the figure. */
   private static final List<Long> LEADER_TERMS = List.of(1L, 1L, 1L, 4L, 4L, 5L, 5L, 6L, 6L, 6L);
 
-  /** Terms of the follower's: (f) in the figure, up to where the leader's log ends. */
+  /** The terms of follower (f) in the figure, truncated to the length of the leader's log. */
   private static final List<Long> FOLLOWER_TERMS = List.of(1L, 1L, 1L, 2L, 2L, 2L, 3L, 3L, 3L, 3L);
 
   private static final int COMMON = 3;
@@ -54,7 +54,7 @@ final class Rebuilding {
     this.report = report;
   }
 
-  /** Writes the stores of two nodes that have not run yet. */
+  /** Creates the data directories of the two nodes before their first start. */
   static void build(Layout layout) throws IOException {
     build(layout, LEADER, LEADER_TERMS);
     build(layout, FOLLOWER, FOLLOWER_TERMS);
@@ -80,7 +80,7 @@ final class Rebuilding {
     }
   }
 
-  /** Starts both nodes and watches the one rebuild the log of the other. */
+  /** Starts both nodes and checks that the leader repairs the follower's log. */
   void act(boolean oneStep) throws IOException, InterruptedException {
     report.say("     index      1  2  3  4  5  6  7  8  9 10");
     report.say("     node 1   " + row(LEADER_TERMS) + "   the leader's entries, by term");
@@ -133,7 +133,7 @@ final class Rebuilding {
         });
   }
 
-  /** The leader's messages about its search. */
+  /** Returns the leader's console lines about the repair. */
   private List<String> walk() throws IOException, InterruptedException {
     Poll.millisUntil(
         "log repair by node " + LEADER,

@@ -5,7 +5,10 @@ import dev.balsa.lab.process.BusyException;
 import java.io.IOException;
 import java.util.List;
 
-/** How logs that differ become equal again, in the two ways there are. Used by one thread. */
+/**
+ * Demonstrates log repair, first one entry at a time and then with conflict hints and snapshots.
+ * Not thread-safe.
+ */
 public final class Repair {
   private static final String FOLDER_ONE_STEP = "rebuild";
   private static final String FOLDER_HINTS = "snapshot";
@@ -16,10 +19,10 @@ public final class Repair {
   private Repair() {}
 
   /**
-   * Acts both.
+   * Runs both demonstrations.
    *
-   * @param stepSeconds how long the leader rests at each step back; 0 to 60
-   * @return whether every check was met
+   * @param stepSeconds the leader's pause after each decrement of nextIndex, 0 to 60
+   * @return whether all checks passed
    */
   public static boolean run(RunPlan plan, Report report, double stepSeconds)
       throws IOException, InterruptedException, BusyException {
@@ -29,7 +32,7 @@ public final class Repair {
     return report.failures() == 0;
   }
 
-  /** One step back for each refusal, as in Figure 2. */
+  /** Repairs a log by decrementing nextIndex once per rejection, as in Figure 2. */
   static void oneStep(RunPlan plan, Report report, double stepSeconds)
       throws IOException, InterruptedException, BusyException {
     report.section(
@@ -42,7 +45,7 @@ public final class Repair {
     }
   }
 
-  /** The refusals' hints, and then nodes that need what the log has forgotten. */
+  /** Repairs a log using conflict hints, and then catches up nodes that need compacted entries. */
   static void hintsAndSnapshots(RunPlan plan, Report report)
       throws IOException, InterruptedException, BusyException {
     report.section(

@@ -15,11 +15,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Prints one line per check, to the terminal and to a transcript, and counts. Safe for use by many
- * threads.
+ * Prints one line per check to the terminal and to a transcript, and counts the results.
+ * Thread-safe.
  *
- * <p>The transcript is written line by line, so that it is complete up to the moment of an
- * interruption.
+ * <p>The transcript is flushed after each line, so an interrupted run loses no output.
  */
 public final class Report implements AutoCloseable {
   private static final int LINE_CHARACTERS_MAX = 2_000;
@@ -33,7 +32,7 @@ public final class Report implements AutoCloseable {
   /**
    * Opens a new transcript.
    *
-   * @param out where the lines are also printed
+   * @param out the stream to which lines are also printed
    * @throws UncheckedIOException if the transcript cannot be written
    */
   public Report(PrintStream out, Path transcript) {
@@ -58,19 +57,19 @@ public final class Report implements AutoCloseable {
     }
   }
 
-  /** A line that is no check. */
+  /** Prints a line of text. */
   public synchronized void say(String text) {
     out.println(text);
     out.flush();
     transcript.println(text);
   }
 
-  /** A line that stands in the transcript only. */
+  /** Writes a line to the transcript only. */
   public synchronized void note(String text) {
     transcript.println(text);
   }
 
-  /** Judges and prints. */
+  /** Evaluates a check and prints its outcome. */
   public void check(Criterion criterion) {
     check(criterion.requirement(), criterion.judge());
   }
@@ -99,12 +98,12 @@ public final class Report implements AutoCloseable {
     return unmet.size();
   }
 
-  /** Seconds since the report was opened. */
+  /** Returns the number of seconds since the report was opened. */
   public double seconds() {
     return (System.nanoTime() - begunNanos) / 1e9;
   }
 
-  /** Prints the last line: how many passed and failed. */
+  /** Prints the number of passed and failed checks. */
   public synchronized void summary() {
     say("");
     say(String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failures(), seconds()));

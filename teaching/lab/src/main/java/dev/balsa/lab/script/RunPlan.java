@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The plan of a run of the lab.
+ * The parameters of a lab run.
  *
- * @param folder the working folder
- * @param basePort as in {@link Layout}
- * @param pauseMillis how long a new leader waits before it writes; 0 to 600,000
- * @param variable the variable that the leaders write
+ * @param folder the working directory
+ * @param basePort the first peer port; see {@link Layout}
+ * @param pauseMillis how long a new leader waits before it writes, 0 to 600,000
+ * @param variable the key that the leaders write
  * @param first the first leader's value
  * @param second the next leader's value
- * @param thorough whether to watch and repeat for as long as the contract says, which takes many
- *     minutes
+ * @param thorough whether to use the full observation periods, which takes several minutes
  */
 public record RunPlan(
     Path folder,
@@ -25,13 +24,13 @@ public record RunPlan(
     String first,
     String second,
     boolean thorough) {
-  /** The longest pause, in milliseconds. */
+  /** The maximum pause, in milliseconds. */
   public static final long PAUSE_MILLIS_MAX = 600_000;
 
   /**
-   * Checks the numbers.
+   * Validates the parameters.
    *
-   * @throws IllegalArgumentException naming the number out of range
+   * @throws IllegalArgumentException if the pause is out of range or the two values are equal
    */
   public RunPlan {
     if (pauseMillis < 0 || pauseMillis > PAUSE_MILLIS_MAX) {
@@ -43,12 +42,15 @@ public record RunPlan(
     }
   }
 
-  /** The layout of a cluster in the working folder or in a folder inside it. */
+  /**
+   * Returns the layout of a cluster in a subdirectory, or in the working directory if {@code
+   * inside} is empty.
+   */
   public Layout layout(String inside, int size) {
     return new Layout(inside.isEmpty() ? folder : folder.resolve(inside), size, basePort);
   }
 
-  /** The options of a node that acts this plan. */
+  /** Returns the command-line options for a node of this run. */
   public List<String> nodeOptions() {
     return List.of(
         "--pause",

@@ -10,9 +10,12 @@ import dev.balsa.lab.lesson.Narrator;
 import java.io.IOException;
 import java.util.List;
 
-/** The way in which a node gets entries that the leader's log has deleted. Used by one thread. */
+/**
+ * Checks that a node receives a snapshot if it needs entries that the leader has compacted. Not
+ * thread-safe.
+ */
 final class SnapshotPath {
-  /** Options for snapshots so frequent that a few dozen writes are enough. */
+  /** Options that trigger a snapshot after a few dozen writes. */
   static final List<String> OPTIONS =
       List.of("--no-demo", "--snapshot-every", "4KiB", "--snapshot-kept", "0");
 
@@ -29,14 +32,16 @@ final class SnapshotPath {
     this.report = report;
   }
 
-  /** A node that has never run is started when the log of the others begins late already. */
+  /** Starts a node for the first time after the others have compacted their logs. */
   void emptyDisk(long node) throws IOException, InterruptedException {
     forget("empty disk");
     labCluster.startAndAwait(node);
     caughtUp(node, "which started with an empty disk");
   }
 
-  /** A node is away until the log of the others begins after its end. */
+  /**
+   * Stops a node until the others have compacted past the end of its log, and then restarts it.
+   */
   void away(long node) throws IOException, InterruptedException {
     ChildProcess process = labCluster.cluster().process(node);
     process.kill();
@@ -47,7 +52,7 @@ final class SnapshotPath {
     report.check(new FileShapes.Parse(labCluster.files(labCluster.cluster().aliveIds())));
   }
 
-  /** Writes until the leader's log begins later than it did. */
+  /** Writes enough data to make the leader compact its log. */
   private void forget(String value) throws IOException, InterruptedException {
     long leader = labCluster.leader().node();
     long before = begins(leader);

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 
-/** Starting nodes, rightly and wrongly. Used by one thread. */
+/** Checks valid and invalid ways of starting nodes. Not thread-safe. */
 public final class Starts {
   private static final long EXIT_MILLIS = 10_000;
   private static final long LEADER_MILLIS_MAX = 2_000;
@@ -21,13 +21,12 @@ public final class Starts {
   private final LabCluster labCluster;
   private final Report report;
 
-  /** Prepares the steps. */
   public Starts(LabCluster labCluster, Report report) {
     this.labCluster = labCluster;
     this.report = report;
   }
 
-  /** Wrong starts and right ones; ends with all nodes running. */
+  /** Runs all startup checks and leaves all nodes running. */
   public void act() throws IOException, InterruptedException {
     unknownNode();
     oneAlone();
@@ -36,7 +35,7 @@ public final class Starts {
     startLines();
   }
 
-  /** Starts the last node and sees that it does not lead alone. */
+  /** Starts the last node and checks that it cannot become the leader alone. */
   public void oneAlone() throws IOException, InterruptedException {
     labCluster.startAndAwait(labCluster.layout().nodes().getLast());
     long window = labCluster.plan().thorough() ? 10_000 : 1_500;
@@ -44,7 +43,7 @@ public final class Starts {
     report.check(new Leadership.NoLeader(Requirement.LC_09, labCluster.views(), window));
   }
 
-  /** Starts a second node, which makes a majority, and then the others. */
+  /** Starts a second node to form a majority, and then the remaining nodes. */
   public void majority() throws IOException, InterruptedException {
     labCluster.startAndAwait(labCluster.layout().nodes().getFirst());
     long millis =

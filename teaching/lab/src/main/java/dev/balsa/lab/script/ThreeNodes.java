@@ -17,15 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Steps 2a, 2b and 2c on three nodes: first election and value, loss of the leader, its return.
- * Used by one thread.
+ * Steps 2a, 2b and 2c on three nodes: the first election and write, the loss of the leader, and its
+ * restart. Not thread-safe.
  */
 public final class ThreeNodes {
   private static final long EXIT_MILLIS = 5_000;
   private static final int INTERRUPTED = 130;
   private static final int KILLED = 137;
 
-  /** How a leader ends. */
+  /** The way in which a leader is stopped. */
   public enum Ending {
     /** Ctrl-C. */
     CTRL_C,
@@ -37,14 +37,13 @@ public final class ThreeNodes {
   private final RunPlan plan;
   private final Report report;
 
-  /** Prepares the steps. */
   public ThreeNodes(LabCluster labCluster, Report report) {
     this.labCluster = labCluster;
     this.plan = labCluster.plan();
     this.report = report;
   }
 
-  /** One leader is known everywhere, and its demo client writes the first value. */
+  /** Checks that all nodes agree on a leader and that its demo client writes the first value. */
   public void firstValue() throws IOException, InterruptedException {
     report.check(Requirement.LC_24, labCluster.awaitLeader());
     long pause = plan.pauseMillis();
@@ -63,7 +62,7 @@ public final class ThreeNodes {
     shapes();
   }
 
-  /** Files as they must look, at this moment. */
+  /** Checks the format and consistency of the nodes' files. */
   public void shapes() throws IOException {
     List<NodeFiles> files = labCluster.files();
     report.check(new FileShapes.PythonStyle(files));
@@ -72,7 +71,7 @@ public final class ThreeNodes {
     report.check(new FileShapes.Parse(files));
   }
 
-  /** Nothing happens while nothing happens. */
+  /** Checks that an idle cluster keeps its term and leader. */
   public void quiet() throws IOException, InterruptedException {
     long millis = plan.thorough() ? 60_000 : 2_000;
     List<NodeView> before = labCluster.views();
@@ -81,15 +80,18 @@ public final class ThreeNodes {
   }
 
   /**
-   * The state after the loss of a leader.
+   * The result of a failover.
    *
-   * @param old the leader before
-   * @param leader the leader now
-   * @param before the files of all nodes just before
+   * @param old the previous leader
+   * @param leader the new leader
+   * @param before the files of all nodes just before the leader was stopped
    */
   public record Loss(NodeView old, NodeView leader, Map<Long, NodeFiles> before) {}
 
-  /** Ends the leader; returns its number after the survivors have written the second value. */
+  /**
+   * Stops the leader, waits until the other nodes have the second value, and returns the old
+   * leader's number.
+   */
   public long loseLeader(Ending ending) throws IOException, InterruptedException {
     Loss loss = lose(ending);
     List<Long> survivors = labCluster.aliveBut(loss.old().node());
@@ -97,7 +99,7 @@ public final class ThreeNodes {
     return loss.old().node();
   }
 
-  /** Ends the leader and waits for the next one. */
+  /** Stops the leader and waits for a new one. */
   public Loss lose(Ending ending) throws IOException, InterruptedException {
     NodeView old = labCluster.leader();
     List<Long> survivors = labCluster.aliveBut(old.node());
@@ -177,14 +179,19 @@ public final class ThreeNodes {
         });
   }
 
-  /** Starts the old leader again: it follows, catches up and keeps quiet. */
+  /**
+   * Restarts the old leader, and checks that it catches up as a follower and does not write again.
+   */
   public void returnOf(long old) throws IOException, InterruptedException {
     NodeFiles before = labCluster.files(old);
     NodeView leader = followAgain(old);
     staysQuiet(old, leader, before);
   }
 
-  /** Starts the old leader again: it follows and catches up. */
+  /**
+   * Restarts the old leader, checks that it catches up as a follower, and returns the current
+   * leader.
+   */
   public NodeView followAgain(long old) throws IOException, InterruptedException {
     NodeView leader = labCluster.leader();
     labCluster.startAndAwait(old);
@@ -230,7 +237,10 @@ public final class ThreeNodes {
                 + " unchanged"));
   }
 
-  /** One of three left: it does not lead, a write is refused, nothing changes. */
+  /**
+   * Kills a second leader, and checks that the remaining node is not elected, rejects a write and
+   * changes nothing.
+   */
   public void secondLoss() throws IOException, InterruptedException {
     ChildProcess leader = labCluster.cluster().process(labCluster.leader().node());
     leader.kill();
@@ -269,8 +279,8 @@ public final class ThreeNodes {
   }
 
   /**
-   * Both others return: one leader again, and the third leader does not write the second value
-   * again.
+   * Restarts both stopped nodes, and checks that a leader is elected and does not repeat the second
+   * write.
    */
   public void bothReturn() throws IOException, InterruptedException {
     labCluster.startAll();

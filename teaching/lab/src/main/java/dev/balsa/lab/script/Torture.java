@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link FaultRun} of {@code lab torture}: frequent, short faults on lab nodes. It also checks
- * the nodes' readable files, and ends with a disaster recovery.
+ * the nodes' mirror files, and finishes with a disaster recovery.
  */
 public final class Torture {
   /**

@@ -1,4 +1,7 @@
-/** The steps of the lab as programs: the automatic run, the guided run, rounds and failovers. */
+/**
+ * The scripted lab steps: the automatic run, crash rounds, failover measurements and the torture
+ * test.
+ */
 @NullMarked
 package dev.balsa.lab.script;
 

@@ -10,16 +10,20 @@ import java.util.zip.ZipFile;
 
 /** The files of a submission, and the limits on an archive. */
 public final class ArchiveFiles {
-  /** The largest archive, in bytes. */
+  /** The maximum archive size, in bytes. */
   public static final long ARCHIVE_BYTES_MAX = 64L << 20;
 
-  /** The most bytes that are decompressed from an archive; three full transcripts fit. */
+  /**
+   * The maximum number of bytes decompressed from an archive, enough for three full transcripts.
+   */
   static final long CONTENT_BYTES_MAX = 256L << 20;
 
-  /** The most entries in an archive; a whole working directory fits. */
+  /** The maximum number of entries in an archive, enough for a whole working directory. */
   public static final int FILES_MAX = 2_000;
 
-  /** The largest student file, quiz, list of challenges or machine description, in bytes. */
+  /**
+   * The maximum size of the student file, quiz, challenge list and machine description, in bytes.
+   */
   static final int SMALL_FILE_BYTES_MAX = 1 << 20;
 
   /** A file that every run has. */

@@ -26,7 +26,7 @@ final class ArchiveMaterial implements Material {
    * Lists the files. The caller closes the archive.
    *
    * @param directory "" or a path that ends with a slash
-   * @param bytesMax the most bytes to read from all files together
+   * @param bytesMax the maximum total number of bytes to read
    * @throws MisfitException if a file occurs twice
    */
   ArchiveMaterial(ZipFile zip, String directory, long bytesMax) throws MisfitException {

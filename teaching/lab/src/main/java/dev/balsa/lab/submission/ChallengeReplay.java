@@ -6,7 +6,7 @@ package dev.balsa.lab.submission;
  */
 public interface ChallengeReplay {
   /**
-   * Replays one solution. An exception costs the student only this link.
+   * Replays one solution. An exception invalidates only this link.
    *
    * @param link a line of {@code challenges.txt}; untrusted
    * @param studentNumber determines the starting state, so that a copied link fails

@@ -15,7 +15,7 @@ public record Challenges(List<String> solved, List<String> notes) {
   /** The number of challenges. */
   public static final int COUNT = 7;
 
-  /** The most links that are replayed for one student. */
+  /** The maximum number of links that are replayed per student. */
   static final int LINKS_MAX = 50;
 
   /** Replays the first {@value #LINKS_MAX} distinct links of a {@code challenges.txt}. */

@@ -10,25 +10,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Compares the leaders in the console logs with the transcripts: every leader that a node knew must
- * stand there, and no other one.
- */
+/** Checks that the console logs list exactly the leader changes that the transcripts contain. */
 final class Consoles {
   /*
-   * A node that stops says no more of leaders, and what a killed one had to say may be lost. So of
-   * each life the last lines may be missing. Which lines belong to which life does not stand in the
-   * file, so all ways of dividing them are followed at once.
+   * A node stops logging leaders during shutdown, and a killed node may lose queued lines, so the
+   * last lines of each incarnation may be missing. The file does not mark where an incarnation
+   * ends, so all possible splits are tracked in parallel.
    */
-  /** Time before its end in which a node may have written no line. */
+  /** The period before a node's exit for which lines may be missing. */
   private static final long SILENT_NANOS_MAX = 10_000_000_000L;
 
   private static final String DONE = "Done writing ";
 
   /**
-   * The lines of a node about leaders, in one incarnation.
+   * The expected leader lines of one incarnation.
    *
-   * @param least lines that must be there, at least
+   * @param least the number of lines that must be present
    */
   private record Life(List<String> lines, int least) {}
 
@@ -41,10 +38,10 @@ final class Consoles {
   }
 
   /**
-   * Compares all of them.
+   * Checks the console logs of all nodes.
    *
    * @param finishedNanos when the exercise was complete; later lines may be missing
-   * @throws MisfitException naming the first line that contradicts the transcripts
+   * @throws MisfitException if a line contradicts the transcripts
    */
   void check(List<Moment> moments, long finishedNanos) throws IOException, MisfitException {
     for (long node : layout.nodes()) {

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * key = value} per line; see docs/teaching/instructors.md. Immutable.
  */
 public final class Course {
-  /** The largest profile, in bytes. */
+  /** The maximum size of a profile, in bytes. */
   static final int FILE_BYTES_MAX = 16 << 10;
 
   private static final int FILE_NAME_LENGTH_MAX = 255;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds steps 2a, 2b and 2c in a run. Every exit of a leader is an attempt at 2b and 2c, and the
- * best attempt counts. Each check asks only that something happened, so that later events can
+ * best attempt counts. Each check requires only that something happened, so later events can
  * complete a step but never undo one. See decision 0052.
  */
 final class Exercise {
@@ -171,7 +171,7 @@ final class Exercise {
     return null;
   }
 
-  /** Returns the checks of all steps. A failed check says what the student should do next. */
+  /** Returns the checks of all steps. A failed check includes advice for the student. */
   List<Step> steps() {
     return List.of(
         new Step("2a", Requirement.LC_24, election()),

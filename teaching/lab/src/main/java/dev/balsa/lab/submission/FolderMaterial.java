@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The files of a working folder that belong into the archive. */
+/** The files of a working directory that are part of a submission. */
 final class FolderMaterial implements Material {
   private final Path folder;
   private final Set<String> files = new TreeSet<>();

@@ -94,7 +94,7 @@ public record Inspection(
     }
   }
 
-  /** Returns the result for a submission of which nothing could be read. */
+  /** Returns the result for an unreadable submission. */
   public static Inspection rejected(MisfitException reason) {
     return new Inspection(Student.NONE, new Run.Rejected(reason), null, null, List.of(), List.of());
   }

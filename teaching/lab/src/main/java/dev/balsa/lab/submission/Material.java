@@ -8,13 +8,15 @@ import java.util.Set;
 
 /** The submitted files, in a working directory or an archive. Not thread-safe. */
 interface Material {
-  /** The longest text that is read whole, in bytes; the readable files of the lab are shorter. */
+  /**
+   * The maximum size of a file that is read into memory, in bytes. The mirror files are smaller.
+   */
   int TEXT_BYTES_MAX = 16 << 20;
 
-  /** The names of the files, without folders. */
+  /** Returns the file names, without directories. */
   Set<String> files();
 
-  /** Opens a file that is there. */
+  /** Opens one of the {@link #files}. */
   InputStream open(String file) throws IOException;
 
   /** Like {@link #text(String, int)}, with a limit of {@link #TEXT_BYTES_MAX}. */

@@ -7,15 +7,15 @@ import dev.balsa.lab.replay.Moment.Started;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moments that show the steps; those are null that were not found.
+ * The moments that demonstrate the steps. Each is null if it was not found.
  *
- * @param leads the first leader begins
- * @param first its value is committed on all nodes
- * @param ends the leader ends
- * @param successor another node leads
- * @param second its value is committed on all others
- * @param returns the first leader starts again
- * @param caughtUp it has the second value
+ * @param leads the election of the first leader
+ * @param first the commit of the first value on all nodes
+ * @param ends the exit of the leader
+ * @param successor the election of another node
+ * @param second the commit of the second value on all remaining nodes
+ * @param returns the restart of the old leader
+ * @param caughtUp the commit of the second value on the old leader
  */
 public record Scenes(
     @Nullable Leads leads,

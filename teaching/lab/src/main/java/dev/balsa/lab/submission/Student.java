@@ -9,15 +9,14 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The student of a lab.
+ * A student's identity.
  *
- * @param srn the student's number: letters, digits, _ and -, at most 40; empty if there is no
- *     student
- * @param name letters, digits, blanks, and . ' - in between, at most 60; may be empty
- * @param section letters, digits and -, at most 20; may be empty
+ * @param srn the student number: up to 40 letters, digits, _ and -; empty if there is no student
+ * @param name up to 60 letters, digits, spaces, periods, apostrophes and hyphens; may be empty
+ * @param section up to 20 letters, digits and hyphens; may be empty
  */
 public record Student(String srn, String name, String section) {
-  /** The file in the working folder with the student's number. */
+  /** The file in the working directory that identifies the student. */
   public static final String FILE = "student.json";
 
   private static final Pattern SRN = Pattern.compile("[A-Za-z0-9_-]{0,40}");
@@ -25,13 +24,13 @@ public record Student(String srn, String name, String section) {
       Pattern.compile("(?:[\\p{L}\\p{M}\\p{N}][\\p{L}\\p{M}\\p{N} .'-]{0,59})?");
   private static final Pattern SECTION = Pattern.compile("[A-Za-z0-9-]{0,20}");
 
-  /** A lab without a student. */
+  /** The placeholder for a lab without a student. */
   public static final Student NONE = new Student("", "", "");
 
   /**
-   * Checks the words, which become names of files.
+   * Validates the components, which are used in file names.
    *
-   * @throws IllegalArgumentException naming the word and its fault
+   * @throws IllegalArgumentException if a component is invalid
    */
   public Student {
     require(SRN, srn, "A student number has up to 40 letters, digits, _ and -.");
@@ -46,9 +45,9 @@ public record Student(String srn, String name, String section) {
   }
 
   /**
-   * The student of a lab folder.
+   * Reads the student of a working directory, or returns {@link #NONE} if there is no such file.
    *
-   * @throws IOException if the file is there and cannot be read
+   * @throws IOException if the file is unreadable or invalid
    */
   public static Student of(Path folder) throws IOException {
     Path file = folder.resolve(FILE);
@@ -63,9 +62,9 @@ public record Student(String srn, String name, String section) {
   }
 
   /**
-   * Reads what {@link #json} wrote.
+   * Parses the output of {@link #json}.
    *
-   * @throws IllegalArgumentException naming the fault
+   * @throws IllegalArgumentException if the text is invalid
    */
   static Student parse(String json) {
     ObjectNode fields = JsonObjects.parse(json);
@@ -79,7 +78,6 @@ public record Student(String srn, String name, String section) {
     throw new IllegalArgumentException("the string \"" + name + "\" is missing");
   }
 
-  /** The content of the file. */
   String json() {
     return "{\"srn\": "
         + PythonJson.quote(srn)
@@ -90,7 +88,7 @@ public record Student(String srn, String name, String section) {
         + "}\n";
   }
 
-  /** Writes it into a working folder. */
+  /** Saves this student in a working directory. */
   public void write(Path folder) throws IOException {
     Files.writeString(folder.resolve(FILE), json());
   }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the readable files of the nodes with their transcripts. */
+/** Compares the nodes' mirror files with their transcripts. */
 final class Views {
   private final Material material;
   private final Layout layout;
@@ -23,9 +23,9 @@ final class Views {
   }
 
   /**
-   * Compares all of them.
+   * Checks the files of all nodes.
    *
-   * @throws MisfitException naming the first line that differs
+   * @throws MisfitException if a line differs
    */
   void check(Replay replay) throws IOException, MisfitException {
     for (NodeEnd end : replay.ends()) {

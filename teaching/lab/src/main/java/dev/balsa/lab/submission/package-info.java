@@ -1,4 +1,4 @@
-/** Handing in the lab: the archive, and its checks. */
+/** Creates and verifies lab submissions. */
 @NullMarked
 package dev.balsa.lab.submission;
 

@@ -6,24 +6,24 @@ import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The student of a lab folder, and the values that its leaders write.
+ * The student number of a lab and the values that its leaders write.
  *
- * @param srn the student's number, empty if the lab has no student
- * @param variable the variable that the leaders write
+ * @param srn the student number, or empty if the lab has no student
+ * @param variable the key that the leaders write
  * @param first the first leader's value
  * @param second the next leader's value
  */
 public record Assignment(String srn, String variable, String first, String second) {
-  /** The variable of the exercise. */
+  /** The default key. */
   public static final String VARIABLE = "VARIABLE";
 
-  /** The first value of the exercise. */
+  /** The default first value. */
   public static final String FIRST = "somerandomhack";
 
-  /** The second value of the exercise. */
+  /** The default second value. */
   public static final String SECOND = "HashCode";
 
-  /** A lab without a student. */
+  /** The assignment of a lab without a student. */
   public static final Assignment NONE = new Assignment("", VARIABLE, FIRST, SECOND);
 
   private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
@@ -45,7 +45,7 @@ public record Assignment(String srn, String variable, String first, String secon
             number, variable, first + "-" + drawn(number, 0), second + "-" + drawn(number, 1));
   }
 
-  /** The same assignment with other values; null keeps a value. */
+  /** Returns a copy in which each non-null argument replaces the current value. */
   public Assignment with(
       @Nullable String newVariable, @Nullable String newFirst, @Nullable String newSecond) {
     return new Assignment(
@@ -66,7 +66,7 @@ public record Assignment(String srn, String variable, String first, String secon
       }
       return text.toString();
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Identifies the build of the core in this program by a checksum. That is enough, because the
- * core's effects are compared turn by turn anyway.
+ * Identifies the build of the core by a checksum. A checksum suffices because a replay also
+ * compares the core's effects turn by turn.
  */
 public final class CoreBuild {
-  /** Computed once, when first asked for. */
+  /** Computes the digest lazily. */
   private static final class Holder {
     static final String DIGEST = compute();
   }
@@ -28,9 +28,9 @@ public final class CoreBuild {
   private CoreBuild() {}
 
   /**
-   * A digest of the names and contents of all classes of the core, 8 hexadecimal digits.
+   * Returns a checksum of the names and contents of the core's classes, as 8 hexadecimal digits.
    *
-   * @throws UncheckedIOException if they cannot be read
+   * @throws UncheckedIOException if the classes cannot be read
    */
   public static String digest() {
     return Holder.DIGEST;
@@ -48,9 +48,9 @@ public final class CoreBuild {
         return digest(jar.getPath(inside));
       }
     } catch (IOException failed) {
-      throw new UncheckedIOException("The classes of the core cannot be read: " + failed, failed);
+      throw new UncheckedIOException("Cannot read the classes of the core: " + failed, failed);
     } catch (URISyntaxException e) {
-      throw new IllegalStateException("classes come from files", e);
+      throw new IllegalStateException("invalid location of the core's classes", e);
     }
   }
 

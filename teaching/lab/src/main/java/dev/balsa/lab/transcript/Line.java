@@ -10,20 +10,20 @@ import java.util.Objects;
 /** A line of a transcript. */
 public sealed interface Line {
   /**
-   * A node has started.
+   * The start of a node.
    *
-   * @param schema which version of the format the lines have
-   * @param build digest of the core's classes, see {@link CoreBuild}
-   * @param assignment the student's number, and the values that the leaders write
-   * @param member the id of the node
-   * @param configuration the first members of the cluster
-   * @param settings times and bounds
-   * @param seed the source of the node's random numbers
-   * @param recovered the state on the disk
-   * @param nanos when, on the clock of this life
-   * @param origin the beginning of that clock on the clock of the machine; a busy machine notices
-   *     it a little late
-   * @param date when, for people: an instant of ISO 8601
+   * @param schema the format version
+   * @param build the digest of the core's classes; see {@link CoreBuild}
+   * @param assignment the student number and the values that the leaders write
+   * @param member the node's ID
+   * @param configuration the initial members of the cluster
+   * @param settings the core's timeouts and limits
+   * @param seed the seed of the node's random number generator
+   * @param recovered the state recovered from disk
+   * @param nanos the start time on this incarnation's clock
+   * @param origin the zero point of that clock on the machine's clock; slightly late on a busy
+   * machine
+   * @param date the start time as an ISO 8601 instant
    */
   record Start(
       int schema,
@@ -38,7 +38,7 @@ public sealed interface Line {
       long origin,
       String date)
       implements Line {
-    /** The present version of the format. */
+    /** The current format version. */
     public static final int SCHEMA = 1;
 
     public Start {
@@ -50,10 +50,10 @@ public sealed interface Line {
   }
 
   /**
-   * The core was turned once.
+   * One turn of the core.
    *
-   * @param after nanoseconds since the line before
-   * @param events the events that the core got
+   * @param after the nanoseconds since the previous line
+   * @param events the events passed to the core
    */
   record Turn(long after, List<Event> events) implements Line {
     public Turn {
@@ -62,19 +62,19 @@ public sealed interface Line {
   }
 
   /**
-   * The node has ended its transcript. Without this line its process was killed.
+   * The end of an incarnation's transcript. This line is missing if the process was killed.
    *
-   * @param after nanoseconds since the line before
-   * @param reason why
+   * @param after the nanoseconds since the previous line
+   * @param reason why the transcript ends
    */
   record End(long after, String reason) implements Line {
     /** The node was stopped. */
     public static final String STOPPED = "stopped";
 
-    /** The file has reached its size. */
+    /** The file reached its size limit. */
     public static final String FULL = "full";
 
-    /** More happened than could be written down. */
+    /** Events arrived faster than they could be written. */
     public static final String TOO_FAST = "too fast";
   }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.lab.transcript;
 
-/** Something in a file does not fit the rest. */
+/** Thrown if a submitted file is invalid or inconsistent with the rest of the run. */
 public final class MisfitException extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -8,10 +8,10 @@ public final class MisfitException extends Exception {
   private final long line;
 
   /**
-   * Names the place.
+   * Creates an exception for the given location.
    *
-   * @param file "" if the fault is not in one file
-   * @param line from 1, or 0 if it is about the whole file
+   * @param file the file name, or "" if the problem is not specific to one file
+   * @param line the 1-based line number, or 0 for the whole file
    */
   public MisfitException(String file, long line, String what) {
     super(what);
@@ -19,17 +19,17 @@ public final class MisfitException extends Exception {
     this.line = line;
   }
 
-  /** The name of the file. */
+  /** Returns the file name. */
   public String file() {
     return file;
   }
 
-  /** The line, from 1, or 0 if it is about the whole file. */
+  /** Returns the 1-based line number, or 0 for the whole file. */
   public long line() {
     return line;
   }
 
-  /** The place and the fault. */
+  /** Returns the message, prefixed with the location. */
   public String text() {
     String place = file + (line == 0 ? "" : ", line " + line);
     return (place.isEmpty() ? "" : place + ": ") + getMessage();

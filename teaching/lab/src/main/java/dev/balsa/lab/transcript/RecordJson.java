@@ -95,7 +95,7 @@ final class RecordJson {
       // The records' constructors reject a missing component with a NullPointerException.
       boolean isMissing = invalid.getCause() instanceof NullPointerException;
       throw new IllegalArgumentException(
-          isMissing ? "something is missing" : invalid.getOriginalMessage(), invalid);
+          isMissing ? "a required field is missing" : invalid.getOriginalMessage(), invalid);
     }
   }
 

@@ -13,17 +13,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Writes the transcript of one node, on a thread of its own. Safe for use by many threads; callers
- * never wait for the disk.
+ * Writes the transcript of one node on a dedicated thread. Thread-safe; callers never block on disk
+ * I/O.
  *
- * <p>A transcript has no gaps: when the file is full, or there are too many events to write, it
- * ends with a line that says so.
+ * <p>A transcript has no gaps. If the file is full or the queue overflows, the transcript ends with
+ * a line that gives the reason.
  */
 public final class Recorder implements AutoCloseable {
-  /** Turns that may wait for the disk. */
+  /** The maximum number of queued turns. */
   static final int WAITING_TURNS_MAX = 50_000;
 
-  /** Bytes of entries that may wait for the disk. */
+  /** The maximum size of queued entries, in bytes. */
   static final long WAITING_BYTES_MAX = 32L << 20;
 
   private record Piece(long nanos, Line line, List<Effect> effects, long bytes) {}
@@ -38,9 +38,9 @@ public final class Recorder implements AutoCloseable {
   private boolean ended;
 
   /**
-   * Begins another incarnation of the node in its transcript.
+   * Starts a new incarnation in the node's transcript.
    *
-   * @param complaints gets one line, on any thread, when the transcript ends early
+   * @param complaints receives a warning, on any thread, if the transcript ends early
    * @throws IOException if the file cannot be written
    */
   public Recorder(Path path, long bytesMax, Line.Start start, Consumer<String> complaints)
@@ -55,9 +55,9 @@ public final class Recorder implements AutoCloseable {
   }
 
   /**
-   * Writes down a turn of the core.
+   * Records a turn of the core.
    *
-   * @param nowNanos never less than before
+   * @param nowNanos the time of the turn; must not decrease
    */
   public synchronized void turned(long nowNanos, List<Event> events, List<Effect> effects) {
     if (ended) {
@@ -66,7 +66,7 @@ public final class Recorder implements AutoCloseable {
     long bytes = bytes(events);
     if (waiting.size() >= WAITING_TURNS_MAX || waitingBytes.get() + bytes > WAITING_BYTES_MAX) {
       end(nowNanos, Line.End.TOO_FAST);
-      complaints.accept("The transcript of this node ends here: more happens than can be written.");
+      complaints.accept("Stopped writing the transcript: events arrive faster than they can be written.");
       return;
     }
     add(nowNanos, new Line.Turn(nowNanos - latestNanos, events), effects, bytes);
@@ -119,7 +119,7 @@ public final class Recorder implements AutoCloseable {
         full();
       }
     } catch (IOException failed) {
-      complaints.accept("The transcript of this node ends here, the node goes on: " + failed);
+      complaints.accept("Stopped writing the transcript (the node keeps running): " + failed);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
@@ -133,7 +133,7 @@ public final class Recorder implements AutoCloseable {
     complaints.accept(file.isFullMessage());
   }
 
-  /** Writes the waiting lines and ends the transcript. Idempotent. */
+  /** Writes the queued lines and closes the transcript. Idempotent. */
   @Override
   public void close() {
     synchronized (this) {

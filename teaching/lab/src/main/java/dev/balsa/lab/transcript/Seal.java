@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * The digest at the end of each line: of the digest before it, of the line's content, and of the
- * core's effects in that turn. It finds a change by hand, at its line. A forger would have to run
- * the core, and to change the other nodes' transcripts as well. For use by one thread.
+ * Computes the digest at the end of each line, which covers the previous digest, the line's
+ * content, and the core's effects in that turn. It locates manual edits to the line. A forger would
+ * have to run the core and also change the other nodes' transcripts. Not thread-safe.
  */
 public final class Seal {
   /** The digest before the first line. */
@@ -24,18 +24,18 @@ public final class Seal {
   private String latest;
 
   /**
-   * Goes on after a digest.
+   * Continues a digest chain.
    *
-   * @param latest that of the last line, or {@link #NONE}
+   * @param latest the digest of the last line, or {@link #NONE}
    */
   public Seal(String latest) {
     this.latest = latest;
   }
 
   /**
-   * The next line as text, without a line feed.
+   * Returns the text of the next line, with its digest and without a line feed.
    *
-   * @param effects the core's effects; none for lines that are no turns
+   * @param effects the core's effects; empty unless the line is a turn
    */
   public String line(Line line, List<Effect> effects) {
     String json = RecordJson.write(line, Line.class);
@@ -43,7 +43,9 @@ public final class Seal {
     return said + FIELD + next(said, effects) + "\"}";
   }
 
-  /** The digest of a line, given the text before its digest; the next digest depends on it. */
+  /**
+   * Advances the chain and returns the digest of a line, given the text that precedes its digest.
+   */
   String next(String said, List<Effect> effects) {
     text.setLength(0);
     text.append(latest).append(said);
@@ -57,19 +59,19 @@ public final class Seal {
   }
 
   /**
-   * The text before the digest of a line.
+   * Returns the text that precedes a line's digest.
    *
-   * @throws IllegalArgumentException if the line has none
+   * @throws IllegalArgumentException if the line has no digest
    */
   static String said(String line) {
     int end = line.length() - LENGTH;
     if (end < 0 || !line.startsWith(FIELD, end) || !line.endsWith("\"}")) {
-      throw new IllegalArgumentException("the line does not end with its digest; is it cut off?");
+      throw new IllegalArgumentException("the line does not end with a digest; it may be truncated");
     }
     return line.substring(0, end);
   }
 
-  /** The digest of a line that has one. */
+  /** Returns the digest at the end of a line. */
   static String of(String line) {
     return line.substring(line.length() - DIGITS - 2, line.length() - 2);
   }

@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * The file that a transcript is appended to, over all lives of a node. Its lines are chained by
- * their digests. Used by one thread.
+ * The append-only transcript file of a node, shared by all its incarnations. Its lines are chained
+ * by their digests. Not thread-safe.
  */
 final class TranscriptFile implements AutoCloseable {
   private static final int BLOCK_BYTES = 1 << 16;
@@ -35,9 +35,9 @@ final class TranscriptFile implements AutoCloseable {
   }
 
   /**
-   * Opens a file, or makes one. An incomplete last line of a killed process is removed.
+   * Opens or creates a file, and removes any incomplete last line left by a killed process.
    *
-   * @param bytesMax the transcript ends with the line that reaches this
+   * @param bytesMax the size limit; the line that reaches it is the last one recorded
    */
   static TranscriptFile open(Path path, long bytesMax) throws IOException {
     FileChannel channel =
@@ -58,7 +58,7 @@ final class TranscriptFile implements AutoCloseable {
     }
   }
 
-  /** The beginning of the line at a position. */
+  /** Returns the offset of the line that contains the given position. */
   private static long afterLastLineFeed(FileChannel channel, long before) throws IOException {
     long end = before;
     while (end > 0) {
@@ -72,7 +72,7 @@ final class TranscriptFile implements AutoCloseable {
     return 0;
   }
 
-  /** Bytes as characters from 0 to 255, so that positions are the same. */
+  /** Reads a range as ISO 8859-1, so that character and byte offsets match. */
   private static String read(FileChannel channel, long from, long to) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate((int) (to - from));
     int count = 0;
@@ -82,23 +82,21 @@ final class TranscriptFile implements AutoCloseable {
     return new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1);
   }
 
-  /** Whether nothing can be added any more. */
   boolean isFull() {
     return bytes >= bytesMax;
   }
 
-  /** Advice for a full transcript. */
   String isFullMessage() {
     return "The transcript "
         + path
-        + " has its "
+        + " has reached its limit of "
         + (bytesMax >> 20)
-        + " MiB and is not continued: what happens from now on cannot be handed in. Begin anew"
-        + " with: balsa lab reset";
+        + " MiB. Later events are not recorded and cannot be submitted. To start over: "
+            + "balsa lab reset";
   }
 
   /**
-   * Adds a line, which {@link #write} brings to the file.
+   * Buffers a line until the next {@link #write}.
    *
    * @return whether another line may follow
    */
@@ -116,7 +114,7 @@ final class TranscriptFile implements AutoCloseable {
     lines.writeBytes(text);
   }
 
-  /** Writes the new lines. */
+  /** Writes the buffered lines. */
   void write() throws IOException {
     ByteBuffer buffer = ByteBuffer.wrap(lines.toByteArray());
     lines.reset();

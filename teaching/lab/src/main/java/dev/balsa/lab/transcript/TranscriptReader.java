@@ -10,11 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a transcript line by line. It believes nothing: the caller runs each turn again and
- * {@linkplain #check checks} the result. Used by one thread.
+ * Reads a transcript line by line. The input is untrusted: the caller replays each turn and
+ * {@linkplain #check checks} the result. Not thread-safe.
  */
 public final class TranscriptReader implements AutoCloseable {
-  /** The longest line, in bytes; the largest message with every byte escaped is shorter. */
+  /** The maximum line length in bytes, enough for the largest message with every byte escaped. */
   static final int LINE_BYTES_MAX = 24 << 20;
 
   private final String name;
@@ -24,9 +24,9 @@ public final class TranscriptReader implements AutoCloseable {
   private long number;
 
   /**
-   * Reads from a stream, which it closes in the end.
+   * Creates a reader that takes ownership of the stream.
    *
-   * @param name the file's name in error messages
+   * @param name the file name for error messages
    */
   public TranscriptReader(String name, InputStream in) {
     this.name = name;
@@ -37,15 +37,16 @@ public final class TranscriptReader implements AutoCloseable {
     return name;
   }
 
-  /** The number of the line that was read last, from 1. */
+  /** Returns the 1-based number of the last line read. */
   public long number() {
     return number;
   }
 
   /**
-   * The next line, or null at the end. Half a line there is none: a killed process leaves it.
+   * Returns the next line, or null at the end of the file. Ignores an incomplete last line, which a
+   * killed process can leave.
    *
-   * @throws MisfitException if it is none
+   * @throws MisfitException if the line is malformed
    */
   public @Nullable Line next() throws IOException, MisfitException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
@@ -74,11 +75,11 @@ public final class TranscriptReader implements AutoCloseable {
   }
 
   /**
-   * Checks the digest of the line that was read last.
+   * Verifies the digest of the last line read.
    *
-   * @param effects the core's effects for its events
-   * @throws MisfitException if the core had other effects when it was written, or the line or one
-   *     before it was changed
+   * @param effects the effects that the core produced for the line's events
+   * @throws MisfitException if the recorded effects differ, or this line or an earlier one was
+   * modified
    */
   public void check(List<Effect> effects) throws MisfitException {
     String found = Seal.of(text);
@@ -89,7 +90,7 @@ public final class TranscriptReader implements AutoCloseable {
     }
   }
 
-  /** Something is wrong with the line that was read last. */
+  /** Returns an exception that refers to the last line read. */
   public MisfitException misfit(String what) {
     return new MisfitException(name, number, what);
   }

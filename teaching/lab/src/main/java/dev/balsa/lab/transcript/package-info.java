@@ -1,6 +1,6 @@
 /**
- * Transcripts, from which the runs of a lab's nodes can be repeated: the events of each turn of the
- * core, and a digest of its effects.
+ * Transcripts for replaying lab nodes: the events of each turn of the core, and a digest of its
+ * effects.
  */
 @NullMarked
 package dev.balsa.lab.transcript;
