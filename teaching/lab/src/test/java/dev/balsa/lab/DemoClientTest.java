@@ -14,7 +14,7 @@ class DemoClientTest {
   private final Cell cell = new Cell();
   private final List<String> done = new ArrayList<>();
 
-  /** The variable of a cluster in memory, and everything that was asked of it. */
+  /** An in-memory variable that counts its reads and writes. */
   private static final class Cell implements DemoClient.Variable {
     private @Nullable String value;
     private int reads;
@@ -77,7 +77,7 @@ class DemoClientTest {
   }
 
   @Test
-  void lc25_theFirstLeaderWritesTheFirstValueAndTheNextOneTheSecond() {
+  void lc25_firstTwoLeadersWriteFirstAndSecondValue() {
     try (DemoClient one = client(0);
         DemoClient two = client(0)) {
       one.leads(1);
@@ -92,7 +92,7 @@ class DemoClientTest {
   }
 
   @Test
-  void s10_theThirdLeaderWritesNothing() {
+  void s10_thirdLeaderWritesNothing() {
     cell.set("second");
     try (DemoClient client = client(0)) {
       client.leads(3);
@@ -106,7 +106,7 @@ class DemoClientTest {
   }
 
   @Test
-  void lc31_aFollowerWritesNothing() {
+  void lc31_followerWritesNothing() {
     try (DemoClient client = client(0)) {
       client.leads(0);
     }
@@ -114,7 +114,7 @@ class DemoClientTest {
   }
 
   @Test
-  void oneClientWritesOnce_evenIfItsNodeIsElectedAgain() {
+  void writesOnceEvenIfReelected() {
     try (DemoClient one = client(0);
         DemoClient two = client(0)) {
       one.leads(1);
@@ -130,7 +130,7 @@ class DemoClientTest {
   }
 
   @Test
-  void s4_leadershipLostInThePauseLeavesNoTrace() {
+  void s4_leadershipLostDuringPauseWritesNothing() {
     try (DemoClient client = client(600_000)) {
       client.leads(1);
       client.leads(0);
@@ -153,7 +153,7 @@ class DemoClientTest {
   }
 
   @Test
-  void whoeverIsOvertakenSaysNothing() {
+  void failedCompareAndSetIsNotReported() {
     cell.betweenReadAndWrite = () -> cell.value = "another client's";
     try (DemoClient client = client(0)) {
       client.leads(1);
@@ -164,7 +164,7 @@ class DemoClientTest {
   }
 
   @Test
-  void s9_arefusalIsNotTheEnd_theNextLeadershipTriesAgain() {
+  void s9_retriesInNextTermAfterRejection() {
     cell.trouble =
         new RequestException.NotDone(
             RequestException.NotDone.Reason.NO_LEADER, "there is no leader");

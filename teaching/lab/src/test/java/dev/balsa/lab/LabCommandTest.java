@@ -36,7 +36,7 @@ class LabCommandTest {
   }
 
   @Test
-  void numbersOutOfRangeAreWrongUsageAndTouchNothing() {
+  void outOfRangeOptionsFailWithoutCreatingFiles() {
     assertThat(lab("--auto", "--dir", dir(), "--base-port", "80")).isEqualTo(2);
     assertThat(lab("--auto", "--dir", dir(), "--pause", "-1")).isEqualTo(2);
     assertThat(lab("--auto", "--dir", dir(), "--pause", "soon")).isEqualTo(2);
@@ -52,14 +52,14 @@ class LabCommandTest {
   }
 
   @Test
-  void aFolderRemembersHowManyNodesItWasMadeFor() throws IOException {
+  void directoryStoresClusterSize() throws IOException {
     // Nothing listens on the client port of node 5.
     FolderSettings settings =
         new FolderSettings(5, Ports.reserve() - Layout.CLIENT_PORT_OFFSET - 4);
     settings.write(folder);
     String dir = folder.toString();
     assertThat(lab("explain", "--dir", dir, "--node", "6")).isEqualTo(ExitCode.USAGE.number());
-    // Node 5 exists, and does not answer.
+    // Node 5 exists but is not responding.
     assertThat(lab("explain", "--dir", dir, "--node", "5")).isEqualTo(ExitCode.FAILED.number());
     assertThat(lab("explain", "--dir", dir, "--node", "5", "--size", "4"))
         .isEqualTo(ExitCode.USAGE.number());
@@ -70,7 +70,7 @@ class LabCommandTest {
   }
 
   @Test
-  void settingsThatCannotBeReadAreNamed() throws IOException {
+  void invalidSettingsErrorNamesFile() throws IOException {
     new FolderSettings(5, 18_000).write(folder);
     Path file = folder.resolve(".lab/settings");
     Files.writeString(file, "size=many\n");
@@ -80,7 +80,7 @@ class LabCommandTest {
   }
 
   @Test
-  void aBusyPortIsNamedAndNothingIsTouched() throws IOException {
+  void busyPortFailsWithoutCreatingFiles() throws IOException {
     try (ServerSocket socket =
         new ServerSocket(Ports.reserve(), 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(socket.getLocalPort());
@@ -91,7 +91,7 @@ class LabCommandTest {
   }
 
   @Test
-  void lc51_aLiveNodeInTheFolderStopsEverythingElse() throws IOException {
+  void lc51_runningNodeBlocksRunAndReset() throws IOException {
     new ProcessRegistry(folder).enter(1);
     assertThat(lab("--auto", "--dir", folder.toString())).isEqualTo(ExitCode.SECOND_COPY.number());
     assertThat(lab("reset", "--dir", folder.toString())).isEqualTo(ExitCode.SECOND_COPY.number());
@@ -99,12 +99,12 @@ class LabCommandTest {
   }
 
   @Test
-  void aFolderThatIsNoWorkingFolderIsNotReset() {
+  void resetRejectsNonLabDirectory() {
     assertThat(lab("reset", "--dir", folder.toString())).isEqualTo(ExitCode.USAGE.number());
   }
 
   @Test
-  void withoutNodesThereIsNothingToListOrStop() {
+  void psAndStopSucceedWithoutNodes() {
     assertThat(lab("ps", "--dir", dir())).isZero();
     assertThat(lab("stop", "--all", "--dir", dir())).isZero();
     assertThat(lab("stop", "--dir", dir())).isEqualTo(2);

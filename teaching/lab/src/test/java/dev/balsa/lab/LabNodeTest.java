@@ -27,7 +27,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node in a process of its own, with real signals. */
+/** Tests a node in a separate process, with real signals. */
 class LabNodeTest {
   private static final long TIMEOUT_MILLIS = Await.TIMEOUT.toMillis();
 
@@ -62,7 +62,7 @@ class LabNodeTest {
 
   @Test
   @SystemTest
-  void oneNodeFromStartToCtrlC() throws Exception {
+  void runsFromStartToCtrlC() throws Exception {
     Layout layout = layout();
     List<String> options =
         List.of("--pause", "0", "--variable", "V", "--first", "a", "--second", "b");
@@ -75,7 +75,7 @@ class LabNodeTest {
       assertThat(printed(layout, "out").lines())
           .singleElement()
           .asString()
-          .startsWith("Node 1 of 1 runs at " + layout.address(1));
+          .startsWith("Node 1 of 1 is running at " + layout.address(1));
       assertThat(new ProcessRegistry(folder).alive())
           .singleElement()
           .matches(r -> r.pid() == node.pid());
@@ -90,7 +90,7 @@ class LabNodeTest {
 
       ChildProcess copy = cluster.spawn(cluster.member(1), cluster.members());
       assertThat(copy.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.SECOND_COPY.number());
-      assertThat(printed(layout, "err")).contains("runs already (pid " + node.pid() + ")");
+      assertThat(printed(layout, "err")).contains("is already running (pid " + node.pid() + ")");
 
       node.kill();
       node.awaitExit(TIMEOUT_MILLIS);
@@ -102,7 +102,7 @@ class LabNodeTest {
           .contains("b");
       again.interrupt();
       assertThat(again.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
-      assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 stops.");
+      assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 is stopped.");
       assertThat(printed(layout, "err")).doesNotContain("\tat ", "INFO");
       assertThat(new ProcessRegistry(folder).alive()).isEmpty();
     }
@@ -110,12 +110,12 @@ class LabNodeTest {
 
   @Test
   @SystemTest
-  void s11_aNodeEndsWhenWhoeverStartedItIsGone() throws Exception {
+  void s11_nodeExitsWhenParentClosesStdin() throws Exception {
     Layout layout = layout();
     try (LocalCluster cluster =
         new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster()) {
       ChildProcess node = cluster.start(1);
-      Await.until("the start", () -> printed(layout, "out").contains("runs at"));
+      Await.until("the start", () -> printed(layout, "out").contains("is running at"));
       node.process().getOutputStream().close();
 
       assertThat(node.awaitExit(TIMEOUT_MILLIS)).isZero();
@@ -123,7 +123,7 @@ class LabNodeTest {
   }
 
   @Test
-  void lc08_anUnknownNodeTouchesNoFile() throws Exception {
+  void lc08_unknownNodeCreatesNoFiles() throws Exception {
     LabNodeArguments arguments = new LabNodeArguments();
     arguments.folder = folder.resolve("lab");
     arguments.node = 4;
@@ -139,7 +139,7 @@ class LabNodeTest {
 
   @Test
   @SystemTest
-  void aFolderThatCannotBeUsedIsWrongUsage() throws Exception {
+  void unusableDirectoryIsUsageError() throws Exception {
     Layout layout = layout();
     LabNodeArguments arguments = new LabNodeArguments();
     arguments.node = 1;

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the page asks for happens to real processes, and the recording tells of it. */
+/** Tests that the page's actions affect real processes and appear in the recording. */
 @SystemTest
 class LabPageTest {
 
@@ -31,7 +31,7 @@ class LabPageTest {
 
   private URI page = URI.create("http://localhost/");
 
-  /** Has the lab do something, as the page's buttons do. */
+  /** Posts an action, as the page's buttons do. */
   private String ask(String action) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(page.resolve("/act"))
@@ -53,7 +53,7 @@ class LabPageTest {
   }
 
   @Test
-  void buttonsReachTheNodesAndTheRecordingTellsWhatBecameOfThem() throws Exception {
+  void actionsReachNodesAndAreRecorded() throws Exception {
     Layout layout = LabNodeTest.freeLayout(folder, 2);
     Path recording = folder.resolve(Recording.FILE);
     try (LocalCluster cluster =
@@ -83,7 +83,7 @@ class LabPageTest {
       assertThat(ask("{\"what\":\"resume\",\"one\":2},{\"what\":\"kill\",\"one\":1}")).isEmpty();
       awaitLine(recording, "\"stopped\"", "\"node\":1", "killed");
       assertThat(ask("{\"what\":\"kill\",\"one\":1}")).contains("node 1 is not running");
-      assertThat(ask("{\"what\":\"kill\",\"one\":3}")).contains("there is no node 3");
+      assertThat(ask("{\"what\":\"kill\",\"one\":3}")).contains("unknown node 3");
       assertThat(ask("{\"what\":\"interrupt\",\"one\":2}")).isEmpty();
       awaitLine(recording, "\"stopped\"", "\"node\":2", "interrupted");
     }

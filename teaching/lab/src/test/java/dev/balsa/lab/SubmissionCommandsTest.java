@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** From the student's folder to the teacher's table, by the commands alone. */
+/** Tests submission and grading end to end through the commands. */
 class SubmissionCommandsTest {
   private static final String FILE = "B_PES1UG20CS001_Asha-Rao_E4";
 
@@ -40,7 +40,7 @@ class SubmissionCommandsTest {
 
   @Test
   @BrowserTest
-  void aFinishedExerciseIsHandedInAndMarked() throws Exception {
+  void finishedExerciseIsSubmittedAndChecked() throws Exception {
     Prerequisites.require(Browser.find().isPresent(), "no Chromium or Chrome is installed");
     HandIn.folder(folder, HandIn.ASHA, 0);
     Files.writeString(folder.resolve("run.ndjson"), "{\"kind\":\"recording\",\"schema\":1}\n");
@@ -79,10 +79,10 @@ class SubmissionCommandsTest {
   }
 
   @Test
-  void anUnfinishedOneIsRefused() throws IOException {
+  void rejectsUnfinishedExercise() throws IOException {
     String dir = folder.toString();
     assertThat(lab("submit", "--dir", dir))
-        .as("no working folder")
+        .as("no working directory")
         .isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("init", "--dir", dir, "--srn", "PES1UG20CS001")).isZero();
     assertThat(lab("submit", "--dir", dir)).as("no name").isEqualTo(ExitCode.USAGE.number());
@@ -96,7 +96,7 @@ class SubmissionCommandsTest {
   }
 
   @Test
-  void aFolderInWhichNodesHaveRunKeepsItsStudent() throws Exception {
+  void initRejectsStudentChangeAfterRun() throws Exception {
     HandIn.folder(folder, HandIn.ASHA, 0);
     assertThat(lab("init", "--dir", folder.toString(), "--srn", "OTHER"))
         .isEqualTo(ExitCode.USAGE.number());
@@ -104,7 +104,7 @@ class SubmissionCommandsTest {
   }
 
   @Test
-  void whatIsNotThereIsWrongUsage() {
+  void missingPathIsUsageError() {
     assertThat(lab("check", folder.resolve("x.zip").toString())).isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("grade", folder.resolve("x").toString())).isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("grade")).isEqualTo(ExitCode.USAGE.number());
@@ -119,7 +119,7 @@ class SubmissionCommandsTest {
   }
 
   @Test
-  void aCommandThatStartsANewRunKeepsAFinishedOne() throws Exception {
+  void newRunDoesNotDeleteFinishedRun() throws Exception {
     HandIn.folder(folder, HandIn.ASHA, 0);
     assertThat(lab("rounds", "--count", "1", "--dir", folder.toString()))
         .isEqualTo(ExitCode.USAGE.number());
@@ -128,7 +128,7 @@ class SubmissionCommandsTest {
   }
 
   @Test
-  void aCourseProfileAppliesToTheLabAndToGrading() throws Exception {
+  void courseProfileAppliesToLabAndGrading() throws Exception {
     String profile = folder.resolve("cs440.properties").toString();
     Files.writeString(
         Path.of(profile),

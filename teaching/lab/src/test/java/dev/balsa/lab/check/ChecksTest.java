@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Each check passes on what it is for, and fails on what it is against. */
+/** Tests each check with passing and failing input. */
 class ChecksTest {
   private static final String FIRST = "{\"term\": 1, \"command\": {\"VARIABLE\": \"a\"}}\n";
   private static final String SECOND = "{\"term\": 2, \"command\": {\"VARIABLE\": \"b\"}}\n";
@@ -59,7 +59,7 @@ class ChecksTest {
   }
 
   @Test
-  void lc09And29_nobody() {
+  void lc09And29_noLeader() {
     passes(new Leadership.NoLeader(Requirement.LC_09, List.of(view(1, "follower", 0, 0)), 10));
     fails(new Leadership.NoLeader(Requirement.LC_09, List.of(view(1, "leader", 1, 1)), 10));
     fails(new Leadership.NoLeader(Requirement.LC_29, List.of(view(1, "follower", 1, 2)), 10));
@@ -183,7 +183,7 @@ class ChecksTest {
   }
 
   @Test
-  void requirementsHaveTheNumbersOfTheContractAndTitlesOfTheirOwn() {
+  void requirementsHaveContractIdsAndDistinctTitles() {
     Set<String> titles = new TreeSet<>();
     for (Requirement requirement : Requirement.values()) {
       assertThat(requirement.id()).matches("LC-\\d\\d");

@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of the lab's checks. */
 @NullMarked
 package dev.balsa.lab.check;
 

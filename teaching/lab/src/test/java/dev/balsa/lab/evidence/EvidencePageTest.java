@@ -26,7 +26,7 @@ class EvidencePageTest {
   }
 
   @Test
-  void everyStepHasAPictureWithTheNameOfTheFolder() {
+  void everyStepIsLabeledWithDirectoryName() {
     String escaped = "CC_E4_&lt;b&gt;&amp;&quot;PES1UG20CS001&quot;";
     for (String step : List.of("2a", "2b", "2c")) {
       assertThat(page)
@@ -38,7 +38,7 @@ class EvidencePageTest {
   }
 
   @Test
-  void theLeadersAndWhatTheyWroteAreToBeSeen() {
+  void showsLeadersAndTheirWrites() {
     assertThat(page)
         .contains(">leader, term 1<", ">leader, term 2<", ">stopped<")
         .contains("{&quot;VARIABLE&quot;: &quot;somerandomhack-mfbuy&quot;}")
@@ -51,7 +51,7 @@ class EvidencePageTest {
   }
 
   @Test
-  void itNeedsNoOtherFileAndNoScript() {
+  void isSelfContainedAndHasNoScripts() {
     assertThat(page)
         .contains("default-src 'none'")
         .doesNotContain("<script", "http://", "https://", "url(", "src=", "href=");

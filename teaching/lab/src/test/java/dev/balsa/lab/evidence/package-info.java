@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of the lab report. */
 @NullMarked
 package dev.balsa.lab.evidence;
 

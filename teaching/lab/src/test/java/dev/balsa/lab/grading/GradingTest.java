@@ -83,7 +83,7 @@ class GradingTest {
         .toList();
   }
 
-  /** Uploads this for Ravi beside Asha's archive, and returns why he fails. */
+  /** Grades this upload as Ravi's, next to Asha's valid archive, and returns why it fails. */
   private String faultOf(byte[] upload) throws Exception {
     download.put("asha_1_1_" + ASHA + ".zip", zip(asha));
     download.put("ravi_2_2_" + RAVI + ".zip", upload);
@@ -93,7 +93,7 @@ class GradingTest {
   }
 
   @Test
-  void allFormatsHaveTheStepsTheQuizAndTheChallenges() throws Exception {
+  void allFormatsIncludeStepsQuizAndChallenges() throws Exception {
     download.put(
         ASHA + ".zip",
         zip(with(with(asha, "quiz.json", HandIn.quiz(9)), "challenges.txt", "a\nb")));
@@ -123,7 +123,7 @@ class GradingTest {
     "Lab 4_arao_attempt_2026-01-05-10-00-00_z.zip, Lab 4_arao_attempt_2026-01-06-09-00-00_a.zip",
     "x/y/%s.zip, a/%s-1.zip"
   })
-  void theNewestUploadCountsInEveryLayout(String older, String newer) throws Exception {
+  void newestUploadCountsInEveryLayout(String older, String newer) throws Exception {
     download.put(older.formatted(ASHA), zip(with(asha, "quiz.json", HandIn.quiz(9))));
     download.put(newer.formatted(ASHA), zip(with(asha, "quiz.json", HandIn.quiz(4))));
     download.put("__MACOSX/" + older.formatted(ASHA), JUNK);
@@ -136,7 +136,7 @@ class GradingTest {
   }
 
   @Test
-  void withoutAnAttemptNumberTheArchiveThatWasPackedLastCounts() throws Exception {
+  void lastPackedArchiveCountsWithoutAttemptNumber() throws Exception {
     download.put("a.zip", zip(with(asha, "quiz.json", HandIn.quiz(1))));
     download.put("b.zip", zip(with(asha, "quiz.json", HandIn.quiz(2)), NOON_MILLIS + 9_000, UTF_8));
     download.put("c.zip", zip(with(asha, "quiz.json", HandIn.quiz(3))));
@@ -147,7 +147,7 @@ class GradingTest {
   }
 
   @Test
-  void aCorruptUploadCountsOnlyIfItIsKnownToBeTheNewest() throws Exception {
+  void corruptUploadCountsOnlyIfKnownToBeNewest() throws Exception {
     download.put("a/" + ASHA + ".zip", zip(asha));
     download.put("b/" + ASHA + ".zip", JUNK);
     assertThat(summary(rows())).containsExactly("PES1UG20CS001 ok null");
@@ -195,7 +195,7 @@ class GradingTest {
   }
 
   @Test
-  void anUploadCannotReplaceOneFromAnotherAccount() throws Exception {
+  void uploadCannotReplaceOneFromAnotherAccount() throws Exception {
     download.put("asha_1_1_a.zip", zip(asha));
     download.put("mallory_2_2_a.zip", zip(with(asha, "node1_TRANSCRIPT.ndjson", "")));
     download.put("trudy_3_3_a.zip", zip(asha));
@@ -209,7 +209,7 @@ class GradingTest {
   }
 
   @Test
-  void theSameRunUnderTwoNumbersFailsBoth() throws Exception {
+  void sameRunUnderTwoNumbersFailsBoth() throws Exception {
     download.put("a.zip", zip(asha));
     download.put("b.zip", zip(Submissions.run(folder, new Student("S3", "Copy", "C"), 0)));
     assertThat(rows().stream().map(row -> row.result().fault()))
@@ -218,7 +218,7 @@ class GradingTest {
   }
 
   @Test
-  void theReportIsRegenerated() throws Exception {
+  void regeneratesReport() throws Exception {
     download.put(
         ASHA + ".zip",
         zip(with(with(asha, "report.html", "forged"), "machine.txt", "<script>Java 25")));
@@ -229,7 +229,7 @@ class GradingTest {
   }
 
   @Test
-  void aQuizCanBeRequired() throws Exception {
+  void quizCanBeRequired() throws Exception {
     needsQuiz = true;
     download.put(ASHA + ".zip", zip(asha));
     assertThat(rows().getFirst().result().fault()).isEqualTo("quiz.json is missing or invalid");
@@ -237,13 +237,13 @@ class GradingTest {
 
   @Test
   @SystemTest
-  void aHugeArchive() throws Exception {
+  void rejectsOversizedArchive() throws Exception {
     assertThat(faultOf(new byte[(int) ArchiveFiles.ARCHIVE_BYTES_MAX + 1])).contains("than 64 MiB");
   }
 
   @Test
   @SystemTest
-  void anArchiveWithAnEndlessLine() throws Exception {
+  void rejectsArchiveWithOverlongLine() throws Exception {
     Map<String, byte[]> bomb = new TreeMap<>(ravi);
     bomb.put("node1_TRANSCRIPT.ndjson", new byte[25 << 20]);
     assertThat(faultOf(zip(bomb))).contains("line 1: the line is longer than");
@@ -251,7 +251,7 @@ class GradingTest {
 
   @Test
   @SystemTest
-  void archivesBeyondTheStructuralLimits() throws Exception {
+  void rejectsArchivesBeyondStructuralLimits() throws Exception {
     Map<String, byte[]> many = new TreeMap<>();
     while (many.size() <= UploadCheck.NESTED_ARCHIVES_MAX) {
       many.put(many.size() + ".zip", JUNK);
@@ -271,14 +271,14 @@ class GradingTest {
   }
 
   @Test
-  void aFileThatOccursTwice() throws Exception {
+  void rejectsDuplicateFile() throws Exception {
     String bytes = new String(zip(with(ravi, "studenu.json", "")), ISO_8859_1);
     assertThat(faultOf(bytes.replace("studenu.json", "student.json").getBytes(ISO_8859_1)))
         .isEqualTo("student.json: the archive contains this file twice");
   }
 
   @Test
-  void aCheckThatRunsOutOfMemory() throws Exception {
+  void outOfMemoryFailsOnlyThatUpload() throws Exception {
     replay =
         (_, _) -> {
           throw new OutOfMemoryError();
@@ -288,7 +288,7 @@ class GradingTest {
 
   @Test
   @SystemTest
-  void aCheckThatIgnoresInterruptsIsAbandoned() throws Exception {
+  void abandonsCheckThatIgnoresInterrupts() throws Exception {
     Semaphore stuck = new Semaphore(0);
     replay =
         (link, _) -> {
@@ -310,14 +310,14 @@ class GradingTest {
   }
 
   @Test
-  void aLinkIsNotFollowed() throws Exception {
+  void doesNotFollowSymbolicLinks() throws Exception {
     Path in = Files.createDirectory(folder.resolve("in"));
     Files.createSymbolicLink(in.resolve("a.zip"), Files.write(folder.resolve("a.zip"), zip(asha)));
     assertThat(grade(in).getFirst().result().fault()).contains("not opened");
   }
 
   @Test
-  void untrustedTextIsNeitherAFormulaNorAnEscapeSequence() throws Exception {
+  void sanitizesFormulasAndEscapeSequences() throws Exception {
     download.put("=1+1\u001b[2J.zip", zip(with(ravi, "student.json", "\u001b[2J")));
     download.put(
         ASHA + ".zip",

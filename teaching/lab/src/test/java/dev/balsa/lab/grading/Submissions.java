@@ -19,7 +19,7 @@ import java.util.zip.ZipOutputStream;
 
 /** Builds submissions and downloads in memory, as maps from path to content. */
 final class Submissions {
-  /** The time of all ZIP entries unless a test names another. */
+  /** The default modification time of ZIP entries. */
   static final long NOON_MILLIS = 1_767_614_400_000L;
 
   private Submissions() {}

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** One command grades a Moodle download with 200 distinct students and runs. */
+/** Tests that one command grades a Moodle download with 200 distinct students and runs. */
 @SystemTest
 class WholeClassTest {
   private static final int STUDENTS = 200;

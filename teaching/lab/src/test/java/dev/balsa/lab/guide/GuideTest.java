@@ -35,7 +35,7 @@ class GuideTest {
 
   @ParameterizedTest
   @MethodSource("steps")
-  void theSmallestTerminalShowsThePromptAndTheValueOfEveryNode(Guide.Step step) {
+  void smallestTerminalShowsPromptAndAllValues(Guide.Step step) {
     Guide.Leaders leaders = new Guide.Leaders(2, 12, 1);
     String prompt = leaders.fill(step.prompt());
     List<String> screen = draw(List.of(leaders.fill(step.explanation()), prompt), false);
@@ -45,7 +45,7 @@ class GuideTest {
   }
 
   @Test
-  void theLegendOfTheFilesIsNotTruncated() {
+  void fileLegendIsNotTruncated() {
     assertThat(draw(List.of(Guide.FILES), true)).anyMatch(line -> line.startsWith(Guide.FILES));
   }
 

@@ -50,7 +50,7 @@ class NarratorTest {
   }
 
   @Test
-  void lc37_everyStepOfNextIndexIsALine() {
+  void lc37_logsEveryNextIndexStep() {
     turn(List.of(refusal(10)), List.of(probe(9)));
     turn(List.of(), List.of(probe(9)));
     turn(List.of(refusal(9)), List.of(probe(3)));
@@ -63,14 +63,14 @@ class NarratorTest {
   }
 
   @Test
-  void aLateRefusalAndAnUsualAnswerAreNotWorthALine() {
+  void ignoresStaleRejectionAndOrdinarySuccess() {
     turn(List.of(refusal(9)), List.of(probe(9)));
     turn(List.of(success(10)), List.of(probe(10)));
     assertThat(said).isEmpty();
   }
 
   @Test
-  void aTailThatGivesWayIsALine() {
+  void logsReplacedEntries() {
     turn(List.of(), List.of(written(11)));
     turn(List.of(), List.of(written(4)));
     turn(List.of(), List.of(written(5)));
@@ -79,7 +79,7 @@ class NarratorTest {
   }
 
   @Test
-  void lc39_theWayOfASnapshotIsToldAtBothEnds() {
+  void lc39_logsSnapshotOnSenderAndReceiver() {
     turn(
         List.of(new Event.SnapshotTaken(META, 20)),
         List.of(

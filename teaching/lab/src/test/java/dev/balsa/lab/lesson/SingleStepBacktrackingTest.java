@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SingleStepBacktrackingTest {
   private static final long STEP_NANOS = 100_000_000;
 
-  /** A transport that records sent messages, and a receiver that records received ones. */
+  /** A transport that records sent messages. */
   private static final class Wire implements Transport {
     private final List<PeerMessage> sent = new ArrayList<>();
     private Receiver receiver = (from, message) -> {};
@@ -79,7 +79,7 @@ class SingleStepBacktrackingTest {
   }
 
   @Test
-  void aRefusalSaysNoMoreThanThatItIsOne() {
+  void removesHintFromRejection() {
     Message.AppendEntriesResponse heard = hear(refusal(3, 10, 4), 3);
     assertThat(heard.prevLogIndex()).isEqualTo(10);
     assertThat(heard.hintIndex()).isEqualTo(9);
@@ -89,7 +89,7 @@ class SingleStepBacktrackingTest {
   }
 
   @Test
-  void whileAStepIsLookedAtARefusalIsOnlyASignOfLife() {
+  void rejectionDuringPauseDoesNotMoveNextIndex() {
     hear(refusal(3, 10, 4), 3);
     nowNanos = STEP_NANOS - 1;
     assertThat(hear(refusal(3, 9, 4), 3).prevLogIndex()).isZero();
@@ -99,7 +99,7 @@ class SingleStepBacktrackingTest {
   }
 
   @Test
-  void everythingElseIsPassedOnAsItIs() {
+  void forwardsOtherMessagesUnchanged() {
     PeerMessage success =
         new PeerMessage.Consensus(new Message.AppendEntriesResponse(3, 1, 7, 4, true, 3, 10, 0, 0));
     PeerMessage read = new PeerMessage.ForwardedRead(5);

@@ -26,7 +26,7 @@ class ConsoleLogTest {
   }
 
   @Test
-  void lc19To21_theLinesOfTheContract() throws Exception {
+  void lc19To21_writesRequiredLines() throws Exception {
     try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1)) {
       turned(console, new Effect.LeaderChanged(1, 1));
       console.done("VARIABLE");
@@ -47,7 +47,7 @@ class ConsoleLogTest {
   }
 
   @Test
-  void lc20_aNodeThatNeverKnewALeaderLosesNone() throws Exception {
+  void lc20_logsNoLossWithoutEarlierLeader() throws Exception {
     try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1)) {
       console.leaderIs(HardState.NONE);
     }
@@ -55,7 +55,7 @@ class ConsoleLogTest {
   }
 
   @Test
-  void aChangeThatIsLearntInOneTurnStillReadsAsLossAndGain() throws Exception {
+  void directLeaderChangeIsLoggedAsLossThenNewLeader() throws Exception {
     try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1)) {
       console.leaderIs(1);
       console.leaderIs(3);
@@ -68,7 +68,7 @@ class ConsoleLogTest {
   }
 
   @Test
-  void lc16_aRestartAppends() throws Exception {
+  void lc16_restartAppends() throws Exception {
     Path file = folder.resolve("node2_CUSTOMLOG.log");
     Files.writeString(file, "before\n");
     try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 2)) {
@@ -79,7 +79,7 @@ class ConsoleLogTest {
   }
 
   @Test
-  void lc22_theWordsOf2021() throws Exception {
+  void lc22_uses2021Wording() throws Exception {
     try (ConsoleLog console = new ConsoleLog(ConsoleWording.named("2021"), layout(), 1)) {
       console.leaderIs(2);
       console.leaderIs(HardState.NONE);
@@ -97,7 +97,7 @@ class ConsoleLogTest {
   }
 
   @Test
-  void whatIsSaidAfterTheEndIsIgnored() throws Exception {
+  void ignoresLinesAfterClose() throws Exception {
     ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1);
     console.close();
     console.leaderIs(1);

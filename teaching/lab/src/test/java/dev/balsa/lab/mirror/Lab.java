@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** A node's mirrors without a node: a test persists and applies by hand. */
+/** Mirrors without a node. Tests persist and apply entries manually. */
 final class Lab implements AutoCloseable {
 
   final Layout layout;
@@ -79,13 +79,13 @@ final class Lab implements AutoCloseable {
     persisted(new Effect.Persist(++sequence, hardState, entries, List.of()));
   }
 
-  /** The log begins later. */
+  /** Compacts the log through the given entry. */
   void begin(long index, long term) {
     LogId start = new LogId(index, term);
     persisted(new Effect.Persist(++sequence, null, start, List.of(), List.of()));
   }
 
-  /** The state becomes what some commands make of an empty one. */
+  /** Restores a snapshot of the state that the given commands produce. */
   void restore(Entry... commands) {
     Store other = new Store();
     for (Entry command : commands) {
@@ -107,7 +107,7 @@ final class Lab implements AutoCloseable {
 
   Lab flush() throws InterruptedException {
     if (!mirrors.flush(Await.TIMEOUT.toMillis())) {
-      throw new AssertionError("the mirrors do not catch up: " + complaints);
+      throw new AssertionError("the mirrors did not catch up: " + complaints);
     }
     return this;
   }

@@ -21,7 +21,7 @@ class LeasedKeysTest {
   private final StateFields fields = new StateFields(1000);
 
   @Test
-  void theStateFileLosesTheKeysOfALeaseThatEnds() {
+  void stateFileDropsKeysOfExpiredOrRevokedLease() {
     shownAfter(
         new LeaseGrantRequest(1, 1),
         new LeaseGrantRequest(2, 9),

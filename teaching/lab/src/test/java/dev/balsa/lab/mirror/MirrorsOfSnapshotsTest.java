@@ -18,7 +18,7 @@ class MirrorsOfSnapshotsTest {
   @TempDir private Path folder;
 
   @Test
-  void lc39_linesBeforeTheStartOfTheLogGo_theStateKeepsWhatTheyDid() throws Exception {
+  void lc39_compactionDropsLogLinesAndKeepsState() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.both(Lab.noOp(1, 1));
       lab.both(Lab.put(2, 1, "a", "1"));
@@ -32,7 +32,7 @@ class MirrorsOfSnapshotsTest {
   }
 
   @Test
-  void lc39_aSnapshotOfWhatTheLogDoesNotHoldEmptiesTheLogAndReplacesTheState() throws Exception {
+  void lc39_conflictingSnapshotEmptiesLogAndReplacesState() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.both(Lab.put(1, 1, "old", "1"));
       lab.persist(Lab.put(2, 1, "lost", "1"), Lab.put(3, 1, "lost", "2"));
@@ -48,7 +48,7 @@ class MirrorsOfSnapshotsTest {
   }
 
   @Test
-  void aSnapshotBeyondTheLogEmptiesIt() throws Exception {
+  void snapshotBeyondLogEmptiesIt() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.both(Lab.put(1, 1, "a", "1"));
       lab.begin(7, 1);
@@ -58,7 +58,7 @@ class MirrorsOfSnapshotsTest {
   }
 
   @Test
-  void theStartMayBeAnEntryThatHasNoLine() throws Exception {
+  void logMayStartAtHiddenEntry() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.both(Lab.put(1, 1, "a", "1"));
       lab.both(Lab.noOp(2, 2));
@@ -70,7 +70,7 @@ class MirrorsOfSnapshotsTest {
   }
 
   @Test
-  void theStateOfASnapshotIsTextForTextWhatTheCommandsAddUpTo() throws Exception {
+  void restoredStateEqualsAppliedState() throws Exception {
     Entry[] commands = {
       Lab.put(1, 1, "z", "first"),
       Lab.put(2, 1, "m", "\"json\""),
@@ -102,7 +102,7 @@ class MirrorsOfSnapshotsTest {
   }
 
   @Test
-  void lc14_afterARestartASnapshotOlderThanWhatWasShownIsNotShown() throws Exception {
+  void lc14_olderSnapshotIsNotShownAfterRestart() throws Exception {
     Entry first = Lab.put(1, 1, "a", "v1");
     Entry second = Lab.put(2, 1, "a", "v2");
     try (Lab lab = Lab.fresh(folder)) {
@@ -122,7 +122,7 @@ class MirrorsOfSnapshotsTest {
   }
 
   @Test
-  void whatTheSnapshotHoldsAlreadyIsNotAppliedAgain() throws Exception {
+  void skipsEntriesCoveredBySnapshot() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.restore(Lab.put(1, 1, "a", "1"), Lab.put(2, 1, "a", "2"));
       lab.apply(Lab.put(1, 1, "a", "1"));

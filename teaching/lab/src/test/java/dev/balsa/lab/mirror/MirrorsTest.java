@@ -24,7 +24,7 @@ class MirrorsTest {
   @TempDir private Path folder;
 
   @Test
-  void lc11To14_aFreshNodeHasEmptyFiles() throws Exception {
+  void lc11To14_newNodeHasEmptyFiles() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       assertThat(lab.log()).isEmpty();
       assertThat(lab.storage()).isEqualTo("{\"term\": 0, \"voted_for\": null}\n");
@@ -33,7 +33,7 @@ class MirrorsTest {
   }
 
   @Test
-  void lc12To14_theFilesHaveTheShapesOfTheContract() throws Exception {
+  void lc12To14_filesHaveRequiredFormat() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.vote(2, 2);
       lab.both(Lab.noOp(1, 2));
@@ -55,7 +55,7 @@ class MirrorsTest {
   }
 
   @Test
-  void lc26_whatASessionNeedsToLiveHasNoLine() throws Exception {
+  void lc26_sessionCommandsAreHidden() throws Exception {
     Entry put = Lab.put(2, 1, "a", "1");
     try (Lab lab = Lab.fresh(folder)) {
       Bytes open = new SessionCommand.Open(SessionLimits.STANDARD).encode();
@@ -69,7 +69,7 @@ class MirrorsTest {
   }
 
   @Test
-  void whatIsNotCommittedIsInTheLogOnly_andLeavesItWhenTheTailIsReplaced() throws Exception {
+  void uncommittedEntriesAppearOnlyInLogUntilReplaced() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.both(Lab.put(1, 1, "a", "1"));
       lab.persist(Lab.put(2, 1, "a", "lost"), Lab.put(3, 1, "a", "lost too"));
@@ -86,7 +86,7 @@ class MirrorsTest {
   }
 
   @Test
-  void aDeletedKeyLeavesTheState() throws Exception {
+  void deletedKeyIsRemovedFromState() throws Exception {
     try (Lab lab = Lab.fresh(folder)) {
       lab.both(Lab.put(1, 1, "a/1", "x"));
       lab.both(Lab.put(2, 1, "a/2", "x"));
@@ -98,7 +98,7 @@ class MirrorsTest {
   }
 
   @Test
-  void lc14_afterARestartTheStateNeverGoesBack() throws Exception {
+  void lc14_stateNeverRegressesAfterRestart() throws Exception {
     List<Entry> entries = new ArrayList<>();
     for (int index = 1; index <= 5; index++) {
       entries.add(Lab.put(index, 1, "a", "v" + index));
@@ -122,7 +122,7 @@ class MirrorsTest {
   }
 
   @Test
-  void leftoversOfAKilledWriterAreCleanedAndADamagedStateFileIsMadeAnew() throws Exception {
+  void deletesTempFilesAndRecreatesCorruptStateFile() throws Exception {
     Layout layout = new Layout(folder, 3, 8000);
     Path leftover = folder.resolve("127.0.0.1_8000.log" + AtomicFile.UNFINISHED_SUFFIX);
     Files.writeString(leftover, "{\"ter");
@@ -134,7 +134,7 @@ class MirrorsTest {
   }
 
   @Test
-  void lc15_aReaderNeverSeesHalfAFile() throws Exception {
+  void lc15_readerNeverSeesPartialFile() throws Exception {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger reads = new AtomicInteger();
     List<String> faults = new ArrayList<>();
@@ -178,7 +178,7 @@ class MirrorsTest {
   }
 
   @Test
-  void theLogMirrorShowsTheLastLinesOnly() throws Exception {
+  void logMirrorKeepsOnlyLatestLines() throws Exception {
     MirrorSettings small = new MirrorSettings(3, 4096, 4096, 500);
     try (Lab lab = new Lab(folder, small, HardState.INITIAL, List.of())) {
       for (int index = 1; index <= 5; index++) {
@@ -194,7 +194,7 @@ class MirrorsTest {
   }
 
   @Test
-  void filesStayBoundedInBytes_theOldestKeysAreLeftOut() throws Exception {
+  void sizeLimitOmitsOldestKeys() throws Exception {
     MirrorSettings small = new MirrorSettings(1_000, 4096, 4096, 500);
     try (Lab lab = new Lab(folder, small, HardState.INITIAL, List.of())) {
       for (int index = 1; index <= 100; index++) {
@@ -208,7 +208,7 @@ class MirrorsTest {
   }
 
   @Test
-  void lc17_aDeletedMirrorIsReportedWithPathAndPidAndComesBackWithTheNextChange() throws Exception {
+  void lc17_deletedMirrorIsReportedAndRecreatedOnNextChange() throws Exception {
     MirrorSettings quick = new MirrorSettings(1_000, 4096, 4096, 10);
     try (Lab lab = new Lab(folder, quick, HardState.INITIAL, List.of())) {
       lab.both(Lab.put(1, 1, "a", "1"));
@@ -227,7 +227,7 @@ class MirrorsTest {
   }
 
   @Test
-  void lc17_anEditedMirrorIsReported() throws Exception {
+  void lc17_editedMirrorIsReported() throws Exception {
     MirrorSettings quick = new MirrorSettings(1_000, 4096, 4096, 10);
     try (Lab lab = new Lab(folder, quick, HardState.INITIAL, List.of())) {
       lab.flush();

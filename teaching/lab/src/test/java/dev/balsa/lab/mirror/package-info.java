@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of the mirror files and the console log. */
 @NullMarked
 package dev.balsa.lab.mirror;
 

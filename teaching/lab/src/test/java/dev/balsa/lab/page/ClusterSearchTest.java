@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Client ports of a cluster, one of them wrong, one of a member that is down. */
+/** Tests cluster discovery, including wrong and unreachable addresses. */
 class ClusterSearchTest {
   private static final String STATUS =
       """
@@ -73,7 +73,7 @@ class ClusterSearchTest {
   }
 
   @Test
-  void oneMemberKnowsTheOthersAndWhatDoesNotAnswerIsNamed() throws IOException {
+  void discoversMembersAndReportsUnreachableAddresses() throws IOException {
     InetSocketAddress one = leader();
     InetSocketAddress other = server().address();
     InetSocketAddress nobody =
@@ -94,7 +94,7 @@ class ClusterSearchTest {
 
   @Test
   @SystemTest
-  void whoAnswersLaterIsFollowedIfItIsOfThisCluster() throws Exception {
+  void followsLateMemberOnlyIfInSameCluster() throws Exception {
     List<ObservedMember> voters =
         List.of(
             new ObservedMember(1, "1", "a:1", false, null),
@@ -120,7 +120,7 @@ class ClusterSearchTest {
 
   @Test
   @SystemTest
-  void aMemberThatNobodyAsksIsShownAsItsLeaderSeesIt() throws Exception {
+  void infersUnpolledMembersFromLeader() throws Exception {
     ClusterSearch found = ClusterSearch.among(List.of(leader()), ClusterSearchTest::client);
     try (ClusterEvents events =
         ClusterEvents.follow(found.members(), null, ClusterSearchTest::client)) {
@@ -148,7 +148,7 @@ class ClusterSearchTest {
   }
 
   @Test
-  void aDiagnosisNamesMembersInsteadOfTheirIds() {
+  void diagnosisUsesMemberNames() {
     MembershipEvents membership =
         new MembershipEvents(
             List.of(new ObservedMember(1, "infra$1", "a:1", false, null)), new NodeNumbers());

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Several streams become one, in the order in which things happened. */
+/** Tests that event streams are merged in chronological order. */
 class EventMergerTest {
   private static final long NOW = TimeUnit.HOURS.toNanos(1);
   private static final long NOW_MILLIS = 1_800_000_000_000L;
@@ -24,7 +24,9 @@ class EventMergerTest {
     }
   }
 
-  /** A line of a member with a clock this far ahead of this machine's. */
+  /**
+   * Adds a line from a member whose monotonic clock is {@code aheadMillis} ahead of this machine's.
+   */
   private void take(long member, long atMillis, long aheadMillis, String rest) {
     String line =
         "{\"seq\":1,\"nanos\":%d,\"millis\":%d,\"node\":%d,%s}"
@@ -51,17 +53,17 @@ class EventMergerTest {
   }
 
   @Test
-  void whatHappenedFirstComesFirstWhoeverToldItFirst() {
+  void ordersEventsByTimeNotByArrival() {
     take(1, -10, "\"kind\":\"role\",\"role\":\"leader\",\"term\":2");
     take(2, -20, "\"kind\":\"role\",\"role\":\"candidate\",\"term\":1");
-    assertThat(merger.release(NOW)).as("held back for members that are slow to tell").isEmpty();
+    assertThat(merger.release(NOW)).as("delayed for members that report late").isEmpty();
     assertThat(merger.release(LATER))
         .extracting(line -> Recording.JSON.readTree(line).path("role").asString())
         .containsExactly("candidate", "leader");
   }
 
   @Test
-  void timeNeverGoesBackEvenIfALineComesTooLate() {
+  void lateEventDoesNotMoveTimeBackward() {
     take(1, 0, "\"kind\":\"commit\",\"index\":5");
     merger.release(LATER);
     take(2, -200, "\"kind\":\"commit\",\"index\":4");
@@ -70,7 +72,7 @@ class EventMergerTest {
   }
 
   @Test
-  void aMessageSaysWhenItArrivedAndWithoutAnArrivalItIsLost() {
+  void messageHasArrivalTimeOrIsLost() {
     take(1, -9, message("send", ",\"entries\":[]"));
     take(2, -4, message("received", ""));
     take(1, -3, message("send", ",\"entries\":[]"));
@@ -82,14 +84,14 @@ class EventMergerTest {
   }
 
   @Test
-  void aMessageMayArriveBeforeItsSenderTellsOfIt() {
+  void matchesArrivalReportedBeforeSend() {
     take(1, -4, message("send", ""));
     take(2, -5, message("received", ""));
     assertThat(kinds(merger.release(LATER))).containsExactly("send");
   }
 
   @Test
-  void nothingIsSaidOfAnArrivalWhereNobodyListens() {
+  void omitsArrivalForUnobservedReceiver() {
     EventMerger alone = new EventMerger(new NodeNumbers());
     alone.begins(1);
     String heard =
@@ -104,7 +106,7 @@ class EventMergerTest {
   }
 
   @Test
-  void theClockOfAnotherMachineIsShiftedUntilNothingArrivesBeforeItWasSent() {
+  void shiftsRemoteClockUntilNoMessageArrivesEarly() {
     take(1, -10, message("send", ""));
     // Its wall clock is 3 ms behind, so the message seems to arrive before it was sent.
     take(2, -13, 50_000, message("received", ""));
@@ -115,7 +117,7 @@ class EventMergerTest {
   }
 
   @Test
-  void lostLinesAreToldWithTheStretchTheyWereIn() {
+  void reportsDroppedLinesWithTheirInterval() {
     take(1, -90, "\"kind\":\"commit\",\"index\":1");
     merger.take(1, "{\"seq\":9,\"kind\":\"dropped\",\"count\":40}", NOW, NOW_MILLIS);
     take(1, -20, "\"kind\":\"commit\",\"index\":9");
@@ -127,7 +129,7 @@ class EventMergerTest {
   }
 
   @Test
-  void aMemberUnderLoadIsNotToldInFullButItsElectionsAre() {
+  void rateLimitDropsCommitsButKeepsElections() {
     for (int i = 0; i < EventMerger.LINES_PER_SECOND_MAX + 100; i++) {
       take(1, 0, "\"kind\":\"commit\",\"index\":1");
     }
@@ -139,7 +141,7 @@ class EventMergerTest {
   }
 
   @Test
-  void aStateInWhichNothingIsNewIsToldOnceASecond() {
+  void unchangedStateIsReportedOncePerSecond() {
     for (int millis = -3_000; millis < 0; millis += 50) {
       take(1, millis, "\"kind\":\"state\",\"term\":1,\"deadline\":" + millis);
     }
@@ -150,7 +152,7 @@ class EventMergerTest {
   }
 
   @Test
-  void whatWasToldBeforeTheConnectionBrokeIsNotToldAgain() {
+  void skipsDuplicatesAfterReconnect() {
     take(1, -5, "\"kind\":\"commit\",\"index\":1");
     merger.begins(1);
     take(1, -5, "\"kind\":\"commit\",\"index\":1");
@@ -159,7 +161,7 @@ class EventMergerTest {
   }
 
   @Test
-  void aWriteOfManyEntriesIsToldInLinesThatARecordingMayHave() {
+  void splitsLargeWriteIntoLinesWithinLimit() {
     String entry = "[1,1,\"" + "\\u0001".repeat(64) + "\"]";
     take(
         1,
@@ -177,14 +179,14 @@ class EventMergerTest {
   }
 
   @Test
-  void whatNoMemberCanSayComesInItsPlace() {
+  void ordersExternalEventsWithMemberEvents() {
     take(1, 10, "\"kind\":\"commit\",\"index\":1");
     merger.tell("stopped", 1, Recording.JSON.createObjectNode().put("why", "killed"), NOW + 1);
     assertThat(kinds(merger.release(LATER + 1))).containsExactly("commit", "stopped");
   }
 
   @Test
-  void theLogOfAMemberThatWasNotObservedIsPassedOn() {
+  void forwardsLogOfPreviouslyUnobservedMember() {
     take(1, 0, "\"kind\":\"state\",\"last\":7,\"entries\":[[7,2,\"x\"]]");
     List<String> lines = merger.release(LATER);
     assertThat(kinds(lines)).containsExactly("log", "state");
@@ -192,7 +194,7 @@ class EventMergerTest {
   }
 
   @Test
-  void eventsThatTheRecordingAlreadyContainsAreSkipped() {
+  void skipsEventsAlreadyRecorded() {
     merger.skipUntil(NOW - 5 * MILLI);
     take(1, -5, "\"kind\":\"commit\",\"index\":1");
     take(1, -2, "\"kind\":\"commit\",\"index\":2");
@@ -200,7 +202,7 @@ class EventMergerTest {
   }
 
   @Test
-  void aRandomMemberIdBecomesTheFirstFreeNumber() {
+  void randomMemberIdGetsFirstFreeNumber() {
     long random = 1L << 45;
     take(1, -2, "\"kind\":\"leader\",\"leader\":2");
     take(random, -1, "\"kind\":\"leader\",\"leader\":" + random);
@@ -208,7 +210,7 @@ class EventMergerTest {
   }
 
   @Test
-  void aMessageKeepsItsFieldsAndCountsTheEntriesThatAreLeftOut() {
+  void messageKeepsFieldsAndCountsOmittedEntries() {
     String entries = "[1,1,\"\"],".repeat(5) + "[1,1,\"\"]";
     take(1, 0, message("send", ",\"prevTerm\":7,\"omitted\":10,\"entries\":[" + entries + "]"));
     take(2, 0, message("received", ""));

@@ -44,7 +44,7 @@ class FileEventsTest {
   }
 
   @Test
-  void anAbsentFileDiffersFromAnEmptyOne() throws IOException {
+  void absentFileDiffersFromEmptyFile() throws IOException {
     files.poll(0);
     files.poll(1);
     Files.createFile(file);
@@ -82,7 +82,7 @@ class FileEventsTest {
   }
 
   @Test
-  void aLargeFileIsReportedByItsTailAndAtALimitedRate() throws IOException {
+  void largeFileIsReportedByTailAndRateLimited() throws IOException {
     Files.writeString(file, "a".repeat(FileEvents.WHOLE_BYTES_MAX));
     files.poll(0);
     Files.writeString(file, "a".repeat(FileEvents.WHOLE_BYTES_MAX) + "b");

@@ -11,12 +11,12 @@ import java.net.InetAddress;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
-/** The page reaches a browser on this machine, and no one else. */
+/** Tests that only local browsers can access the page. */
 class PageServerTest {
   private static final byte[] PAGE = "<!doctype html>é".getBytes(UTF_8);
 
   @Test
-  void theServerAnswersToNamesOfThisMachineOnly() throws IOException {
+  void acceptsOnlyLoopbackHostNames() throws IOException {
     try (PageServer server = new PageServer(PAGE, 0, null)) {
       int port = server.address().getPort();
       assertThat(ask(port, "GET / HTTP/1.1\r\nHost: 127.0.0.1:" + port))
@@ -43,7 +43,7 @@ class PageServerTest {
   }
 
   @Test
-  void whatNodesDidIsForPagesThatKnowTheKey() throws IOException {
+  void eventsAndActionsRequireKey() throws IOException {
     String lines = "{\"kind\":\"recording\"}\n";
     try (PageServer server = new PageServer(PAGE, 0, new PageServer.Source.Recorded(lines))) {
       int port = server.address().getPort();
@@ -67,7 +67,7 @@ class PageServerTest {
                   "POST /act HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nX-Balsa-Key: "
                       + key))
           .startsWith("HTTP/1.1 403")
-          .contains("only shows the cluster");
+          .contains("is read-only");
     }
   }
 }

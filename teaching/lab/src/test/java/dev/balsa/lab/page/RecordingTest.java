@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Valid recordings, and recordings that are too large. */
+/** Tests reading, continuing and limiting recordings. */
 class RecordingTest {
   private static final String HEAD =
       Recording.head(
@@ -25,7 +25,7 @@ class RecordingTest {
   @TempDir private Path folder;
 
   @Test
-  void whatWasWrittenCanBeRead() throws Exception {
+  void readsWrittenRecording() throws Exception {
     Path file = folder.resolve("run.ndjson");
     try (RecordingWriter writer = new RecordingWriter(file, HEAD)) {
       writer.write(List.of("{\"kind\":\"healed\",\"nanos\":1}"));
@@ -41,7 +41,7 @@ class RecordingTest {
 
   @ParameterizedTest
   @CsvSource({"101, false", "111, true", "5, true"})
-  void aRecordingIsContinuedAfterItsLastWholeLine(long seconds, boolean isMarked) throws Exception {
+  void continuesAfterLastCompleteLine(long seconds, boolean isMarked) throws Exception {
     Path file = Files.writeString(folder.resolve("run"), HEAD + "\n" + event(100) + "\n{\"kind\":");
     try (RecordingWriter writer = new RecordingWriter(file, HEAD)) {
       assertThat(writer.previousEndNanos()).hasValue(100_000_000_000L);
@@ -52,7 +52,7 @@ class RecordingTest {
   }
 
   @Test
-  void aRecordingOfOtherNodesIsReplaced() throws Exception {
+  void replacesRecordingOfOtherNodes() throws Exception {
     Path file = folder.resolve("run");
     Files.writeString(file, HEAD.replace("8000", "7000") + "\n" + event(1) + "\n");
     new RecordingWriter(file, HEAD).close();
@@ -60,7 +60,7 @@ class RecordingTest {
   }
 
   @Test
-  void aReleaseAfterCloseDoesNotMarkTheRecordingAsIncomplete() throws Exception {
+  void releaseAfterCloseDoesNotMarkRecordingIncomplete() throws Exception {
     Path file = folder.resolve("run.ndjson");
     ClusterEvents events =
         ClusterEvents.follow(List.of(), file, _ -> fail("there are no members to contact"));
@@ -74,7 +74,7 @@ class RecordingTest {
   }
 
   @Test
-  void aFullRecordingTakesNoMoreAndStaysOne() throws Exception {
+  void fullRecordingDiscardsFurtherLines() throws Exception {
     Path file = folder.resolve("run.ndjson");
     try (RecordingWriter writer = new RecordingWriter(file, HEAD, HEAD.length() + 10, 9)) {
       writer.write(List.of("12345678", "1", "2"));
@@ -93,16 +93,16 @@ class RecordingTest {
       textBlock =
           """
           ''                                | it is empty
-          no                                | its first line does not say so
-          {"kind":"role"}                   | its first line does not say so
+          no                                | its first line is not a recording header
+          {"kind":"role"}                   | its first line is not a recording header
           {"kind":"recording","schema":2}   | it has schema 2
           """)
-  void anotherFileIsRefused(String text, String why) throws IOException {
+  void rejectsOtherFiles(String text, String why) throws IOException {
     refused(text.getBytes(UTF_8), why);
   }
 
   @Test
-  void moreThanTheLimitsIsRefused() throws IOException {
+  void rejectsFilesBeyondLimits() throws IOException {
     refused((HEAD + "\n" + " ".repeat(4097)).getBytes(UTF_8), "line 2 is longer than 4096 bytes");
     refused((HEAD + "\n1".repeat(1_000_000)).getBytes(UTF_8), "more than 1000000 lines");
     refused(new byte[(64 << 20) + 1], "larger than 64 MiB");

@@ -1,4 +1,4 @@
-/** The merging of event streams, recordings, and the server of the page. */
+/** Tests of event merging, recordings and the page server. */
 @NullMarked
 package dev.balsa.lab.page;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class PortOwnerTest {
   @Test
-  void aBusyPortIsNoticedAndOnLinuxItsOwnerNamed() throws IOException {
+  void detectsBusyPortAndItsOwnerOnLinux() throws IOException {
     int port = Ports.reserve();
     try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
 

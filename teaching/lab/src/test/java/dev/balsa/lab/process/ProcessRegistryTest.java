@@ -30,7 +30,7 @@ class ProcessRegistryTest {
 
   @Test
   @SystemTest
-  void lc50_aLivingProcessIsListedAndStopped() throws Exception {
+  void lc50_listsAndStopsRunningProcess() throws Exception {
     Process process = sleeper();
     try {
       ProcessRecord record = started(process, 2);
@@ -48,7 +48,7 @@ class ProcessRegistryTest {
 
   @Test
   @SystemTest
-  void lc50_aProcessThatOnlyGotThePidIsNeitherListedNorStopped() throws Exception {
+  void lc50_ignoresProcessWithReusedPid() throws Exception {
     Process process = sleeper();
     try {
       ProcessRecord real = started(process, 1);
@@ -66,7 +66,7 @@ class ProcessRegistryTest {
 
   @Test
   @SystemTest
-  void aFrozenProcessIsStoppedToo() throws Exception {
+  void stopsPausedProcess() throws Exception {
     Process process = sleeper();
     try {
       Signals.pause(process.pid());
@@ -79,7 +79,7 @@ class ProcessRegistryTest {
   }
 
   @Test
-  void aNodeWritesItselfDownAndTakesItselfOut() throws Exception {
+  void nodeRegistersAndUnregisters() throws Exception {
     ProcessRegistry registry = new ProcessRegistry(folder);
     registry.enter(3);
     assertThat(registry.alive()).containsExactly(ProcessRecord.current(3));
@@ -89,14 +89,14 @@ class ProcessRegistryTest {
   }
 
   @Test
-  void aNodeDoesNotTakeAnotherProcessOut() throws Exception {
+  void doesNotUnregisterAnotherProcess() throws Exception {
     Files.writeString(file(3), new ProcessRecord(1, 0, 3).line());
     new ProcessRegistry(folder).leave(3);
     assertThat(file(3)).exists();
   }
 
   @Test
-  void damagedRecordsAndFoldersThatAreNotThereCountAsNothing() throws Exception {
+  void ignoresCorruptRecordsAndMissingDirectory() throws Exception {
     assertThat(new ProcessRegistry(folder.resolve("none")).alive()).isEmpty();
     Files.writeString(file(1), "{\"pid\": ");
     assertThat(new ProcessRegistry(folder).alive()).isEmpty();
@@ -104,7 +104,7 @@ class ProcessRegistryTest {
 
   /** A dangling link is listed but cannot be read, like the file of a node that has just exited. */
   @Test
-  void aFileThatDisappearsDuringTheScanIsSkipped() throws IOException {
+  void skipsFileDeletedDuringScan() throws IOException {
     Files.createSymbolicLink(file(1), folder.resolve("deleted"));
     assertThat(new ProcessRegistry(folder).stopAll()).isEmpty();
   }

@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of process management. */
 @NullMarked
 package dev.balsa.lab.process;
 

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The transcripts of an honest run, to be changed by hand. */
+/** The transcripts of a valid run, with methods to tamper with them. */
 final class Forgery {
   private final List<List<String>> transcripts = new ArrayList<>();
 
@@ -30,7 +30,9 @@ final class Forgery {
     return transcripts.get(node - 1);
   }
 
-  /** The number of the first line after another one that holds all words, from 1. */
+  /**
+   * Returns the 1-based number of the first line after {@code after} that contains all the words.
+   */
   int line(int node, int after, String... words) {
     Predicate<String> all = line -> List.of(words).stream().allMatch(line::contains);
     for (int i = after; i < lines(node).size(); i++) {
@@ -41,7 +43,6 @@ final class Forgery {
     throw new AssertionError("no line of node " + node + " has " + List.of(words));
   }
 
-  /** Changes a word in a line. */
   Forgery change(int node, int line, String word, String other) {
     String text = lines(node).get(line - 1);
     assertThat(text).contains(word);
@@ -49,10 +50,7 @@ final class Forgery {
     return this;
   }
 
-  /**
-   * Has the core compute all digests of a node again, as a forger could do with knowledge of the
-   * format.
-   */
+  /** Recomputes all digests of a node, as a forger who knows the format could. */
   Forgery sealAgain(int node) {
     List<String> sealed = new ArrayList<>();
     Seal seal = new Seal(Seal.NONE);
@@ -77,7 +75,7 @@ final class Forgery {
           try {
             effects = raft.step(nanos, turn.events());
           } catch (IllegalStateException impossible) {
-            // The core does not take this in, so there is no digest that would do.
+            // The core rejects these events, so no valid digest exists.
             raft = null;
           }
         }
@@ -90,7 +88,7 @@ final class Forgery {
     return this;
   }
 
-  /** Checks that the replay stops at a line and says why. */
+  /** Asserts that the replay fails at the given line with the given reason. */
   void isRefusedAt(int node, int line, String why) {
     MisfitException misfit =
         catchThrowableOfType(

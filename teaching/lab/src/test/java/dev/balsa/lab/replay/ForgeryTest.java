@@ -5,8 +5,9 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every way of changing a recorded run by hand is found at its line, also by a forger who computes
- * the digests anew. In the run, node 1 leads first, ends, and returns under node 3.
+ * Tests that manual edits to a recorded run are detected at their line, even if the forger
+ * recomputes the digests. In the run, node 1 is the first leader, stops, and rejoins as a follower
+ * of node 3.
  */
 class ForgeryTest {
   private static final String CHANGED = "the replay differs from the recording";
@@ -14,7 +15,7 @@ class ForgeryTest {
 
   private final Forgery run = new Forgery(SimulatedRun.exercise(ReplayTest.ASHA, false));
 
-  /** Where node 1 starts for the second time. */
+  /** Returns the line number of node 1's second start. */
   private int secondStart() {
     return run.line(1, 1, "\"Start\"");
   }
@@ -28,13 +29,13 @@ class ForgeryTest {
   }
 
   @Test
-  void aTimeThatWasChanged() {
+  void detectsChangedTime() {
     int line = run.line(2, 1, "\"after\":");
     run.change(2, line, "\"after\":", "\"after\":1").isRefusedAt(2, line, CHANGED);
   }
 
   @Test
-  void aDigestThatWasChanged() {
+  void detectsChangedDigest() {
     run.change(2, 7, "\"is\":\"", "\"is\":\"0").isRefusedAt(2, 7, "malformed transcript line");
     run.lines(2).set(6, run.lines(2).get(6).replace("\"is\":\"0", "\"is\":\""));
     String digest = run.lines(2).get(6).replaceAll(".*\"is\":\"(.)(.*)\"}", "$1$2");
@@ -43,62 +44,62 @@ class ForgeryTest {
   }
 
   @Test
-  void aSeedThatWasChanged() {
+  void detectsChangedSeed() {
     run.change(3, 1, "\"seed\":3001", "\"seed\":3002").isRefusedAt(3, 1, CHANGED);
   }
 
   @Test
-  void aLineThatWasDeleted() {
+  void detectsDeletedLine() {
     int line = run.line(3, 1, "\"Persisted\":1");
     run.lines(3).remove(line - 1);
     run.isRefusedAt(3, line, CHANGED);
   }
 
   @Test
-  void aLineThatWasDoubled() {
+  void detectsDuplicatedLine() {
     int line = run.line(1, 1, "\"Persisted\":2");
     run.lines(1).add(line, run.lines(1).get(line - 1));
     run.isRefusedAt(1, line + 1, "was never requested");
   }
 
   @Test
-  void linesThatChangedTheirPlaces() {
+  void detectsSwappedLines() {
     int line = run.line(1, 20, "\"from\":2");
     Collections.swap(run.lines(1), line - 1, line);
     run.isRefusedAt(1, line, CHANGED);
   }
 
   @Test
-  void aLineThatIsNone() {
+  void detectsMalformedLine() {
     run.lines(3).set(9, "{\"Turn\":{\"events\":[{\"Elected\":3}]},\"is\":\"00000000\"}");
     run.isRefusedAt(3, 10, "Could not resolve type id 'Elected'");
   }
 
   @Test
-  void aVoteThatWasChanged() {
+  void detectsChangedVote() {
     run.change(1, vote(), ",\"granted\":true", "").isRefusedAt(1, vote(), CHANGED);
   }
 
   @Test
-  void aVoteThatWasChangedWithItsDigests() {
+  void detectsChangedVoteWithRecomputedDigests() {
     run.change(1, vote(), ",\"granted\":true", "").sealAgain(1).isRefusedAt(1, vote(), UNSENT);
   }
 
   @Test
-  void aVoteThatWasGivenTwice() {
+  void detectsDuplicatedVote() {
     int line = vote();
     run.lines(1).add(line, run.lines(1).get(line - 1));
     run.sealAgain(1).isRefusedAt(1, line + 1, UNSENT);
   }
 
   @Test
-  void aTermThatWasLowered() {
+  void detectsLoweredTerm() {
     int line = run.line(2, 1, "RequestVote\"", "\"from\":3", "\"term\":2");
     run.change(2, line, "\"term\":2", "\"term\":1").sealAgain(2).isRefusedAt(2, line, UNSENT);
   }
 
   @Test
-  void anEntryThatWasChanged() {
+  void detectsChangedEntry() {
     int line = entry();
     run.change(2, line, "somerandomhack", "somerandomhood")
         .sealAgain(2)
@@ -106,7 +107,7 @@ class ForgeryTest {
   }
 
   @Test
-  void anEntryThatWasAdded() {
+  void detectsAddedEntry() {
     int line = run.line(2, 1, "AppendEntries\"", "\"index\":1", "NO_OP");
     run.change(2, line, "\"NO_OP\"}", "\"NO_OP\"},{\"index\":2,\"term\":1,\"kind\":\"NO_OP\"}")
         .sealAgain(2)
@@ -114,7 +115,7 @@ class ForgeryTest {
   }
 
   @Test
-  void anEntryThatWasTakenAway() {
+  void detectsRemovedEntry() {
     int line = entry();
     String text = run.lines(2).get(line - 1);
     run.lines(2).set(line - 1, text.replaceAll("\"entries\":\\[.*?}],", ""));
@@ -122,7 +123,7 @@ class ForgeryTest {
   }
 
   @Test
-  void aWriteThatWasProposedAndNeverSent() {
+  void detectsChangedProposal() {
     int proposal = run.line(1, 1, "\"Propose\"");
     int line = run.line(2, 1, "AppendEntries\"", "somerandomhack");
     run.change(1, proposal, "somerandomhack", "somerandomhood")
@@ -131,21 +132,21 @@ class ForgeryTest {
   }
 
   @Test
-  void aWriteOnDiskThatNobodyAskedFor() {
+  void detectsUnrequestedWrite() {
     int line = run.line(1, 1, "\"Persisted\":3");
     run.change(1, line, "\"Persisted\":3", "\"Persisted\":9")
         .isRefusedAt(1, line, "was never requested");
   }
 
   @Test
-  void timeThatGoesBackwards() {
+  void detectsTimeGoingBackward() {
     int line = run.line(1, 5, "\"after\":7000");
     run.change(1, line, "\"after\":7000", "\"after\":-7000")
         .isRefusedAt(1, line, "time goes backwards");
   }
 
   @Test
-  void aRestartWithALowerTerm() {
+  void detectsRestartWithoutVote() {
     int line = secondStart();
     run.change(1, line, "\"hardState\":{\"term\":1,\"votedFor\":1}", "\"hardState\":{\"term\":1}")
         .sealAgain(1)
@@ -153,7 +154,7 @@ class ForgeryTest {
   }
 
   @Test
-  void aRestartWithAnotherVote() {
+  void detectsRestartWithChangedVote() {
     int line = secondStart();
     run.change(1, line, "\"votedFor\":1", "\"votedFor\":2")
         .sealAgain(1)
@@ -161,7 +162,7 @@ class ForgeryTest {
   }
 
   @Test
-  void aRestartWithAnotherEntry() {
+  void detectsRestartWithChangedEntry() {
     int line = secondStart();
     run.change(1, line, "somerandomhack-mfbuy\\u", "somerandomhack-mfbux\\u")
         .sealAgain(1)
@@ -169,26 +170,26 @@ class ForgeryTest {
   }
 
   @Test
-  void aLifeThatIsMissing() {
+  void detectsMissingIncarnation() {
     int line = secondStart();
     run.lines(1).subList(0, line - 1).clear();
     run.sealAgain(1).isRefusedAt(1, 1, "but it had written");
   }
 
   @Test
-  void aStartThatIsMissing() {
+  void detectsMissingStart() {
     run.lines(1).remove(0);
     run.isRefusedAt(1, 1, "its start is missing");
   }
 
   @Test
-  void aStartThatDoesNotSayEnough() {
+  void detectsIncompleteStart() {
     run.lines(3).set(0, "{\"Start\":{\"schema\":1},\"is\":\"00000000\"}");
-    run.isRefusedAt(3, 1, "something is missing");
+    run.isRefusedAt(3, 1, "a required field is missing");
   }
 
   @Test
-  void anotherBuild() {
+  void rejectsOtherBuild() {
     String build = run.lines(2).getFirst().replaceAll(".*\"build\":\"(\\w+)\".*", "$1");
     run.change(2, 1, build, "01234567")
         .sealAgain(2)
@@ -196,14 +197,14 @@ class ForgeryTest {
   }
 
   @Test
-  void aForeignNumber() {
+  void rejectsOtherStudentNumber() {
     run.change(3, 1, "PES1UG20CS001", "PES1UG20CS002")
         .sealAgain(3)
         .isRefusedAt(3, 1, "this is a run of 'PES1UG20CS002', not of 'PES1UG20CS001'");
   }
 
   @Test
-  void aRunOfAnotherStudentUnderOnesOwnNumber() {
+  void rejectsCopiedRunWithReplacedNumber() {
     Assignment other = Assignment.of("PES1UG20CS002");
     Forgery copied = new Forgery(SimulatedRun.exercise(other, false));
     for (int node = 1; node <= 3; node++) {
@@ -217,34 +218,34 @@ class ForgeryTest {
   }
 
   @Test
-  void otherTimeouts() {
+  void rejectsOtherTimeouts() {
     run.change(1, 1, "\"electionTimeoutMillis\":400", "\"electionTimeoutMillis\":300")
         .sealAgain(1)
         .isRefusedAt(1, 1, "non-default timeouts");
   }
 
   @Test
-  void otherMembers() {
+  void rejectsOtherMembers() {
     run.change(1, 1, "\"voters\":[1,2,3]", "\"voters\":[1]")
         .sealAgain(1)
         .isRefusedAt(1, 1, "the cluster has the members [1]");
   }
 
   @Test
-  void theTranscriptOfAnotherNode() {
+  void rejectsTranscriptOfOtherNode() {
     run.lines(2).clear();
     run.lines(2).addAll(run.lines(3));
     run.isRefusedAt(2, 1, "this is the transcript of node 3, not of node 2");
   }
 
   @Test
-  void aRunOfAnotherHour() {
+  void detectsShiftedClock() {
     run.change(2, 1, "\"origin\":999", "\"origin\":900").sealAgain(2);
     run.isRefusedAt(2, 2, "received before it was sent");
   }
 
   @Test
-  void aTranscriptThatEndsEarly() {
+  void rejectsTranscriptThatEndsEarly() {
     int line = run.lines(3).size();
     run.lines(3).set(line - 1, run.lines(3).get(line - 1).replace("stopped", "too fast"));
     run.sealAgain(3).isRefusedAt(3, line, "the transcript ends before the node does");

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An honest run is believed, however its leader ended. */
+/** Tests that a valid run is accepted whether its leader was stopped or killed. */
 class ReplayTest {
   static final Assignment ASHA = Assignment.of("PES1UG20CS001");
 
@@ -33,7 +33,7 @@ class ReplayTest {
   }
 
   @Test
-  void anHonestRunFits() throws Exception {
+  void acceptsValidRun() throws Exception {
     Replay replay = replay(SimulatedRun.exercise(ASHA, false).transcripts(), ASHA);
 
     assertThat(replay.moments())
@@ -45,7 +45,7 @@ class ReplayTest {
   }
 
   @Test
-  void anHonestRunFitsWhenItsLeaderWasKilled() throws Exception {
+  void acceptsValidRunWithKilledLeader() throws Exception {
     Replay replay = replay(SimulatedRun.exercise(ASHA, true).transcripts(), ASHA);
 
     assertThat(replay.moments())

@@ -87,7 +87,7 @@ final class SimulatedNode {
     tick();
   }
 
-  /** Ends the process; unsynced writes are lost. */
+  /** Stops the process. Unsynced writes are lost. */
   void stop(boolean killed) {
     raft = null;
     lives++;

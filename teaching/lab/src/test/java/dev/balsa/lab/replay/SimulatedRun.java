@@ -15,8 +15,8 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
 /**
- * The exercise on three real cores in simulated time: a leader writes, ends, another one writes,
- * and the first one returns. Always the same run.
+ * Runs the exercise deterministically on three real cores in simulated time: a leader writes and
+ * stops, its successor writes, and the old leader rejoins.
  */
 public final class SimulatedRun {
   private static final long MILLI = 1_000_000;
@@ -43,7 +43,7 @@ public final class SimulatedRun {
   }
 
   /**
-   * Steps 2a, 2b and 2c.
+   * Runs steps 2a, 2b and 2c.
    *
    * @param killed whether the leader is killed rather than stopped
    */
@@ -123,7 +123,7 @@ public final class SimulatedRun {
     return this;
   }
 
-  /** Has the leader write a value, and waits until it is committed. */
+  /** Writes a value through the leader and waits until it is committed. */
   public SimulatedRun write(String value) {
     write(leader(), value);
     return rest(500);
@@ -133,7 +133,7 @@ public final class SimulatedRun {
     return booted.plusNanos(nanos).truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** The lines that each node wrote down. */
+  /** Returns the transcript of each node. */
   public List<List<String>> transcripts() {
     return nodes.stream().map(node -> node.transcript).toList();
   }
@@ -170,7 +170,7 @@ public final class SimulatedRun {
         () -> nodes.get((int) message.to() - 1).hear(new Event.Received(message)));
   }
 
-  /** Lets simulated time pass. */
+  /** Advances simulated time. */
   public SimulatedRun rest(long millis) {
     long end = nanos + millis * MILLI;
     until(() -> tasks.isEmpty() || tasks.peek().nanos() > end);
@@ -185,7 +185,7 @@ public final class SimulatedRun {
       nanos = task.nanos();
       task.work().run();
       if (nanos > end) {
-        throw new AssertionError("nothing comes of it");
+        throw new AssertionError("the condition was not reached in simulated time");
       }
     }
   }

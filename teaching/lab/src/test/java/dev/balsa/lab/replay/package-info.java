@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of replay and forgery detection. */
 @NullMarked
 package dev.balsa.lab.replay;
 

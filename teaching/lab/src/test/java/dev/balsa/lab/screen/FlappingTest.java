@@ -8,7 +8,7 @@ class FlappingTest {
   private static final long SECOND = 1_000_000_000L;
 
   @Test
-  void lc52_threeNewTermsInAShortTimeAreExplained() {
+  void lc52_detectsThreeTermChangesWithinWindow() {
     Flapping flapping = new Flapping();
     for (int term = 1; term <= 4; term++) {
       flapping.see(term * SECOND, term);
@@ -18,7 +18,7 @@ class FlappingTest {
   }
 
   @Test
-  void slowChangesAndKnownCausesAreNothingToSpeakOf() {
+  void ignoresSlowAndDeliberateChanges() {
     Flapping flapping = new Flapping();
     for (long term = 1; term <= 9; term++) {
       flapping.see(term * 15 * SECOND, term);

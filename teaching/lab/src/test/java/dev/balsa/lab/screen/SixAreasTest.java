@@ -65,20 +65,20 @@ class SixAreasTest {
   }
 
   @Test
-  void theFilesStandBesideTheNodes() {
+  void showsFilesBesideNodes() {
     SixAreas areas = new SixAreas(" lab watch", List.of(), three(), 0, true, " q quit");
     assertThat(draw(areas, 80, 24)).isEqualTo(Snapshot.FILES);
   }
 
   @Test
-  void longExplanationsLeaveRoomForTheFirstLineOfEachFile() {
+  void longExplanationLeavesSpaceForEachFile() {
     SixAreas areas = new SixAreas("h", List.of("word ".repeat(200)), three(), 0, true, " q quit");
     assertThat(draw(areas, 80, 24))
         .contains(".state_machine", ".storage", "\"command\": {", "somerandomhack\"}}");
   }
 
   @Test
-  void anOlderLogEntryIsShownCompletelyOrNotAtAll() {
+  void olderLogEntryIsShownCompletelyOrNotAtAll() {
     NodeFiles files = new NodeFiles(1, "old entry\nnew entry\n", "", "", "");
     NodePicture node = new NodePicture(1, "", "", null, files);
     int otherFiles = node.fileLines(5, 99).size() - 4;
@@ -102,7 +102,7 @@ class SixAreasTest {
   }
 
   @Test
-  void noValueCanSteerTheTerminal() {
+  void sanitizesEscapeSequences() {
     NodePicture evil =
         new NodePicture(
             1,
@@ -115,7 +115,7 @@ class SixAreasTest {
   }
 
   @Test
-  void aSmallTerminalIsAskedToGrow() {
+  void smallTerminalShowsNotice() {
     SixAreas areas = new SixAreas("h", List.of(), three(), 1, false, "f");
     List<String> lines = TooSmallNotice.orElse(areas, 60, 20);
     assertThat(lines).hasSize(20).allSatisfy(line -> assertThat(line).hasSize(60));

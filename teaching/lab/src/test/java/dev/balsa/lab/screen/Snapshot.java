@@ -1,6 +1,6 @@
 package dev.balsa.lab.screen;
 
-/** What the areas look like on a terminal of 80 by 24, blanks at the ends of lines left out. */
+/** The expected screens on an 80 by 24 terminal, without trailing spaces. */
 final class Snapshot {
   static final String AREAS =
       """

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class TerminalTest {
   @Test
-  void aProgramWithoutATerminalIsToldSo() {
+  void detectsMissingTerminal() {
     assertThat(Terminal.present()).isFalse();
   }
 }

@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of the terminal user interface. */
 @NullMarked
 package dev.balsa.lab.screen;
 

@@ -14,7 +14,7 @@ class FolderTest {
   @TempDir private Path folder;
 
   @Test
-  void lc46_onlyWhatTheLabMadeIsDeletedAndTheConsoleLogsAreThereAgainEmpty() throws Exception {
+  void lc46_deletesOnlyLabFilesAndRecreatesConsoleLogs() throws Exception {
     Layout layout = new Layout(folder, 3, 8000);
     Files.createDirectories(layout.store(1));
     Files.writeString(layout.store(1).resolve("segment"), "x");
@@ -37,7 +37,7 @@ class FolderTest {
   }
 
   @Test
-  void lc46_nothingIsDeletedWhileANodeLives() throws Exception {
+  void lc46_deletesNothingWhileNodeIsRunning() throws Exception {
     Layout layout = new Layout(folder, 3, 8000);
     new ProcessRegistry(folder).enter(2);
     Files.writeString(layout.mirrors(1).log(), "x\n");

@@ -16,7 +16,7 @@ class ReportTest {
   @TempDir private Path folder;
 
   @Test
-  void oneLinePerCheckAndTheCountAtTheEnd_hereAndInTheTranscript() throws Exception {
+  void printsChecksAndSummaryToOutputAndTranscript() throws Exception {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     Path transcript = folder.resolve("lab").resolve("transcript.txt");
     try (Report report =

@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of the scripted lab steps. */
 @NullMarked
 package dev.balsa.lab.script;
 

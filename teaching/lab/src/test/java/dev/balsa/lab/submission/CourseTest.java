@@ -19,7 +19,7 @@ class CourseTest {
   }
 
   @Test
-  void missingKeysHaveTheOriginalCoursesValues() throws IOException {
+  void missingKeysHaveDefaultValues() throws IOException {
     Course course = read("\uFEFF# Fall\r\n\r\n directory = raft.{id} \r\n");
 
     assertThat(course.directory("S1")).isEqualTo("raft.S1");
@@ -45,14 +45,14 @@ class CourseTest {
           first-value = HashCode         | must differ
           section-label =                | set archive without {section}
           """)
-  void anInvalidProfileNamesTheFileAndTheError(String line, String error) {
+  void invalidProfileErrorNamesFileAndCause(String line, String error) {
     assertThatIOException()
         .isThrownBy(() -> read("id-label = ID\n" + line))
         .withMessageContainingAll("course.properties", error);
   }
 
   @Test
-  void aMissingOrHugeProfileIsRejected() {
+  void rejectsMissingOrOversizedProfile() {
     assertThatIOException()
         .isThrownBy(() -> Course.read(folder.resolve("none")))
         .withMessageEndingWith("does not exist.");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A student can repeat any step, and nothing that happens later undoes a completed step. */
+/** Tests that any step can be repeated, and that later events never undo a completed step. */
 class ExerciseTest {
   private static final Assignment VALUES = Assignment.of(HandIn.ASHA.srn());
 
@@ -51,7 +51,7 @@ class ExerciseTest {
   }
 
   @Test
-  void aRunWithoutAWritePassesNoStep() throws Exception {
+  void runWithoutWritePassesNoStep() throws Exception {
     run.startAll().rest(3_000);
     assertThat(passedSteps()).isEmpty();
   }
@@ -104,7 +104,7 @@ class ExerciseTest {
   }
 
   @Test
-  void anUnplannedElectionMayWriteTheSecondValue() throws Exception {
+  void unplannedElectionMayWriteSecondValue() throws Exception {
     step2a();
     run.unplannedElection().write(VALUES.second());
     repeat2bAnd2c();
@@ -112,7 +112,7 @@ class ExerciseTest {
   }
 
   @Test
-  void anElectionMayHappenWhileTheOldLeaderReturns() throws Exception {
+  void electionMayHappenWhileOldLeaderRejoins() throws Exception {
     step2a();
     run.stopLeader(false);
     run.write(VALUES.second()).stopAll().startAll().rest(5_000);
@@ -137,7 +137,7 @@ class ExerciseTest {
   /** The first boot runs the lab from an uptime of 1,000 s. */
   @ParameterizedTest
   @ValueSource(longs = {60_000, 990_000, 1_001_000, 5_000_000})
-  void aFinishedRunSurvivesAReboot(long uptimeMillis) throws Exception {
+  void finishedRunSurvivesReboot(long uptimeMillis) throws Exception {
     step2a();
     steps2bAnd2c();
     run.reboot(uptimeMillis).start(1).rest(2_000);
@@ -146,7 +146,7 @@ class ExerciseTest {
 
   @ParameterizedTest
   @ValueSource(longs = {60_000, 1_020_000, 5_000_000})
-  void theLabCanContinueAfterAReboot(long uptimeMillis) throws Exception {
+  void labCanContinueAfterReboot(long uptimeMillis) throws Exception {
     step2a();
     long old = run.stopLeader(false);
     run.write(VALUES.second()).rest(60_000).reboot(uptimeMillis);
@@ -155,7 +155,7 @@ class ExerciseTest {
   }
 
   @Test
-  void aSuspendedMachineIsNotARebootedOne() throws Exception {
+  void suspendIsNotTreatedAsReboot() throws Exception {
     step2a();
     long old = run.stopLeader(false);
     run.write(VALUES.second()).suspend(7_200).rejoin(old);
@@ -163,7 +163,7 @@ class ExerciseTest {
   }
 
   @Test
-  void aFinishedRunSurvivesAFullTranscript() throws Exception {
+  void finishedRunSurvivesFullTranscript() throws Exception {
     step2a();
     steps2bAnd2c();
     inspect();
@@ -180,7 +180,7 @@ class ExerciseTest {
   }
 
   @Test
-  void aFinishedRunSurvivesALaterStartWithOtherValues() throws Exception {
+  void finishedRunSurvivesLaterStartWithOtherValues() throws Exception {
     step2a();
     steps2bAnd2c();
     inspect();
@@ -190,7 +190,7 @@ class ExerciseTest {
   }
 
   @Test
-  void aFinishedRunSurvivesLaterElectionsThatAreLoggedElsewhere() throws Exception {
+  void finishedRunSurvivesLaterElectionsLoggedElsewhere() throws Exception {
     step2a();
     steps2bAnd2c();
     inspect();
@@ -219,7 +219,7 @@ class ExerciseTest {
   }
 
   @Test
-  void aFinishedRunSurvivesALaterStartOfAFourthNode() throws Exception {
+  void finishedRunSurvivesLaterStartOfFourthNode() throws Exception {
     step2a();
     steps2bAnd2c();
     inspect();

@@ -23,14 +23,14 @@ import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Working folders as an honest student leaves them, without processes. */
+/** Creates valid working directories without running any process. */
 public final class HandIn {
-  /** A student. */
+  /** A sample student. */
   public static final Student ASHA = new Student("PES1UG20CS001", "Asha Rao", "B");
 
   private HandIn() {}
 
-  /** Fills a folder with the files of a simulated run. */
+  /** Fills a directory with the files of a simulated run. */
   public static Path folder(Path folder, Student student, int seed)
       throws IOException, MisfitException {
     return folder(

@@ -41,7 +41,7 @@ class InspectionTest {
   }
 
   @Test
-  void anHonestFolderShowsEveryStep() throws Exception {
+  void validDirectoryPassesEveryStep() throws Exception {
     Inspection inspection = Inspection.ofFolder(folder, false);
 
     assertThat(inspection.fault()).isEmpty();
@@ -52,37 +52,37 @@ class InspectionTest {
   }
 
   @Test
-  void aLogThatWasEdited() throws Exception {
+  void detectsEditedLog() throws Exception {
     replace("127.0.0.1_8001.log", "HashCode", "HashCoda");
     assertThat(fault()).startsWith("127.0.0.1_8001.log, line 2: found ");
   }
 
   @Test
-  void aTermThatWasEdited() throws Exception {
+  void detectsEditedTerm() throws Exception {
     replace("127.0.0.1_8000.storage", "\"term\": 2", "\"term\": 1");
     assertThat(fault()).startsWith("127.0.0.1_8000.storage, line 1: ").contains("\"term\": 2");
   }
 
   @Test
-  void aStateThatWasEdited() throws Exception {
+  void detectsEditedState() throws Exception {
     replace("127.0.0.1_8002.state_machine", "HashCode", "HashCoda");
     assertThat(fault()).startsWith("127.0.0.1_8002.state_machine, line 1: ");
   }
 
   @Test
-  void aLeaderInTheConsoleLogThatNeverWas() throws Exception {
+  void detectsFalseLeaderInConsoleLog() throws Exception {
     replace("node2_CUSTOMLOG.log", "127.0.0.1:8002", "127.0.0.1:8001");
     assertThat(fault()).startsWith("node2_CUSTOMLOG.log, line ").contains("127.0.0.1:8001");
   }
 
   @Test
-  void aWriteInTheConsoleLogOfANodeThatNeverLed() throws Exception {
+  void detectsWriteLoggedByNonLeader() throws Exception {
     replace("node2_CUSTOMLOG.log", "Leader is now: None\n", "Done writing VARIABLE\n");
     assertThat(fault()).startsWith("node2_CUSTOMLOG.log, line ");
   }
 
   @Test
-  void aFileThatIsMissing() throws Exception {
+  void detectsMissingFile() throws Exception {
     Files.delete(folder.resolve("127.0.0.1_8001.log"));
     assertThat(fault()).isEqualTo("127.0.0.1_8001.log: this file is missing");
     Files.delete(folder.resolve("node3_TRANSCRIPT.ndjson"));
@@ -90,7 +90,7 @@ class InspectionTest {
   }
 
   @Test
-  void theFilesOfAnotherStudent() throws Exception {
+  void rejectsFilesOfAnotherStudent() throws Exception {
     new Student("PES1UG20CS002", "Ravi", "B").write(folder);
     assertThat(fault())
         .startsWith("node1_TRANSCRIPT.ndjson, line 1: ")
@@ -106,7 +106,7 @@ class InspectionTest {
   }
 
   @Test
-  void theQuizIsScoredWithTheKey() throws Exception {
+  void scoresQuizWithKey() throws Exception {
     assertThat(quiz(HandIn.quiz(7))).isEqualTo(new Quiz(7, 10));
     assertThat(quiz("\uFEFF" + HandIn.quiz(10))).isEqualTo(new Quiz(10, 10));
   }
@@ -130,7 +130,7 @@ class InspectionTest {
   }
 
   @Test
-  void anInvalidQuizCostsOnlyTheQuiz() throws Exception {
+  void invalidQuizDoesNotFailRun() throws Exception {
     assertThat(quiz("")).isNull();
     assertThat(quiz("[".repeat(100_000))).isNull();
     assertThat(quiz("{\"schema\": 1e99999999999}")).isNull();
@@ -139,7 +139,7 @@ class InspectionTest {
   }
 
   @Test
-  void aRejectedRunKeepsItsQuizScore() throws Exception {
+  void rejectedRunKeepsQuizScore() throws Exception {
     Files.writeString(folder.resolve("quiz.json"), HandIn.quiz(8));
     Files.delete(folder.resolve("127.0.0.1_8001.log"));
     assertThat(Inspection.ofFolder(folder, false).quiz()).isEqualTo(new Quiz(8, 10));

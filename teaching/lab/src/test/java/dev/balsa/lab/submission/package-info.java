@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of submission checks and course profiles. */
 @NullMarked
 package dev.balsa.lab.submission;
 

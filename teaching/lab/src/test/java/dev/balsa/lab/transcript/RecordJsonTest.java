@@ -22,7 +22,7 @@ class RecordJsonTest {
   }
 
   @Test
-  void everyKindOfEventComesBackAsItWas() {
+  void everyEventKindRoundTrips() {
     byte[] all = new byte[256];
     for (int i = 0; i < all.length; i++) {
       all[i] = (byte) i;
@@ -62,7 +62,7 @@ class RecordJsonTest {
   }
 
   @Test
-  void whatIsUsualIsLeftOut() {
+  void omitsDefaultValues() {
     assertThat(json(new Event.Received(new Message.RequestVoteResponse(2, 1, 4, false))))
         .isEqualTo("{\"Received\":{\"RequestVoteResponse\":{\"from\":2,\"to\":1,\"term\":4}}}");
     assertThat(json(new Event.Persisted(0))).isEqualTo("{\"Persisted\":0}");
@@ -80,7 +80,7 @@ class RecordJsonTest {
   }
 
   @Test
-  void otherTextIsRefusedWithAReason() {
+  void rejectsInvalidTextWithReason() {
     refused("{\"Persisted\":", "end-of-input");
     refused("{\"Persisted\":1} 2", "Trailing token");
     refused("{\"Persisted\":\"1\"}", "Cannot coerce String");

@@ -56,7 +56,7 @@ class RecorderTest {
   }
 
   @Test
-  void aRestartGoesOnInTheSameFile() throws Exception {
+  void restartAppendsToSameFile() throws Exception {
     for (int life = 0; life < 3; life++) {
       try (Recorder recorder = recorder(MIB)) {
         recorder.turned(15, List.of(new Event.Persisted(1)), List.of());
@@ -72,7 +72,7 @@ class RecorderTest {
   }
 
   @Test
-  void halfALineOfAKilledProcessIsCutOff() throws Exception {
+  void truncatesPartialLineOfKilledProcess() throws Exception {
     recorder(MIB).close();
     Files.writeString(file(), "{\"Turn\":{\"af", StandardOpenOption.APPEND);
     assertThat(lines()).hasSize(2);
@@ -83,7 +83,7 @@ class RecorderTest {
   }
 
   @Test
-  void aTranscriptEndsWhenItsFileIsFull() throws Exception {
+  void transcriptEndsWhenFileIsFull() throws Exception {
     try (Recorder recorder = recorder(10_000)) {
       for (int i = 0; i < 100; i++) {
         Event large = new Event.Propose(i, List.of(Bytes.wrap(new byte[1_000])));
@@ -100,7 +100,7 @@ class RecorderTest {
   }
 
   @Test
-  void aTranscriptEndsWhenTheDiskDoesNotKeepUp() throws Exception {
+  void transcriptEndsWhenQueueOverflows() throws Exception {
     try (Recorder recorder = recorder(100 * MIB)) {
       Event large = new Event.Propose(1, List.of(Bytes.wrap(new byte[40 << 20])));
       recorder.turned(11, List.of(large), List.of());

@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Tests of the transcript format and recorder. */
 @NullMarked
 package dev.balsa.lab.transcript;
 
