@@ -43,7 +43,7 @@ class PageCommandTest {
     assertThat(directory.err()).contains("is not the directory of a lab");
     Path file = Files.writeString(folder.resolve("notes.txt"), "hello");
     assertThat(Run.of("page", file.toString()).err())
-        .contains("is no recording that can be shown: its first line does not say so.");
+        .contains("is no recording that can be shown: its first line is not a recording header.");
   }
 
   @Test
