@@ -229,7 +229,8 @@ public final class LabNode implements Server.Lifecycle {
   private String explain(BalsaStartException rejected) {
     String message = String.valueOf(rejected.getMessage());
     return switch (rejected.kind()) {
-      case DIRECTORY_LOCKED -> "Node " + node + " is already running" + runningPid() + ": " + message;
+      case DIRECTORY_LOCKED ->
+          "Node " + node + " is already running" + runningPid() + ": " + message;
       case ADDRESS_BUSY ->
           PortOwner.free(layout.peerPort(node))
               ? PortOwner.sentence(layout.clientPort(node))

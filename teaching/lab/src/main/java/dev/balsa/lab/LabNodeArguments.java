@@ -117,7 +117,7 @@ public final class LabNodeArguments {
    * Returns the student number and the values that the leaders write.
    *
    * @throws IllegalArgumentException if a settings file in the directory is invalid, or the two
-   * values are equal
+   *     values are equal
    */
   Assignment assignment() {
     return assignment(chosenFolder(), variable, first, second);

@@ -63,7 +63,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
    *
    * @param assignment the student number and values, for the transcript
    * @param oneStepSeconds the delay after each decrement of nextIndex, or null to use conflict
-   * hints
+   *     hints
    */
   NodeMirrors(
       Layout layout,
@@ -177,7 +177,8 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
       recorder =
           new Recorder(layout.transcript(node), TRANSCRIPT_BYTES_MAX, start, console()::warn);
     } catch (IOException failed) {
-      console().warn("Cannot write this node's transcript, so the run cannot be submitted: " + failed);
+      console()
+          .warn("Cannot write this node's transcript, so the run cannot be submitted: " + failed);
     }
   }
 

@@ -8,9 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * Runs one node in a separate process. Supports only the server flags that the lab scripts use.
- */
+/** Runs one node in a separate process. Supports only the server flags that the lab scripts use. */
 final class NodeMain {
   @Mixin private LabNodeArguments arguments = new LabNodeArguments();
 

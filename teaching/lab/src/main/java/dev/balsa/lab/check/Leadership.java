@@ -92,7 +92,7 @@ public final class Leadership {
    * other change.
    *
    * @param lines each survivor's console lines since the leader was stopped, including those of the
-   * demo client
+   *     demo client
    * @param oldTerm the term before the failover
    * @param newTerm the term after the failover
    * @param millis the time from the stop until all survivors had logged the new leader

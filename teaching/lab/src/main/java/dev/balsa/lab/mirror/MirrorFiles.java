@@ -9,6 +9,6 @@ import java.nio.file.Path;
  * @param storage its term and vote
  * @param state the state after the committed commands
  * @param shown an internal file with the highest index that the state file has ever reflected, in
- * decimal
+ *     decimal
  */
 public record MirrorFiles(Path log, Path storage, Path state, Path shown) {}

@@ -6,10 +6,10 @@ import dev.balsa.core.Check;
  * The limits of the mirrors.
  *
  * @param logLinesMax the maximum number of recent client commands in the {@code .log} mirror, 1 to
- * 10,000,000
+ *     10,000,000
  * @param fileBytesMax the approximate size limit of each mirror, 4 KiB to 1 GiB
  * @param waitingBytesMax the size of queued entries above which the calling thread renders them
- * itself, 4 KiB to 1 GiB
+ *     itself, 4 KiB to 1 GiB
  * @param watchMillis the interval between checks for changes by other processes, 10 to 60,000
  */
 public record MirrorSettings(

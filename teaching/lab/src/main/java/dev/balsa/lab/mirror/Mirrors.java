@@ -87,7 +87,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
    * @param recovered the entries in the store, oldest first; only the most recent are needed
    * @param addressOf maps a member ID to its address
    * @param complaints receives a warning, on the mirrors' thread, if a file was changed by another
-   * process or cannot be written
+   *     process or cannot be written
    * @throws IOException if a file cannot be written
    */
   public static Mirrors start(
@@ -341,7 +341,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
                 + " by another process while this node was running (pid "
                 + ProcessHandle.current().pid()
                 + "). The file is only a view: the store is not affected, and the next "
-                    + "update rewrites it.");
+                + "update rewrites it.");
       }
     }
   }

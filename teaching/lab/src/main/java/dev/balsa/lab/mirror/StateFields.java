@@ -31,7 +31,7 @@ final class StateFields {
    * Creates an empty object.
    *
    * @param bytesMax the size above which the oldest keys are omitted; all nodes omit the same keys
-   * because they apply the same commands
+   *     because they apply the same commands
    */
   StateFields(int bytesMax) {
     this.bytesMax = bytesMax;

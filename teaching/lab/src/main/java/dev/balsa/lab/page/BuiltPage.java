@@ -33,7 +33,8 @@ public final class BuiltPage {
     }
     String launcher = System.getProperty(LAUNCHER_PROPERTY);
     if (launcher == null) {
-      throw new IOException("This jar does not include the page. Run ./balsa page in a checkout of Balsa.");
+      throw new IOException(
+          "This jar does not include the page. Run ./balsa page in a checkout of Balsa.");
     }
     Path folder = Files.createTempDirectory("balsa-page");
     Path copy = folder.resolve("index.html");

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * The result of discovering the clusters at a set of client addresses.
  *
  * @param members the voters and learners, each with its client address if that was among those
- * queried
+ *     queried
  * @param clusters the cluster ID for each address that responded
  * @param silent the error for each address that did not respond
  */

@@ -33,7 +33,7 @@ public final class LabActions {
    * Performs a list of actions.
    *
    * @param actions objects with the fields {@code what} and {@code one}, and optionally {@code two}
-   * or {@code text}
+   *     or {@code text}
    * @throws IOException if an action fails
    * @throws IllegalArgumentException if an action or node is unknown
    */

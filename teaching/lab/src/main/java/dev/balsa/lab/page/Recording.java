@@ -121,7 +121,10 @@ public final class Recording {
       }
       if (head.path("schema").asLong() != SCHEMA) {
         throw new RefusedException(
-            "it has schema " + head.path("schema").asLong() + ", but this release reads schema " + SCHEMA);
+            "it has schema "
+                + head.path("schema").asLong()
+                + ", but this release reads schema "
+                + SCHEMA);
       }
     } catch (JacksonException noJson) {
       throw new RefusedException("its first line is not a recording header");

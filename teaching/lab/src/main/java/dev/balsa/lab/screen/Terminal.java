@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A full-screen terminal with unbuffered key input. Not thread-safe, except for {@link #close}.
- */
+/** A full-screen terminal with unbuffered key input. Not thread-safe, except for {@link #close}. */
 public final class Terminal implements AutoCloseable {
   /*
    * The stty command sets the mode and reports the size, so no native code is needed. Reads time

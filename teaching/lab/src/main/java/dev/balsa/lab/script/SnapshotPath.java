@@ -39,9 +39,7 @@ final class SnapshotPath {
     caughtUp(node, "which started with an empty disk");
   }
 
-  /**
-   * Stops a node until the others have compacted past the end of its log, and then restarts it.
-   */
+  /** Stops a node until the others have compacted past the end of its log, and then restarts it. */
   void away(long node) throws IOException, InterruptedException {
     ChildProcess process = labCluster.cluster().process(node);
     process.kill();

@@ -22,7 +22,7 @@ public sealed interface Line {
    * @param recovered the state recovered from disk
    * @param nanos the start time on this incarnation's clock
    * @param origin the zero point of that clock on the machine's clock; slightly late on a busy
-   * machine
+   *     machine
    * @param date the start time as an ISO 8601 instant
    */
   record Start(

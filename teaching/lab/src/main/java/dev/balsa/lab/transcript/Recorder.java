@@ -66,7 +66,8 @@ public final class Recorder implements AutoCloseable {
     long bytes = bytes(events);
     if (waiting.size() >= WAITING_TURNS_MAX || waitingBytes.get() + bytes > WAITING_BYTES_MAX) {
       end(nowNanos, Line.End.TOO_FAST);
-      complaints.accept("Stopped writing the transcript: events arrive faster than they can be written.");
+      complaints.accept(
+          "Stopped writing the transcript: events arrive faster than they can be written.");
       return;
     }
     add(nowNanos, new Line.Turn(nowNanos - latestNanos, events), effects, bytes);

@@ -66,7 +66,8 @@ public final class Seal {
   static String said(String line) {
     int end = line.length() - LENGTH;
     if (end < 0 || !line.startsWith(FIELD, end) || !line.endsWith("\"}")) {
-      throw new IllegalArgumentException("the line does not end with a digest; it may be truncated");
+      throw new IllegalArgumentException(
+          "the line does not end with a digest; it may be truncated");
     }
     return line.substring(0, end);
   }

@@ -92,7 +92,7 @@ final class TranscriptFile implements AutoCloseable {
         + " has reached its limit of "
         + (bytesMax >> 20)
         + " MiB. Later events are not recorded and cannot be submitted. To start over: "
-            + "balsa lab reset";
+        + "balsa lab reset";
   }
 
   /**

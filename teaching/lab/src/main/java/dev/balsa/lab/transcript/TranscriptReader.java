@@ -79,7 +79,7 @@ public final class TranscriptReader implements AutoCloseable {
    *
    * @param effects the effects that the core produced for the line's events
    * @throws MisfitException if the recorded effects differ, or this line or an earlier one was
-   * modified
+   *     modified
    */
   public void check(List<Effect> effects) throws MisfitException {
     String found = Seal.of(text);
