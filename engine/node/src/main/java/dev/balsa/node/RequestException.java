@@ -1,5 +1,7 @@
 package dev.balsa.node;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.balsa.node.sessions.ClientSession;
 
 /**
@@ -47,12 +49,34 @@ public abstract sealed class RequestException extends RuntimeException {
       STOPPED
     }
 
+    /** The risk for which the leader rejected a membership change. */
+    public enum Risk {
+      /** No majority of the new voters is reachable. */
+      QUORUM_LOSS,
+      /** A single copy of the data would remain. */
+      SINGLE_COPY
+    }
+
     private final Reason reason;
+    private final @Nullable Risk risk;
 
     /** Creates an exception with the given reason and message. */
     public NotDone(Reason reason, String message) {
       super(message);
       this.reason = reason;
+      this.risk = null;
+    }
+
+    /** Creates an exception for an unsafe membership change. */
+    public NotDone(Risk risk, String message) {
+      super(message);
+      this.reason = Reason.REFUSED;
+      this.risk = risk;
+    }
+
+    /** Returns the risk if an unsafe membership change was rejected, or else null. */
+    public @Nullable Risk risk() {
+      return risk;
     }
 
     /** Returns the reason that the request was not done. */

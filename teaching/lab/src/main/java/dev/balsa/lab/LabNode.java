@@ -185,7 +185,7 @@ public final class LabNode implements Server.Lifecycle {
     // Closed last, so that the recording has the final content of this node's files.
     close(recorder);
     if (exiting) {
-      System.out.println("Node " + node + " is stopped.");
+      System.out.println("Node " + node + " stops.");
     }
   }
 
@@ -215,11 +215,11 @@ public final class LabNode implements Server.Lifecycle {
             + node
             + " of "
             + layout.size()
-            + " is running at "
+            + " runs at "
             + layout.address(node)
-            + ", client port "
+            + ", clients at "
             + layout.client(node).getPort()
-            + ", directory "
+            + ", folder "
             + layout.folder().toAbsolutePath().normalize()
             + ", pid "
             + ProcessHandle.current().pid());

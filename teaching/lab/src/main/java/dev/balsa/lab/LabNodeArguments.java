@@ -110,7 +110,7 @@ public final class LabNodeArguments {
   @Option(
       names = "--supervised",
       hidden = true,
-      description = "Read commands (isolate, heal) from stdin, and exit when it closes.")
+      description = "Read cut commands from stdin, and exit when it closes.")
   public boolean supervised;
 
   /**

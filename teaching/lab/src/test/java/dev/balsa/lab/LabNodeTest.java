@@ -75,7 +75,7 @@ class LabNodeTest {
       assertThat(printed(layout, "out").lines())
           .singleElement()
           .asString()
-          .startsWith("Node 1 of 1 is running at " + layout.address(1));
+          .startsWith("Node 1 of 1 runs at " + layout.address(1));
       assertThat(new ProcessRegistry(folder).alive())
           .singleElement()
           .matches(r -> r.pid() == node.pid());
@@ -102,7 +102,7 @@ class LabNodeTest {
           .contains("b");
       again.interrupt();
       assertThat(again.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
-      assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 is stopped.");
+      assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 stops.");
       assertThat(printed(layout, "err")).doesNotContain("\tat ", "INFO");
       assertThat(new ProcessRegistry(folder).alive()).isEmpty();
     }
@@ -115,7 +115,7 @@ class LabNodeTest {
     try (LocalCluster cluster =
         new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster()) {
       ChildProcess node = cluster.start(1);
-      Await.until("the start", () -> printed(layout, "out").contains("is running at"));
+      Await.until("the start", () -> printed(layout, "out").contains("runs at"));
       node.process().getOutputStream().close();
 
       assertThat(node.awaitExit(TIMEOUT_MILLIS)).isZero();

@@ -77,14 +77,15 @@ final class OpenChanges {
       throw RefusalText.notLeading(self, leader);
     }
     MembershipTarget before = MembershipTarget.from(members.configuration());
+    MembershipTarget change;
     try {
-      MembershipTarget change = request.change().apply(before);
+      change = request.change().apply(before);
       checkAddresses(change);
-      checkCopies(change);
-      return new RequestedChange(request, before, change);
     } catch (RuntimeException wrong) {
       throw RefusalText.refused(String.valueOf(wrong.getMessage()));
     }
+    checkCopies(change);
+    return new RequestedChange(request, before, change);
   }
 
   /**
@@ -107,7 +108,10 @@ final class OpenChanges {
         && remaining == 1
         && hasAddedMembers
         && change.learners().stream().noneMatch(transport::isConnected)) {
-      throw new IllegalArgumentException(RefusalText.SINGLE_COPY);
+      throw new NotDone(
+          NotDone.Risk.SINGLE_COPY,
+          "this removal would leave a single copy of the data, because the added members are not"
+              + " running or have not caught up; start them and wait, or remove them first");
     }
   }
 

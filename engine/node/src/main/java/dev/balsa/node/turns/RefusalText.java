@@ -11,11 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions for requests that were not done or whose outcome is unknown. */
 public final class RefusalText {
-  /** The message for a rejected removal that would leave a single copy of the data. */
-  public static final String SINGLE_COPY =
-      "this removal would leave a single copy of the data, because the added members are not"
-          + " running or have not caught up; start them and wait, or remove them first";
-
   private RefusalText() {}
 
   /**
@@ -93,7 +88,8 @@ public final class RefusalText {
       case NOT_READY -> refused("the leader has not yet committed an entry in its term; retry");
       case CHANGE_IN_PROGRESS -> refused("another membership change is in progress; retry later");
       case WOULD_LOSE_QUORUM ->
-          refused(
+          new NotDone(
+              NotDone.Risk.QUORUM_LOSS,
               "no majority of the new voters has responded within an election timeout; "
                   + "start the unresponsive members first, or remove them in the same change");
       case HANDING_OVER -> refused("a leadership transfer is in progress; retry on the new leader");

@@ -29,8 +29,6 @@ final class LeaderChanges {
   private static final long WAIT_MILLIS = 1_000;
 
   private static final long POLL_MILLIS = 5;
-  private static final String WOULD_LOSE_QUORUM =
-      String.valueOf(RefusalText.ofChange(Refusal.WOULD_LOSE_QUORUM, 0, 0).getMessage());
 
   private final ServedMember member;
   private final RaftNode node;
@@ -71,12 +69,11 @@ final class LeaderChanges {
   }
 
   private static ApiError error(NotDone notDone) {
-    if (RefusalText.SINGLE_COPY.equals(notDone.getMessage())) {
-      return ClusterChange.NOT_ENOUGH_STARTED;
-    }
-    return WOULD_LOSE_QUORUM.equals(notDone.getMessage())
-        ? ClusterChange.UNHEALTHY
-        : ApiError.of(notDone);
+    return switch (notDone.risk()) {
+      case SINGLE_COPY -> ClusterChange.NOT_ENOUGH_STARTED;
+      case QUORUM_LOSS -> ClusterChange.UNHEALTHY;
+      case null -> ApiError.of(notDone);
+    };
   }
 
   private @Nullable ChangeOutcome obstacle(ClusterChange change)
