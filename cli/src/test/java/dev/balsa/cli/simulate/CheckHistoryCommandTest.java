@@ -88,7 +88,7 @@ class CheckHistoryCommandTest {
             good.toString());
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out())
-        .contains(strange + ": unreadable: line 3 is in neither notation: and so on")
+        .contains(strange + ": unreadable: line 3 has an unrecognized format: and so on")
         .contains(binary + ": unreadable: it is not a text in UTF-8")
         .contains(huge + ": unreadable: it is longer than 67108864 bytes")
         .contains("none.log: unreadable: there is no such file")

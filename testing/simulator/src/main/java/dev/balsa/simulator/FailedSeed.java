@@ -3,11 +3,11 @@ package dev.balsa.simulator;
 import dev.balsa.simulator.invariants.BrokenProperty;
 
 /**
- * A seed whose run broke an invariant.
+ * A seed whose run violated an invariant.
  *
  * @param seed the seed
- * @param property the short name of the invariant, fixed wording
- * @param detail the observation that broke it
+ * @param property the short, stable name of the invariant
+ * @param detail a description of the violation
  */
 public record FailedSeed(long seed, String property, String detail) {
   static FailedSeed of(long seed, BrokenProperty broken) {

@@ -8,15 +8,15 @@ import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import java.util.List;
 
-/** At the end, without requests, a group must fall asleep if groups sleep in this run. */
+/** Checks that an idle group quiesces at the end of a run, if the plan enables quiescence. */
 final class LastSleep {
-  /** Election timeouts after which an idle group must sleep. */
+  /** The number of election timeouts within which an idle group must quiesce. */
   private static final long SLEEP_TIMEOUTS_MAX = 40;
 
   private final World world;
   private final boolean asleep;
 
-  /** Waits for the sleep, if the seed has any. */
+  /** Waits for the group to quiesce, if the plan enables quiescence. */
   LastSleep(World world, List<Machine> members) {
     this.world = world;
     this.asleep = QuiescentCore.mayCome(world.plan()) && comes(members);
@@ -40,15 +40,15 @@ final class LastSleep {
     return process != null && process.isAsleep();
   }
 
-  /** The process of the leader is gone; without any request another member must become leader. */
+  /** Checks that another member is elected after the leader is killed, even without requests. */
   void end(List<Machine> others) {
     long electionNanos = world.plan().electionNanos();
     long deadline = world.nowNanos() + LivenessPhase.WRITE_TIMEOUTS_MAX * electionNanos;
     while (asleep && others.stream().noneMatch(Machine::leads)) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
-            "a sleeping group notices that its leader is gone",
-            "none of " + others.stream().map(Machine::member).toList() + " did");
+            "a quiesced group detects the loss of its leader",
+            "none of " + others.stream().map(Machine::member).toList() + " became leader");
       }
       world.runUntil(world.nowNanos() + electionNanos / 4);
     }

@@ -19,19 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The liveness phase: a majority that is connected, alive and has working disks goes on, after all
- * earlier faults and in spite of the other members.
+ * The liveness phase. Checks that a connected, running majority with working disks makes progress,
+ * regardless of earlier faults and of the other members.
  *
- * <p>One idea: the duties of a cluster after the last disturbance.
+ * <p>One idea: the guarantees of a cluster after the last fault.
  */
 final class LivenessPhase {
-  /** Election timeouts after the last fault within which a write must succeed. */
+  /** The number of election timeouts after the last fault within which a write must succeed. */
   static final int WRITE_TIMEOUTS_MAX = 20;
 
-  /** Further election timeouts within which all members must have caught up. */
+  /** The number of additional election timeouts within which all members must catch up. */
   private static final int SETTLE_TIMEOUTS_MAX = 200;
 
-  /** Syncs one after the other in an election or two and a write. */
+  /** The maximum number of sequential syncs in two elections and one write. */
   private static final int WRITE_SYNCS_MAX = 12;
 
   private static final Bytes KEY = Bytes.utf8("recovered");
@@ -78,7 +78,7 @@ final class LivenessPhase {
     while (writtenIn < phase) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
-            "a healthy majority goes on",
+            "a healthy majority makes progress",
             "no write succeeded within " + WRITE_TIMEOUTS_MAX + " election timeouts" + state());
       }
       write();
@@ -86,7 +86,7 @@ final class LivenessPhase {
     }
   }
 
-  /** The leader is gone, and nothing disturbs the others when they elect another one. */
+  /** Kills the leader and checks that the remaining members elect a new one. */
   private void failOver() {
     for (Machine machine : members()) {
       if (machine.leads() && canDecideWithout(machine)) {
@@ -110,7 +110,7 @@ final class LivenessPhase {
                 && members.contains(world.machine(id)));
   }
 
-  /** The healed machines that are members, by the last known configuration. */
+  /** Returns the healed machines that are in the last committed configuration. */
   private List<Machine> members() {
     return healed.stream()
         .filter(machine -> !machine.hasLeft() && configuration().isMember(machine.member()))
@@ -124,7 +124,7 @@ final class LivenessPhase {
   private void heal() {
     List<Machine> good = new ArrayList<>(world.machines());
     good.removeIf(machine -> !mayHeal(machine));
-    // Where the members change, all remaining members may be needed to complete a change.
+    // Completing a membership change may require all remaining members.
     int least = world.plan().membership().any() ? good.size() : world.size() / 2 + 1;
     int count = random.between(least, good.size());
     while (healed.size() < count) {
@@ -154,7 +154,7 @@ final class LivenessPhase {
     long deadline = world.nowNanos() + SETTLE_TIMEOUTS_MAX * electionNanos;
     while (!healed.stream().allMatch(machine -> machine.isUp() || machine.hasLeft())) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty("a healthy machine starts", "it did not" + state());
+        throw new BrokenProperty("a healthy machine starts", "timed out" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos / 4);
     }
@@ -163,8 +163,8 @@ final class LivenessPhase {
   }
 
   /**
-   * A state machine in memory applies the whole log again after a restart. The time for that says
-   * nothing about how soon a healthy majority agrees.
+   * Waits for restarted members to replay their logs. Replay time does not count toward the
+   * deadline for the first write.
    */
   private void waitUntilApplied() {
     List<Long> goals = healed.stream().map(LivenessPhase::committed).toList();
@@ -172,7 +172,7 @@ final class LivenessPhase {
     for (int i = 0; i < healed.size(); i++) {
       while (!healed.get(i).hasLeft() && applied(healed.get(i)) < goals.get(i)) {
         if (world.nowNanos() >= deadline) {
-          throw new BrokenProperty("a healthy machine catches up", "it did not" + state());
+          throw new BrokenProperty("a healthy machine catches up", "timed out" + state());
         }
         world.runUntil(world.nowNanos() + electionNanos / 4);
       }
@@ -180,8 +180,8 @@ final class LivenessPhase {
   }
 
   /**
-   * A member of the majority that has missed much comes nearer to the others with every election
-   * timeout; how long that takes is another question as well.
+   * Waits while lagging members make progress in every election timeout. Catch-up time does not
+   * count toward the deadline for the first write.
    */
   private void waitWhileCatchingUp() {
     long goal = members().stream().mapToLong(LivenessPhase::lastIndex).max().orElse(0);
@@ -239,8 +239,8 @@ final class LivenessPhase {
   }
 
   /**
-   * A member that lost its data, and was not removed meanwhile, has its place again: replacements
-   * that ask to join while others catch up are added with them.
+   * Waits until every member that lost its data and was not removed has been replaced. Replacements
+   * that request to join while others are catching up are added together with them.
    */
   private void waitUntilBack() {
     long changeNanos = world.plan().limits().timeouts().changeTimeoutMillis() * 2_000_000L;
@@ -248,8 +248,8 @@ final class LivenessPhase {
     while (healed.stream().anyMatch(this::isAway)) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
-            "a member that lost its data comes back",
-            "of " + configuration() + " one did not" + state());
+            "a member that lost its data rejoins",
+            "a member of " + configuration() + " did not rejoin" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }
@@ -262,7 +262,7 @@ final class LivenessPhase {
             .anyMatch(id -> id != member && MemberId.isSameNumber(id, member));
   }
 
-  /** An open change ends, and its client gets an answer. */
+  /** Waits until every pending membership change completes and its client receives a response. */
   private void waitWhileChanging() {
     long changeNanos = world.plan().limits().timeouts().changeTimeoutMillis() * 2_000_000L;
     long deadline = world.nowNanos() + changeNanos + SETTLE_TIMEOUTS_MAX * electionNanos;
@@ -271,13 +271,13 @@ final class LivenessPhase {
         || members().stream().anyMatch(this::isChanging)) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
-            "a change of the members comes to its end", configuration() + " did not" + state());
+            "the configuration becomes stable", configuration() + " did not become stable" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }
   }
 
-  /** Whether it knows other members than those that are committed. */
+  /** Returns whether the machine's configuration differs from the committed one. */
   private boolean isChanging(Machine machine) {
     Incarnation process = machine.process();
     return process != null
@@ -286,14 +286,14 @@ final class LivenessPhase {
   }
 
   /**
-   * A removed member that would campaign again learns of its removal, if it reaches a member that
-   * knows of it.
+   * Waits until every removed member that could still campaign is notified of its removal, provided
+   * that it can reach a current member.
    */
   private void waitUntilTold() {
     long deadline = world.nowNanos() + SETTLE_TIMEOUTS_MAX * electionNanos;
     while (healed.stream().anyMatch(this::isUntold)) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty("a removed member is told", "it was not" + state());
+        throw new BrokenProperty("a removed member is notified", "timed out" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }
@@ -320,14 +320,14 @@ final class LivenessPhase {
     while (!settled()) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
-            openHere() > 0 ? "every request ends" : "a healthy majority settles",
-            "it did not" + state());
+            openHere() > 0 ? "every request completes" : "a healthy majority converges",
+            "timed out" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }
   }
 
-  /** Every healthy member answers again, also after earlier refusals. */
+  /** Checks that every healthy member serves reads and writes, even after earlier rejections. */
   private void read() {
     long deadline = world.nowNanos() + WRITE_TIMEOUTS_MAX * electionNanos;
     List<Machine> unread = new ArrayList<>(members());
@@ -337,11 +337,11 @@ final class LivenessPhase {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
             unread.isEmpty()
-                ? "every healthy member takes writes"
-                : "every healthy member answers reads",
+                ? "every healthy member accepts writes"
+                : "every healthy member serves reads",
             "member "
                 + (unread.isEmpty() ? unwritten : unread).getFirst().member()
-                + " did not"
+                + " timed out"
                 + state());
       }
       for (Machine machine : List.copyOf(unread)) {
@@ -380,7 +380,7 @@ final class LivenessPhase {
         return false;
       }
       if (!process.witnesses() && process.store().stateHash() != first.store().stateHash()) {
-        throw new BrokenProperty("equal logs make equal states", "they do not" + state());
+        throw new BrokenProperty("equal logs produce equal states", "state hashes differ" + state());
       }
     }
     return true;
@@ -391,7 +391,7 @@ final class LivenessPhase {
   }
 
   private String state() {
-    StringBuilder text = new StringBuilder("; ").append(openHere()).append(" requests are open");
+    StringBuilder text = new StringBuilder("; ").append(openHere()).append(" requests are pending");
     for (Machine machine : healed) {
       Incarnation process = machine.process();
       text.append("; member ").append(MemberId.text(machine.member())).append(' ');
@@ -399,7 +399,7 @@ final class LivenessPhase {
         text.append("is down");
       } else {
         text.append(process.raft().role())
-            .append(" of term ")
+            .append(" in term ")
             .append(process.raft().term())
             .append(", last ")
             .append(process.raft().lastIndex())

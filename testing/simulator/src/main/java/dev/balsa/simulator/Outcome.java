@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a run.
  *
- * @param seed its seed
- * @param broken the broken invariant, or null
- * @param digest differs between different runs
+ * @param seed the seed
+ * @param broken the violated invariant, or null
+ * @param digest a hash of all events of the run
  * @param events the number of events
  * @param simulatedNanos the simulated time
- * @param operations the number of answered client operations
+ * @param operations the number of completed client operations
  * @param members the size of the cluster
  * @param marks the counts of rare events
  */

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The totals of many runs, so far. Safe for use by many threads. */
+/** The running totals of many runs. Thread-safe. */
 public final class Report {
-  /** Failures that are stored; the others are only counted. */
+  /** The maximum number of stored failures; additional failures are only counted. */
   static final int FAILURES_MAX = 1_000;
 
   private static final double NANOS_PER_HOUR = 3.6e12;
@@ -22,7 +22,6 @@ public final class Report {
 
   Report() {}
 
-  /** Adds a run. */
   synchronized void add(Outcome outcome) {
     seeds++;
     events += outcome.events();
@@ -41,40 +40,38 @@ public final class Report {
     return seeds;
   }
 
-  /** The number of runs that broke an invariant. */
+  /** Returns the number of runs that violated an invariant. */
   public synchronized long failed() {
     return failed;
   }
 
-  /** The failures, in the order in which they were found; at most 1,000. */
+  /** Returns the first 1,000 failures, in the order in which they were found. */
   public synchronized List<FailedSeed> failures() {
     return List.copyOf(failures);
   }
 
-  /** How often rare events happened. */
   MarkCounts marks() {
     return marks;
   }
 
-  /** The number of events. */
   public synchronized long events() {
     return events;
   }
 
-  /** The number of client operations that were answered and checked. */
+  /** Returns the number of client operations that completed and were checked. */
   public synchronized long operations() {
     return operations;
   }
 
-  /** The simulated time of all clusters together. */
+  /** Returns the total simulated time of all clusters, in hours. */
   public synchronized double clusterHours() {
     return simulatedNanos / NANOS_PER_HOUR;
   }
 
   /**
-   * One line of figures.
+   * Returns a one-line summary.
    *
-   * @param seconds how long it took
+   * @param seconds the elapsed time
    */
   public synchronized String line(double seconds) {
     return String.format(

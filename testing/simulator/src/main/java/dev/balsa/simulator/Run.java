@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /** One run of a simulated cluster from one seed: a {@link World} with clients and faults. */
 public final class Run {
   /*
-   * First, faults are injected (the safety phase). Then a majority is healed and must recover
-   * (LivenessPhase). Finally, the history of the clients is checked.
+   * A run first injects faults (the safety phase), then heals a majority and requires it to recover
+   * (LivenessPhase), and finally checks the client history.
    */
 
-  /** Steps that are enough for every history except those with dozens of unknown outcomes. */
+  /** The search limit, which suffices unless a history has dozens of unknown outcomes. */
   private static final long STEPS_MAX = 2_000_000;
 
   private final World world;
@@ -61,7 +61,7 @@ public final class Run {
     return world;
   }
 
-  /** Runs to the end, or to the first property that does not hold. */
+  /** Runs to completion or to the first invariant violation. */
   public Outcome run() {
     BrokenProperty broken;
     try {
@@ -85,7 +85,7 @@ public final class Run {
     } catch (BrokenProperty found) {
       broken = Objects.requireNonNullElse(world.violation(), found);
     } catch (RuntimeException unexpected) {
-      broken = new BrokenProperty("nothing throws", unexpected.toString());
+      broken = new BrokenProperty("no unexpected exception", unexpected.toString());
       broken.initCause(unexpected);
     }
     return new Outcome(
@@ -115,19 +115,19 @@ public final class Run {
       case Verdict.Linearizable none -> {}
       case Verdict.NotLinearizable no ->
           throw new BrokenProperty(
-              "the operations of clients are linearizable",
+              "client operations are linearizable",
               no.key()
-                  + " cannot be explained; stuck at "
+                  + " has no valid order; the search is stuck at "
                   + String.valueOf(clients.history().get(no.stuck()))
                       .replace(Register.ABSENT, "nothing"));
       case Verdict.OutOfSteps out ->
           throw new BrokenProperty(
-              "the operations of clients can be judged",
-              out.key() + " took " + out.steps() + " steps");
+              "the linearizability check completes",
+              out.key() + " reached the limit of " + out.steps() + " steps");
     }
   }
 
-  /** Passes the events of the members to the clients and the nemesis. */
+  /** Dispatches member events to the clients and the nemesis. */
   private final class Dispatcher implements World.Observer {
     @Override
     public void started(Incarnation process) {

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Looks for the mildest plan with which a seed still breaks the same property. */
+/** Searches for the smallest plan with which a seed still violates the same property. */
 final class Shrinker {
   /*
-   * Each purpose draws from a source of chance of its own, so a plan without one kind of fault
-   * meets the others at the same times. The parts that are hardest to understand are left out
-   * first: whole kinds of faults, then most strikes of the remaining ones, then clients, then time.
-   * The end is tried again last, because a milder run often breaks at another moment.
+   * Each purpose has a separate random source, so removing one kind of fault does not change the
+   * timing of the others. The shrinker first removes whole kinds of faults, then most occurrences
+   * of the remaining kinds, then clients, and then time. It shortens the run again at the end,
+   * because a smaller plan often fails at a different time.
    */
 
-  /** A kind of fault is made this many times rarer, again and again. */
+  /** The factor by which each attempt reduces the frequency of a fault. */
   private static final int RARER = 4;
 
   private final Consumer<String> told;
@@ -36,8 +36,8 @@ final class Shrinker {
   /**
    * Shrinks a plan.
    *
-   * @param told gets a line for each thing that could be left out
-   * @return the mildest plan found, or nothing if the given one breaks nothing
+   * @param told receives a line for each successful reduction
+   * @return the smallest plan found, or empty if the given plan does not fail
    */
   static Optional<Plan> shrink(Plan plan, Consumer<String> told) {
     Outcome outcome = new Run(plan, null).run();
@@ -45,7 +45,7 @@ final class Shrinker {
     if (broken == null) {
       return Optional.empty();
     }
-    told.accept("breaks \"" + broken.property() + "\" after " + outcome.events() + " events");
+    told.accept("violates \"" + broken.property() + "\" after " + outcome.events() + " events");
     Shrinker shrinker = new Shrinker(plan, outcome, broken.property(), told);
     shrinker.shrink();
     return Optional.of(shrinker.best);
@@ -53,11 +53,11 @@ final class Shrinker {
 
   private void shrink() {
     endEarlier();
-    attempt(best.smooth(true, false), "a network that loses nothing");
-    attempt(best.smooth(false, true), "disks that are never slow");
-    attempt(best.steady(), "clocks and threads that are on time");
-    attempt(best.idlePorts(), "client ports that are never busy");
-    attempt(best.withMoves(MembershipPlan.NONE), "members that never change");
+    attempt(best.smooth(true, false), "a reliable network");
+    attempt(best.smooth(false, true), "no slow disks");
+    attempt(best.steady(), "no clock skew or scheduling delay");
+    attempt(best.idlePorts(), "idle client ports");
+    attempt(best.withMoves(MembershipPlan.NONE), "no membership changes");
     for (Fault fault : new ArrayList<>(best.faults().keySet())) {
       attempt(best.reduced(List.of(fault), best.safetyNanos()), "no " + fault);
     }
@@ -74,15 +74,15 @@ final class Shrinker {
     endEarlier();
   }
 
-  /** The faults need not go on after the moment at which the property broke. */
+  /** Shortens the safety phase; faults after the violation are irrelevant. */
   private void endEarlier() {
     if (outcome.simulatedNanos() < best.safetyNanos()) {
-      attempt(best.reduced(List.of(), outcome.simulatedNanos()), "an earlier end");
+      attempt(best.reduced(List.of(), outcome.simulatedNanos()), "a shorter run");
     }
     long step = best.safetyNanos() / 2;
     while (step > best.electionNanos()) {
       if (best.safetyNanos() <= step
-          || !attempt(best.reduced(List.of(), best.safetyNanos() - step), "an earlier end")) {
+          || !attempt(best.reduced(List.of(), best.safetyNanos() - step), "a shorter run")) {
         step /= 2;
       }
     }
@@ -97,7 +97,7 @@ final class Shrinker {
     if (same) {
       best = plan;
       outcome = tried;
-      told.accept("still does with " + how + ", after " + tried.events() + " events");
+      told.accept("still fails with " + how + ", after " + tried.events() + " events");
     }
     return same;
   }

@@ -13,29 +13,26 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs simulated clusters and reports broken invariants. Each method may be used by many threads at
- * once.
- */
+/** Runs simulated clusters and reports invariant violations. Thread-safe. */
 public final class Simulation {
-  /** As many clusters run at once at most. */
+  /** The maximum number of clusters that run concurrently. */
   public static final int THREADS_MAX = 1024;
 
-  /** The cluster size for measurements of speed. */
+  /** The cluster size for speed measurements. */
   private static final int SPEED_MEMBERS = 5;
 
   /**
-   * The seeds to play.
+   * The seeds to run.
    *
-   * @param seeds their number, at least 1
-   * @param from the first one; the others follow
-   * @param threads how many run at once, 1 to {@link #THREADS_MAX}
+   * @param seeds the number of seeds, at least 1
+   * @param from the first of the consecutive seeds
+   * @param threads the number of concurrent runs, 1 to {@link #THREADS_MAX}
    */
   public record Options(long seeds, long from, int threads) {
     /**
-     * Checks the numbers.
+     * Validates the options.
      *
-     * @throws IllegalArgumentException naming the number and its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public Options {
       if (seeds < 1) {
@@ -57,31 +54,30 @@ public final class Simulation {
   /** Receives the progress of a campaign, from one thread at a time. */
   public interface Watcher {
     /**
-     * A run ended.
+     * Called when a run completes.
      *
-     * @param soFar all that have ended
-     * @param failure the broken invariant of this one, or null
+     * @param soFar the totals of all completed runs
+     * @param failure the violation that this run found, or null
      */
     void ended(Report soFar, @Nullable FailedSeed failure);
   }
 
-  /** A campaign of many seeds. For one use. */
+  /** A single-use campaign of many seeds. */
   public static final class Campaign {
     private final Options options;
     private final Swarm swarm;
 
-    /** A campaign that has not begun. */
     public Campaign(Options options) {
       this.options = options;
       this.swarm = Swarm.usual(options.threads());
     }
 
     /**
-     * Plays the seeds. Memory does not grow with their number.
+     * Runs the seeds. Memory use does not grow with the number of seeds.
      *
-     * @throws InterruptedException if this thread was interrupted; runs that were under way end by
-     *     themselves
-     * @throws IllegalStateException if a run ended with an error of the JVM
+     * @throws InterruptedException if the current thread is interrupted; runs in progress complete
+     * in the background
+     * @throws IllegalStateException if a run fails with a JVM error
      */
     public Report run(Watcher watcher) throws InterruptedException {
       return swarm.run(
@@ -94,53 +90,50 @@ public final class Simulation {
                       : FailedSeed.of(outcome.seed(), outcome.broken())));
     }
 
-    /** Begins no further run; those under way do not count any more. For any thread. */
+    /** Stops starting new runs and discards the results of runs in progress. Thread-safe. */
     public void stop() {
       swarm.stop();
     }
 
-    /** The totals of the finished runs. For any thread. */
+    /** Returns the totals of the completed runs. Thread-safe. */
     public Report report() {
       return swarm.report();
     }
   }
 
   /**
-   * The speed of runs.
+   * A speed measurement.
    *
    * @param report the totals of the runs
-   * @param cpuSeconds the processor time of all runs, with the JVM's own work
+   * @param cpuSeconds the CPU time of all runs, including JVM overhead
    */
   public record Speed(Report report, double cpuSeconds) {
-    /** Simulated time in real time, on one core. */
+    /** Returns the ratio of simulated time to CPU time. */
     public double timesRealTime() {
       return report.clusterHours() * 3600 / cpuSeconds;
     }
 
-    /** Events in a second of one core. */
+    /** Returns the number of events per CPU second. */
     public double eventsPerSecond() {
       return report.events() / cpuSeconds;
     }
   }
 
   /**
-   * The speed of the same runs, repeated in rounds. Other work of the machine can only slow them
-   * down, so the fastest round shows the cost of the code, and the others the state of the machine.
+   * Repeated measurements of the same runs. Other load can only slow a round down, so the fastest
+   * round reflects the cost of the code and the others reflect the load on the machine.
    *
-   * @param rounds each round, at least one, from the slowest to the fastest
+   * @param rounds at least one round, ordered from slowest to fastest
    */
   public record Speeds(List<Speed> rounds) {
-    /** Copies the list. */
     public Speeds {
       rounds = rounds.stream().sorted(Comparator.comparingDouble(Speed::timesRealTime)).toList();
     }
 
-    /** The fastest round. */
     public Speed fastest() {
       return rounds.getLast();
     }
 
-    /** As many rounds are slower as are faster. */
     public Speed median() {
       return rounds.get(rounds.size() / 2);
     }
@@ -151,8 +144,8 @@ public final class Simulation {
   /**
    * Runs one seed.
    *
-   * @param line is given every turn of every member in the trace language, or null
-   * @return the broken invariant, if any
+   * @param line receives the trace of every turn of every member; may be null
+   * @return the violation, if any
    */
   public static Optional<FailedSeed> replay(long seed, @Nullable Consumer<String> line) {
     return replay(Plan.of(seed), line);
@@ -167,7 +160,7 @@ public final class Simulation {
       line.accept(
           String.format(
               Locale.ROOT,
-              "seed %d ends at %,d us after %,d events, digest %016x",
+              "seed %d finished at %,d us after %,d events, digest %016x",
               plan.seed(),
               outcome.simulatedNanos() / 1_000,
               outcome.events(),
@@ -177,12 +170,12 @@ public final class Simulation {
   }
 
   /**
-   * Looks for the mildest faults and the shortest run with which a seed still breaks the same
+   * Searches for the fewest faults and the shortest run with which a seed still violates the same
    * property.
    *
-   * @param step receives each part that could be left out
-   * @param line is given every turn of the run that is left, or null
-   * @return the invariant that still breaks, if any
+   * @param step receives a line for each successful reduction
+   * @param line receives the trace of the reduced run; may be null
+   * @return the violation in the reduced run, if any
    */
   public static Optional<FailedSeed> shrink(
       long seed, Consumer<String> step, @Nullable Consumer<String> line) {
@@ -191,14 +184,14 @@ public final class Simulation {
   }
 
   /**
-   * Measures how fast runs of five members are on one core, faults and all checks included: those
-   * seeds that draw this size, one after the other in this thread, in rounds of the same ones.
+   * Measures the single-core speed of five-member runs, including faults and all checks. Runs the
+   * same seeds repeatedly on the calling thread.
    *
-   * @param seeds how many to a round, the first ones from seed 1, at least 1
-   * @param shippedTimeouts whether the members use {@link Settings#STANDARD}'s timeouts instead of
-   *     those the seeds draw, most of which are shorter
-   * @param warmUpSeconds CPU time for whole rounds that do not count yet
-   * @param seconds CPU time to measure for; the round that is going on then still counts
+   * @param seeds the number of seeds per round, at least 1; the first five-member seeds are used
+   * @param shippedTimeouts whether to use the timeouts of {@link Settings#STANDARD} instead of the
+   * randomly chosen ones, which are usually shorter
+   * @param warmUpSeconds the CPU time to spend on warm-up rounds
+   * @param seconds the CPU time to measure for; the last round always completes
    */
   public static Speeds speed(
       int seeds, boolean shippedTimeouts, double warmUpSeconds, double seconds) {
@@ -228,10 +221,7 @@ public final class Simulation {
     return new Speed(report, cpuSeconds() - start);
   }
 
-  /**
-   * The processor time of this process so far, or the wall time where the system does not report
-   * it.
-   */
+  /** Returns the CPU time of this process, or the elapsed time if CPU time is unavailable. */
   private static double cpuSeconds() {
     return ProcessHandle.current()
             .info()

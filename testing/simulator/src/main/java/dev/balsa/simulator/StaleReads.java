@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Reads that may be stale, checked against their promises: a bounded read reflects all entries that
- * were committed up to its bound before the request, every answer is no staler than it says, and
- * the answers of one process never go back.
+ * Issues stale reads and checks their guarantees: a bounded read reflects all entries committed
+ * before its staleness bound, no result is staler than reported, and the results from one process
+ * are monotonic.
  */
 public final class StaleReads {
   private record Commit(long nanos, long index) {}
 
   private static final long MILLI = 1_000_000;
 
-  /** There are no promises about older commits. */
+  /** How long commits are retained; older commits are not checked. */
   private static final long HISTORY_NANOS = 120_000 * MILLI;
 
   private final World world;
@@ -58,7 +58,7 @@ public final class StaleReads {
         });
   }
 
-  /** Some member knows that everything up to an index is committed. */
+  /** Records that some member has committed the log up to the given index. */
   public void committed(long index) {
     Commit last = commits.peekLast();
     if (meanNanos > 0 && (last == null || index > last.index())) {
@@ -99,7 +99,7 @@ public final class StaleReads {
   private void judge(Incarnation process, ReadResult<Long> answer, long least) {
     long member = process.machine().member();
     if (answer.value() < least) {
-      broken(member, "as of entry " + answer.value() + ", and its bound asks for " + least);
+      broken(member, "at entry " + answer.value() + ", but its bound requires entry " + least);
     }
     if (answer.staleMillis() == ReadResult.UNKNOWN) {
       world.mark(SimMarks.STALENESS_UNKNOWN);
@@ -109,28 +109,28 @@ public final class StaleReads {
       if (answer.value() < known) {
         broken(
             member,
-            "as of entry "
+            "at entry "
                 + answer.value()
-                + " and calls it "
+                + " with a reported staleness of "
                 + answer.staleMillis()
-                + " ms old, and entry "
+                + " ms, but entry "
                 + known
-                + " is older");
+                + " was committed earlier");
       }
     }
     long before = lastSeen.getOrDefault(process, 0L);
     if (answer.value() < before) {
-      broken(member, "as of entry " + answer.value() + " after one as of entry " + before);
+      broken(member, "at entry " + answer.value() + " after a read at entry " + before);
     }
     lastSeen.put(process, answer.value());
   }
 
   private static void broken(long member, String how) {
     throw new BrokenProperty(
-        "a stale read is no staler than it says", "member " + member + " answers " + how);
+        "a stale read is no staler than reported", "member " + member + " served a read " + how);
   }
 
-  /** How long a time by a member's clock takes at most. */
+  /** Returns the longest true duration that a member's clock can measure as the given time. */
   private long longestNanos(long millis) {
     long slowest = SimClock.RIGHT - world.plan().leadership().clockSkew(Nemesis.CLOCK_SKEW_MAX);
     return millis * MILLI * SimClock.RIGHT / slowest;

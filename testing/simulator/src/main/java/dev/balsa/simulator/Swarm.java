@@ -10,7 +10,7 @@ import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs many seeds on a few threads. For one use. */
+/** Runs many seeds on a fixed number of threads. An instance can be used only once. */
 public final class Swarm {
   private final int threads;
   private final LongFunction<Plan> plans;
@@ -19,36 +19,34 @@ public final class Swarm {
   private volatile boolean over;
 
   /**
-   * A swarm.
+   * Creates a swarm.
    *
-   * @param threads the number of seeds that run at once
-   * @param plans makes the plan of a seed
+   * @param threads the number of concurrent runs
+   * @param plans creates the plan for a seed
    */
   public Swarm(int threads, LongFunction<Plan> plans) {
     this.threads = threads;
     this.plans = plans;
   }
 
-  /** A swarm of the usual plans. */
   static Swarm usual(int threads) {
     return new Swarm(threads, Plan::of);
   }
 
-  /** The totals of the finished runs. */
   Report report() {
     return report;
   }
 
-  /** Begins no further run. For any thread. */
+  /** Stops starting new runs. Thread-safe. */
   void stop() {
     over = true;
   }
 
   /**
-   * Runs seeds one after the other until all have run, or it is stopped.
+   * Runs the given seeds until all have completed or the swarm is stopped.
    *
    * @param ended called after each run, by one thread at a time
-   * @throws IllegalStateException if a run ended with an error of the JVM, so that nothing is known
+   * @throws IllegalStateException if a run fails with a JVM error
    */
   public Report run(LongStream seeds, Consumer<Outcome> ended) throws InterruptedException {
     PrimitiveIterator.OfLong left = seeds.iterator();
@@ -66,7 +64,7 @@ public final class Swarm {
     }
     Throwable cause = thrown.get();
     if (cause != null) {
-      throw new IllegalStateException("a run did not end as runs do: " + cause, cause);
+      throw new IllegalStateException("run failed unexpectedly: " + cause, cause);
     }
     return report;
   }

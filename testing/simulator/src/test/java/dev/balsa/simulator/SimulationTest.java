@@ -106,7 +106,7 @@ class SimulationTest {
     assertThat(mildest.safetyNanos()).isLessThan(plan.safetyNanos() / 10);
     assertThat(lines).hasSizeGreaterThan(3);
     assertThat(lines.getFirst())
-        .startsWith("breaks \"a node only stops if its disk fails\" after ");
+        .startsWith("breaks \"a node stops only if its disk fails\" after ");
   }
 
   /** Its nodes take commands that their logs do not. */

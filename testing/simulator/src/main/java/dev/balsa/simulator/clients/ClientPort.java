@@ -16,17 +16,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client port of one process: few workers for long bodies and long answers, little memory for
- * answers that wait for one, and a time after which a client is answered in any case. The shipped
- * {@link RequestLifecycle} decides which outcome a client gets.
+ * The client port of one process. It has a few workers for large requests and responses, limited
+ * memory for queued responses, and a request timeout. The production {@link RequestLifecycle}
+ * determines the outcome that a client receives.
  */
 final class ClientPort {
-  /** Receives the end of a request without an answer. */
+  /** A callback for a request that completes without a result. */
   interface Ended {
     /**
      * Reports the outcome to the client.
      *
-     * @param failure the error of the node, or null if the port gave up
+     * @param failure the node's error, or null if the port abandoned the request
      */
     void because(Outcome outcome, @Nullable Throwable failure);
   }
@@ -71,12 +71,11 @@ final class ClientPort {
     this.limits = world.plan().workload().port();
   }
 
-  /** The process is gone, and its clients see a connection that ends. */
+  /** Closes the port after its process has exited; clients see a closed connection. */
   void close() {
     closed = true;
   }
 
-  /** Takes in a command. */
   void write(Bytes command, Consumer<Bytes> answered, Ended ended) {
     Call<Bytes> call = call(answered, ended);
     if (isLong(command.length())) {
@@ -104,7 +103,6 @@ final class ClientPort {
         });
   }
 
-  /** Takes in a read, which changes nothing. */
   <T> void read(
       Supplier<CompletableFuture<T>> query, Sized<T> size, Consumer<T> answered, Ended ended) {
     Call<T> call = call(answered, ended);
@@ -120,7 +118,7 @@ final class ClientPort {
         });
   }
 
-  /** How long an answer is. */
+  /** Computes the size of a response. */
   interface Sized<T> {
     int bytes(T answer);
   }
@@ -192,7 +190,7 @@ final class ClientPort {
     next();
   }
 
-  /** The threads of a port stand still when its process does. */
+  /** Schedules an action, and delays it while the process is paused. */
   private void later(long nanos, Runnable action) {
     world.at(
         world.nowNanos() + nanos,

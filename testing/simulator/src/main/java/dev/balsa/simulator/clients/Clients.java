@@ -33,9 +33,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that read and write a few keys through random members, and record the answers. */
+/** Clients that read and write a few keys through random members and record the results. */
 public final class Clients {
-  /** A question that is not answered yet. */
+  /** A pending request. */
   private record Open(
       int client,
       String key,
@@ -74,12 +74,12 @@ public final class Clients {
             .withHistoryBytes(StoreClients.historyBytesMax(world.plan()));
   }
 
-  /** The number of answered requests. */
+  /** Returns the number of requests that received a response. */
   public long answered() {
     return answered;
   }
 
-  /** The number of open requests to some machines. */
+  /** Returns the number of pending requests to the given machines. */
   public int openAt(List<Machine> machines) {
     int count = 0;
     for (Open question : open) {
@@ -90,7 +90,7 @@ public final class Clients {
     return count;
   }
 
-  /** Begins to ask. */
+  /** Starts sending requests. */
   public void begin() {
     for (int client = 0; client < workload.clients(); client++) {
       pause(client);
@@ -98,7 +98,7 @@ public final class Clients {
     sessions.begin();
   }
 
-  /** Asks nothing new. */
+  /** Stops sending new requests. */
   public void fallSilent() {
     quiet = true;
     sessions.fallSilent();
@@ -126,7 +126,7 @@ public final class Clients {
     }
     kind = random.share();
     if (kind < workload.deletes()) {
-      // The condition always holds; it makes the command differ from every other.
+      // The condition always holds; it only makes the command unique.
       Compare name = Compare.absent(Bytes.utf8("no " + value()));
       write(
           client,
@@ -139,7 +139,7 @@ public final class Clients {
     String value = value();
     PutRequest put = PutRequest.of(keyBytes, Bytes.utf8(value));
     if (!workload.port().isIdle()) {
-      // The answer is as long as the value that was there.
+      // The previous value makes the response large.
       put = put.withPrevKv();
     }
     if (kind < workload.deletes() + workload.sets()) {
@@ -242,12 +242,12 @@ public final class Clients {
     pause(question.client);
   }
 
-  /** Whether it was before; it is now. */
+  /** Removes a pending request and returns whether it had already completed. */
   private boolean isOver(Open question) {
     return !open.remove(question);
   }
 
-  /** The client gets no answer, only an outcome. */
+  /** Handles a request that completed with an outcome but no result. */
   private void ended(Open question, Outcome outcome, @Nullable Throwable failure) {
     if (outcome == Outcome.DONE && question.action instanceof Action.Write) {
       answered(question, question.action);
@@ -260,7 +260,7 @@ public final class Clients {
       SimMarks.ofRefusedWrite(notDone.reason()).ifPresent(world::mark);
     } else if (failure != null && !(failure instanceof RequestException)) {
       world.guard(() -> {
-        throw new BrokenProperty("requests fail as promised", "a request failed with " + failure);
+        throw new BrokenProperty("requests fail only with documented errors", "a request failed with " + failure);
       });
     }
     if (outcome == Outcome.NOT_DONE) {
@@ -282,8 +282,8 @@ public final class Clients {
     if (fate.appliedAt != Operation.NEVER) {
       world.guard(() -> {
         throw new BrokenProperty(
-            "a request reported as not done never happens",
-            "a client is told so after it was applied");
+            "a request reported as not done is never applied",
+            "an applied command was reported as not done");
       });
     }
   }
@@ -299,7 +299,7 @@ public final class Clients {
     }
   }
 
-  /** A process is gone; its open requests are never answered. */
+  /** Called when a process exits; its pending requests never receive a response. */
   public void processEnded(Incarnation process) {
     sessions.processEnded(process);
     ClientPort port = ports.remove(process);
@@ -314,7 +314,7 @@ public final class Clients {
     }
   }
 
-  /** The run has ended; open requests are never answered. */
+  /** Called at the end of the run; pending requests never receive a response. */
   public void end() {
     fallSilent();
     for (Open question : List.copyOf(open)) {
@@ -324,7 +324,7 @@ public final class Clients {
     }
   }
 
-  /** Some member applied an entry. */
+  /** Called when any member applies an entry. */
   public void applied(Entry entry, Bytes result) {
     if (entry.index() <= appliedIndex) {
       return;
@@ -337,12 +337,12 @@ public final class Clients {
     }
     if (fate.appliedAt != Operation.NEVER) {
       throw new BrokenProperty(
-          "no command is applied twice", "the command at index " + entry.index() + " was before");
+          "no command is applied twice", "the command at index " + entry.index() + " was already applied");
     }
     if (fate.refused) {
       throw new BrokenProperty(
-          "a request reported as not done never happens",
-          "index " + entry.index() + " is applied, and its client was told it never would be");
+          "a request reported as not done is never applied",
+          "index " + entry.index() + " was applied after it was reported as not done");
     }
     if (fate.unknown) {
       world.mark(SimMarks.UNKNOWN_APPLIED);
@@ -351,16 +351,16 @@ public final class Clients {
     fate.done = isDone(result);
   }
 
-  /** The operations of all clients. */
+  /** Returns the operations of all clients. */
   public List<Operation<Action>> history() {
     return history;
   }
 
   /**
-   * The same with facts that clients could not know: each write is answered at the moment it was
-   * first applied, or never happened. An order that explains this history explains the other one,
-   * too, and it is found quickly, because writes no longer overlap. Times are doubled, to have room
-   * for that.
+   * Returns the history refined with information that clients do not have: each write takes effect
+   * when it was first applied, or is omitted if it never was. A linearization of this history is
+   * also one of the original, and is found quickly because writes no longer overlap. Timestamps are
+   * doubled to leave gaps for the writes.
    */
   public List<Operation<Action>> toldHistory() {
     Map<Integer, CommandOutcome> writes = new HashMap<>();

@@ -2,7 +2,7 @@ package dev.balsa.simulator.clients;
 
 import dev.balsa.simulator.history.Operation;
 
-/** The outcome of a client's command; no two are equal. */
+/** The outcome of a client's command. Instances are compared by identity. */
 final class CommandOutcome {
   boolean refused;
   boolean unknown;

@@ -26,17 +26,17 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients with sessions, in one seed of two: each appends unique values, several at once, and
- * repeats requests with an unknown outcome. Some use one member, as embedded programs do, others
- * any member.
+ * Clients with sessions, enabled in half of the seeds. Each client appends unique values
+ * concurrently and retries requests whose outcome is unknown. Some clients always use the same
+ * member, as embedded applications do; the others use any member.
  */
 final class SessionClients {
-  /** One answered command in this many is sent again, as by a proxy that missed the answer. */
+  /** One in this many completed commands is resent, as if a proxy had missed the response. */
   private static final int ECHO_ONE_IN = 8;
 
   private static final int ANY = -1;
 
-  /** Something a member was asked; it ends when the process does, as a broken connection would. */
+  /** A pending request. It fails when the process exits, as it would on a broken connection. */
   private record Open(Incarnation process, CompletableFuture<Bytes> answer) {}
 
   private final World world;
@@ -94,7 +94,7 @@ final class SessionClients {
         SessionTicker.NONE);
   }
 
-  /** Begins to ask. */
+  /** Starts sending requests. */
   void begin() {
     if (!play) {
       return;
@@ -157,16 +157,16 @@ final class SessionClients {
   }
 
   /**
-   * Sends a request to a member. The client goes on if that member has stopped.
+   * Sends a request to a member. The client continues even if that member has stopped.
    *
-   * @param client the client of that member, or {@link #ANY} for any member
+   * @param client the client whose member to use, or {@link #ANY} for any member
    */
   private CompletableFuture<Bytes> ask(int client, Bytes command) {
     int member = client == ANY ? random.below(world.size()) : client % world.size();
     Incarnation process = world.machine(1 + member).process();
     if (quiet || process == null) {
       NotDone.Reason reason = quiet ? NotDone.Reason.STOPPED : NotDone.Reason.NO_LEADER;
-      return CompletableFuture.failedFuture(new NotDone(reason, "no member answers"));
+      return CompletableFuture.failedFuture(new NotDone(reason, "no member is available"));
     }
     Open asked = new Open(process, new CompletableFuture<>());
     open.add(asked);
@@ -188,8 +188,8 @@ final class SessionClients {
   }
 
   /**
-   * Repeats an applied request later, unknown to its client. A refused request is never repeated:
-   * its client would get the outcome "not done", and then the request would take effect.
+   * Occasionally resends an applied request without the client's involvement. A rejected request is
+   * never resent, because it could then take effect after being reported as "not done".
    */
   private void echoSometimes(Bytes command, Bytes result) {
     if (echoes.below(ECHO_ONE_IN) > 0
@@ -215,22 +215,22 @@ final class SessionClients {
         : failure;
   }
 
-  /** A process is gone; its open requests are never answered. */
+  /** Called when a process exits; its pending requests fail with an unknown outcome. */
   void processEnded(Incarnation process) {
     for (Open asked : List.copyOf(open)) {
       if (asked.process() == process) {
         open.remove(asked);
-        asked.answer().completeExceptionally(new Unknown("the process is gone"));
+        asked.answer().completeExceptionally(new Unknown("the process has exited"));
       }
     }
   }
 
-  /** Asks nothing new. */
+  /** Stops sending new requests. */
   void fallSilent() {
     quiet = true;
   }
 
-  /** Some member is the first to apply an entry. */
+  /** Called when an entry is first applied by any member. */
   void applied(Entry entry, Bytes result) {
     if (play
         && entry.kind() == EntryKind.COMMAND

@@ -1,4 +1,4 @@
-/** Clients that send requests and record the answers. */
+/** Clients that send requests and record the results. */
 @NullMarked
 package dev.balsa.simulator.clients;
 

@@ -2,15 +2,15 @@ package dev.balsa.simulator.disk;
 
 import dev.balsa.simulator.marks.SimMarks;
 
-/** The ways in which synced bytes can change. */
+/** The kinds of corruption of synced data. */
 public enum Damage {
-  /** Some bits turned. */
+  /** Some bits are flipped. */
   FLIPPED_BITS(SimMarks.FLIP_NOTICED),
   /** A page reads as zeros. */
   ZEROED_PAGE(SimMarks.ZEROS_NOTICED),
-  /** A write that was reported as done never happened, so the earlier bytes are still there. */
+  /** An acknowledged write is lost, so the previous bytes remain. */
   PHANTOM_WRITE(SimMarks.PHANTOM_NOTICED),
-  /** A write landed in another place: missing here, and a stranger there. */
+  /** A write goes to the wrong position and overwrites other data. */
   MISDIRECTED_WRITE(SimMarks.MISDIRECTED_NOTICED);
 
   private final String noticed;
@@ -19,7 +19,7 @@ public enum Damage {
     this.noticed = noticed;
   }
 
-  /** The rare event that a node found it and gave up. */
+  /** Returns the mark that is recorded when a node detects this corruption. */
   public String noticed() {
     return noticed;
   }

@@ -2,18 +2,18 @@ package dev.balsa.simulator.disk;
 
 import org.jspecify.annotations.Nullable;
 
-/** One thing a process asked of a {@link SimDisk}. */
+/** An operation that a process issued to a {@link SimDisk}. */
 public sealed interface DiskStep {
-  /** A write. */
+  /** A write to a file. */
   final class Write implements DiskStep {
     public final Inode file;
     public final int position;
     public final byte[] bytes;
 
-    /** The bytes before it. */
+    /** The overwritten bytes. */
     final byte[] before;
 
-    /** How long the file was. */
+    /** The file size before the write. */
     final int sizeBefore;
 
     Write(Inode file, int position, byte[] bytes, byte[] before, int sizeBefore) {
@@ -25,23 +25,23 @@ public sealed interface DiskStep {
     }
   }
 
-  /** A sync of a file that succeeds. */
+  /** A successful file sync. */
   record Sync(Inode file) implements DiskStep {}
 
-  /** A sync of a file that fails. */
+  /** A failed file sync. */
   record FailedSync(Inode file) implements DiskStep {}
 
   /**
-   * A name that means another file now.
+   * A change of the file that a name refers to.
    *
-   * @param before the file before, or null if there was none
-   * @param after the file now, or null if there is none
+   * @param before the previous file, or null if there was none
+   * @param after the new file, or null if the name was deleted
    */
   record Bind(String name, @Nullable Inode before, @Nullable Inode after) implements DiskStep {}
 
-  /** A file that has another name now. */
+  /** A file rename. */
   record Rename(String from, String to, Inode file, @Nullable Inode replaced) implements DiskStep {}
 
-  /** A sync of the directory. */
+  /** A directory sync. */
   record SyncNames() implements DiskStep {}
 }

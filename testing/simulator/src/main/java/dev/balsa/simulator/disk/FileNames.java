@@ -7,23 +7,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The names of the files of a {@link SimDisk}: as a process sees them, and for certain. */
+/** The directory of a {@link SimDisk}: the names visible to a process and the durable names. */
 final class FileNames {
   private final TreeMap<String, Inode> seen = new TreeMap<>();
   private final TreeMap<String, Inode> durable = new TreeMap<>();
   private final List<DiskStep> held = new ArrayList<>();
 
-  /** As a process sees them. */
+  /** Returns the names visible to a process. */
   Map<String, Inode> seen() {
     return seen;
   }
 
-  /** The files that have a name for certain. */
+  /** Returns the files whose names are durable. */
   Collection<Inode> durableFiles() {
     return durable.values();
   }
 
-  /** These names and no others, for certain. */
+  /** Replaces all names with the given durable ones. */
   void reset(Map<String, Inode> files) {
     held.clear();
     durable.clear();
@@ -31,27 +31,26 @@ final class FileNames {
     forgetHeld();
   }
 
-  /** Copies of all files as they are for certain. */
+  /** Returns copies of the durable contents of all files. */
   Map<String, Inode> backup() {
     Map<String, Inode> copies = new TreeMap<>();
     durable.forEach((name, file) -> copies.put(name, file.durableCopy()));
     return copies;
   }
 
-  /** A name means another file, or nothing, from now on. */
+  /** Binds a name to a file, or deletes the name if the file is null. */
   DiskStep bind(String name, @Nullable Inode file) {
     DiskStep.Bind step = new DiskStep.Bind(name, seen.get(name), file);
     bind(seen, name, file);
     return step;
   }
 
-  /** A file has another name from now on. */
   DiskStep rename(String from, String to, Inode file) {
     seen.remove(from);
     return new DiskStep.Rename(from, to, file, seen.put(to, file));
   }
 
-  /** A change never happened. */
+  /** Undoes a change. */
   void takeBack(DiskStep step) {
     if (step instanceof DiskStep.Bind bind) {
       bind(seen, bind.name(), bind.before());
@@ -61,17 +60,17 @@ final class FileNames {
     }
   }
 
-  /** The operating system holds a change. */
+  /** Records a change as cached by the operating system. */
   void hold(DiskStep step) {
     held.add(step);
   }
 
-  /** The number of changes that may not be durable. */
+  /** Returns the number of changes that may not be durable. */
   int heldCount() {
     return held.size();
   }
 
-  /** The first changes that are held are durable, and the others never will be. */
+  /** Makes the first {@code count} cached changes durable and discards the rest. */
   void settle(int count) {
     for (DiskStep step : held.subList(0, count)) {
       if (step instanceof DiskStep.Bind bind) {
@@ -84,7 +83,7 @@ final class FileNames {
     held.clear();
   }
 
-  /** A process sees the durable names and no others. */
+  /** Resets the visible names to the durable ones. */
   void forgetHeld() {
     seen.clear();
     seen.putAll(durable);

@@ -2,7 +2,7 @@ package dev.balsa.simulator.disk;
 
 import java.io.IOException;
 
-/** An error of a disk that was asked for. */
+/** A disk error that the simulator injected. */
 public final class InjectedException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -7,15 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of a {@link SimDisk}: the bytes that a process sees, and those that would survive a
- * power cut.
+ * A file of a {@link SimDisk}: the bytes visible to a process and the bytes that would survive a
+ * power failure.
  */
 public final class Inode {
   /*
-   * After a power cut a process sees the durable bytes, and most files are only read from then on;
-   * so both are the same array until one of them changes.
+   * After a power failure the visible and durable bytes are equal, and most files are never written
+   * again, so both share one array until either changes.
    */
-  /** A write that reached the operating system, but maybe not the disk. */
+  /** A write that reached the operating system but may not have reached the disk. */
   private static final class Unsynced {
     final int position;
     final byte[] bytes;
@@ -37,17 +37,16 @@ public final class Inode {
     return seenBytes;
   }
 
-  /** A copy of a part of the file, as a process sees it. */
+  /** Returns a copy of the visible bytes in the given range. */
   public byte[] seen(int from, int to) {
     return Arrays.copyOfRange(seen, from, to);
   }
 
-  /** Copies a part of the file, as a process sees it. */
   void read(int from, ByteBuffer into, int length) {
     into.put(seen, from, length);
   }
 
-  /** A process wrote. */
+  /** Applies a write to the visible bytes. */
   public void write(int position, byte[] bytes) {
     part();
     seenBytes = Math.max(seenBytes, position + bytes.length);
@@ -55,7 +54,7 @@ public final class Inode {
     System.arraycopy(bytes, 0, seen, position, bytes.length);
   }
 
-  /** Undoes a write: puts back the bytes that the process saw before. */
+  /** Undoes a write by restoring the previously visible bytes. */
   void takeBack(int position, byte[] before, int sizeBefore) {
     part();
     Arrays.fill(seen, sizeBefore, seenBytes, (byte) 0);
@@ -63,12 +62,12 @@ public final class Inode {
     seenBytes = sizeBefore;
   }
 
-  /** The operating system holds a write. */
+  /** Records a write as cached by the operating system. */
   public void hold(int position, byte[] bytes) {
     unsynced.add(new Unsynced(position, bytes));
   }
 
-  /** Everything held reaches the disk, which remembers it if it is to rot. */
+  /** Makes all cached writes durable, and records them as corruption targets if enabled. */
   public void sync(@Nullable Rot rot) {
     int most = durableBytes;
     for (Unsynced write : unsynced) {
@@ -88,10 +87,10 @@ public final class Inode {
   }
 
   /**
-   * Some sectors of the unsynced writes reach the disk and the others never will, while a process
-   * still sees all of them: as after a failed sync, and before a power cut.
+   * Makes some sectors of the unsynced writes durable and discards the rest, while all of them
+   * remain visible. This models a failed sync or the moment before a power failure.
    *
-   * @return whether a write was torn: some of its sectors are there and some are not
+   * @return whether any write was torn, that is, only partly persisted
    */
   public boolean tear(SeededRandom random, Survival survival) {
     int count = unsynced.size();
@@ -106,7 +105,7 @@ public final class Inode {
         });
   }
 
-  /** The same, decided for each sector. */
+  /** Tears the unsynced writes, keeping the sectors that {@code survivors} selects. */
   public boolean tear(Survivors survivors) {
     boolean torn = false;
     for (int i = 0; i < unsynced.size(); i++) {
@@ -129,9 +128,7 @@ public final class Inode {
     return torn;
   }
 
-  /**
-   * The number of sectors in each write that reached the operating system, but maybe not the disk.
-   */
+  /** Returns the number of sectors in each unsynced write. */
   public int[] unsyncedSectors() {
     int[] sectors = new int[unsynced.size()];
     for (int i = 0; i < sectors.length; i++) {
@@ -144,14 +141,14 @@ public final class Inode {
     return sectors;
   }
 
-  /** Another file with the durable bytes of this one. */
+  /** Returns a copy that contains only the durable bytes. */
   Inode durableCopy() {
     Inode copy = copy();
     copy.forgetUnsynced();
     return copy;
   }
 
-  /** Another file in the same state. */
+  /** Returns an independent copy of this file. */
   public Inode copy() {
     Inode copy = new Inode();
     copy.seen = Arrays.copyOf(seen, seenBytes);
@@ -162,7 +159,7 @@ public final class Inode {
     return copy;
   }
 
-  /** The machine lost power: only the durable bytes are left. */
+  /** Discards all but the durable bytes, as a power failure does. */
   public void forgetUnsynced() {
     unsynced.clear();
     seen = durable;
@@ -177,12 +174,12 @@ public final class Inode {
     }
   }
 
-  /** A copy of the durable bytes in a part of the file. */
+  /** Returns a copy of the durable bytes in the given range. */
   public byte[] durable(int from, int to) {
     return Arrays.copyOfRange(durable, from, to);
   }
 
-  /** Whether the disk may still get a write to this part of the file. */
+  /** Returns whether an unsynced write overlaps the given range. */
   boolean isUncertain(int from, int to) {
     for (Unsynced write : unsynced) {
       if (write.position < to && from < write.position + write.bytes.length) {
@@ -192,13 +189,12 @@ public final class Inode {
     return false;
   }
 
-  /** Changes the durable bytes, and so those that a process sees, unnoticed. */
+  /** Silently replaces both the durable and the visible bytes. */
   void replaceDurable(int position, byte[] bytes) {
     System.arraycopy(bytes, 0, durable, position, bytes.length);
     System.arraycopy(bytes, 0, seen, position, bytes.length);
   }
 
-  /** The number of durable bytes. */
   public int durableBytes() {
     return durableBytes;
   }
@@ -214,23 +210,23 @@ public final class Inode {
     return size <= bytes.length ? bytes : Arrays.copyOf(bytes, Math.max(size, 2 * bytes.length));
   }
 
-  /** Which sectors of which writes that no sync covered survive. */
+  /** Selects the sectors of unsynced writes that survive. */
   public interface Survivors {
-    /** Whether a sector of a write does; both are counted from 0. */
+    /** Returns whether a sector of a write survives; both indexes start at 0. */
     boolean include(int write, int sector);
   }
 
-  /** Which of the writes that no sync covered survive. */
+  /** The patterns in which unsynced writes survive. */
   enum Survival {
-    /** None. */
+    /** No write survives. */
     NOTHING,
-    /** Every one. */
+    /** All writes survive. */
     ALL,
-    /** Each sector by chance: writes are torn and reordered. */
+    /** Random sectors survive, so writes are torn and reordered. */
     SECTORS,
-    /** Those up to some write, which is torn. */
+    /** A prefix of the writes survives, and the next write is torn. */
     PREFIX,
-    /** Only the last one, in part: the strangest order. */
+    /** Only part of the last write survives, which is the most extreme reordering. */
     LAST
   }
 }

@@ -6,33 +6,29 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the last synced writes of one disk, and damages them. */
+/** Tracks the most recent synced writes of a disk and corrupts them. */
 public final class Rot {
   /*
-   * A lost or misdirected write is played afterwards: when it is certain that another write
-   * follows it, its place gets its earlier bytes back, and for a misdirected one some other place,
-   * not written since, gets the written bytes. For a later reader there is no difference.
-   *
-   * Two cases are left out, exactly as reliability rule D2 and the fault table state it. A lost or
-   * misdirected write at the very tail is invisible on this disk: so a later sync must have
-   * covered a write behind it in the same file, whose sync mark tells that it was there. Writes of
-   * one sync are one tail, because a power cut may keep any of them. And a synced last sector that
-   * turns into the preallocation pattern looks torn: nothing here makes that pattern, except a
-   * lost write that is followed. Hence also one damage for each disk: a second one could hit the
-   * write that tells of the first.
+   * Lost and misdirected writes are simulated retroactively. Once another write has followed, the
+   * original position gets its previous bytes back; for a misdirected write, another position that
+   * has not been written since receives the data. A later reader cannot distinguish this from the
+   * real fault. Two cases are excluded, as in reliability rule D2 and the fault table. First, a
+   * lost or misdirected write at the very tail is undetectable from this disk alone, so a later
+   * sync must have covered a subsequent write to the same file, whose sync mark proves that the
+   * earlier write existed. All writes of one sync count as the tail, because a power failure may
+   * keep any of them. Second, a synced last sector that reverts to the preallocation pattern looks
+   * torn; only a lost write with a successor produces that pattern here. For the same reason each
+   * disk is corrupted at most once: a second corruption could destroy the evidence of the first.
    */
   private static final int REMEMBERED_MAX = 64;
 
-  /**
-   * A write can be misdirected only after this many others; before that there is hardly a wrong
-   * place for it.
-   */
+  /** The minimum number of tracked writes before one is misdirected, so that targets exist. */
   private static final int STRAY_AMONG = 16;
 
   private static final int PAGE_BYTES = 4096;
   private static final int BITS_MAX = 8;
 
-  /** A write that a sync covered. */
+  /** A synced write. */
   private static final class Synced {
     final Inode file;
     final int position;
@@ -62,17 +58,17 @@ public final class Rot {
     this.random = random;
   }
 
-  /** The damage of this disk, if there is any. */
+  /** Returns the corruption applied to this disk, or null. */
   @Nullable Damage done() {
     return done;
   }
 
-  /** The writes that follow are covered by another sync. */
+  /** Starts a new sync, which covers the writes recorded next. */
   void syncing() {
     syncs++;
   }
 
-  /** A write reached the disk for certain. */
+  /** Records a durable write. */
   void synced(Inode file, int position, byte[] before, int length) {
     if (length == 0) {
       return;
@@ -84,10 +80,10 @@ public final class Rot {
   }
 
   /**
-   * Damages something that is on the disk for certain.
+   * Corrupts durable data.
    *
-   * @param files those that have a name for certain
-   * @return whether there was something of the wanted kind
+   * @param files the files whose names are durable
+   * @return whether a suitable target was found
    */
   boolean strike(Damage kind, Collection<Inode> files) {
     List<Inode> live = new ArrayList<>();
@@ -122,7 +118,7 @@ public final class Rot {
     byte[] bytes = place.file.durable(from, to);
     bytes[place.position - from] ^= (byte) (1 << random.below(Byte.SIZE));
     for (int more = random.below(BITS_MAX); more > 0; more--) {
-      // Never the first byte again, so that the bits cannot turn back.
+      // Skip the first byte so that its flip cannot be undone.
       int other = random.below(bytes.length);
       if (other != place.position - from) {
         bytes[other] ^= (byte) (1 << random.below(Byte.SIZE));
@@ -173,7 +169,7 @@ public final class Rot {
     return true;
   }
 
-  /** Anywhere, more often where another write of the same file was for: some blocks off. */
+  /** Returns a random position, preferring those of other writes to the same file. */
   private Place wrongPlace(Synced write, List<Inode> live) {
     List<Synced> near = new ArrayList<>();
     for (Synced other : last) {
@@ -201,7 +197,7 @@ public final class Rot {
     write.file.replaceDurable(from, old);
   }
 
-  /** A write that is still there and that something follows, or null. */
+  /** Returns a write that is intact and is followed by a later synced write, or null. */
   private @Nullable Synced followed(List<Inode> live) {
     List<Synced> some = new ArrayList<>();
     for (Synced write : last) {
@@ -242,7 +238,7 @@ public final class Rot {
 
   private record Place(Inode file, int position) {}
 
-  /** Somewhere, more often where something was written lately. */
+  /** Returns a random position, preferring recently written ones. */
   private Place place(List<Inode> live) {
     List<Synced> some = new ArrayList<>();
     for (Synced write : last) {

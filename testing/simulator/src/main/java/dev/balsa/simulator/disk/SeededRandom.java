@@ -2,12 +2,12 @@ package dev.balsa.simulator.disk;
 
 import java.util.List;
 
-/** Numbers that look random and follow from a seed alone, on every machine (SplitMix64). */
+/** A pseudorandom generator (SplitMix64) whose output depends only on the seed. */
 public final class SeededRandom {
   /*
-   * Each purpose draws from a fork of its own, so that switching one kind of fault off changes what
-   * the others do as little as possible: this makes a failing seed shrinkable. StrictMath, because
-   * Math may differ in the last bit between interpreted and compiled code.
+   * Each purpose uses a separate fork, so that disabling one kind of fault affects the others as
+   * little as possible. This makes a failing seed shrinkable. StrictMath is used because Math may
+   * differ in the last bit between interpreted and compiled code.
    */
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
@@ -19,65 +19,65 @@ public final class SeededRandom {
     this.state = seed;
   }
 
-  /** Numbers for one purpose, independent of the numbers drawn here. */
+  /** Returns an independent generator for the given purpose. */
   public SeededRandom fork(String purpose) {
     return new SeededRandom(mixed(origin ^ mixed(purpose.hashCode() * GOLDEN)));
   }
 
-  /** Numbers for one purpose of one member. */
+  /** Returns an independent generator for the given purpose and member. */
   public SeededRandom fork(String purpose, long member) {
     return new SeededRandom(mixed(fork(purpose).origin + member * GOLDEN));
   }
 
-  /** Any number. */
+  /** Returns a uniformly distributed {@code long}. */
   public long next() {
     state += GOLDEN;
     return mixed(state);
   }
 
-  /** From 0 to just below a bound. */
+  /** Returns a value from 0 (inclusive) to the bound (exclusive). */
   public long below(long bound) {
     return (next() >>> 1) % bound;
   }
 
-  /** From 0 to just below a bound. */
+  /** Returns a value from 0 (inclusive) to the bound (exclusive). */
   public int below(int bound) {
     return (int) below((long) bound);
   }
 
-  /** From one number to another, both included. */
+  /** Returns a value in the given inclusive range. */
   public long between(long least, long most) {
     return least + below(most - least + 1);
   }
 
-  /** From one number to another, both included. */
+  /** Returns a value in the given inclusive range. */
   public int between(int least, int most) {
     return (int) between((long) least, (long) most);
   }
 
-  /** Between two positive numbers, each order of magnitude as likely as another. */
+  /** Returns a log-uniformly distributed value between two positive numbers. */
   public long spread(long least, long most) {
     double low = StrictMath.log((double) least);
     double high = StrictMath.log((double) most);
     return Math.clamp(Math.round(StrictMath.exp(low + (high - low) * share())), least, most);
   }
 
-  /** From 0 to just below 1. */
+  /** Returns a value from 0 (inclusive) to 1 (exclusive). */
   public double share() {
     return (next() >>> 11) * 0x1.0p-53;
   }
 
-  /** True with a probability. */
+  /** Returns true with the given probability. */
   public boolean happens(double probability) {
     return probability > 0 && share() < probability;
   }
 
-  /** A waiting time with a mean, at least 1. */
+  /** Returns an exponentially distributed delay with the given mean, at least 1. */
   public long pause(long mean) {
     return Math.max(1, Math.round(-StrictMath.log(1 - share()) * mean));
   }
 
-  /** One of several. */
+  /** Returns a random element of the list. */
   public <T> T pick(List<T> several) {
     return several.get(below(several.size()));
   }

@@ -3,9 +3,9 @@ package dev.balsa.simulator.disk;
 import dev.balsa.node.NanoClock;
 import java.util.function.LongSupplier;
 
-/** The clock of one machine: it runs at a rate of its own, and never back. */
+/** The monotonic clock of one machine, which runs at an adjustable rate. */
 public final class SimClock implements NanoClock {
-  /** The rate of a clock that is right, in millionths. */
+  /** The rate of an accurate clock, in millionths. */
   public static final long RIGHT = 1_000_000;
 
   private final LongSupplier world;
@@ -15,11 +15,11 @@ public final class SimClock implements NanoClock {
   private long rateMax;
 
   /**
-   * A clock.
+   * Creates a clock.
    *
-   * @param world the true time in nanoseconds
-   * @param startNanos its present time
-   * @param rate its speed in millionths
+   * @param world supplies the true time in nanoseconds
+   * @param startNanos the initial reading
+   * @param rate the rate in millionths
    */
   public SimClock(LongSupplier world, long startNanos, long rate) {
     this.world = world;
@@ -30,9 +30,9 @@ public final class SimClock implements NanoClock {
   }
 
   /**
-   * A random clock rate.
+   * Returns a random clock rate.
    *
-   * @param skew the largest error, in millionths
+   * @param skew the maximum error, in millionths
    */
   public static long rate(long skew, SeededRandom random) {
     return RIGHT + (skew == 0 ? 0 : random.between(-skew, skew));
@@ -43,7 +43,7 @@ public final class SimClock implements NanoClock {
     return ownBaseNanos + (world.getAsLong() - worldBaseNanos) * rate / RIGHT;
   }
 
-  /** From now on it runs at another rate. */
+  /** Changes the rate without changing the current reading. */
   public void setRate(long newRate) {
     ownBaseNanos = nanos();
     worldBaseNanos = world.getAsLong();
@@ -51,12 +51,12 @@ public final class SimClock implements NanoClock {
     rateMax = Math.max(rateMax, newRate);
   }
 
-  /** The highest rate so far. */
+  /** Returns the highest rate so far. */
   public long rateMax() {
     return rateMax;
   }
 
-  /** The true time at which it will show a time, in the future or now. */
+  /** Returns the true time at which this clock reaches the given current or future reading. */
   public long worldNanos(long ownNanos) {
     long ahead = ownNanos - ownBaseNanos;
     return worldBaseNanos + (ahead * RIGHT + rate - 1) / rate;

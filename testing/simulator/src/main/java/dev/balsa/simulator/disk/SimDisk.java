@@ -14,30 +14,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk that keeps exactly what {@link Disk} promises and loses, tears and reorders the rest.
+ * A disk that provides exactly the guarantees of {@link Disk} and loses, tears and reorders
+ * everything else.
  *
- * <p>One process uses it at a time; {@link #kill} and {@link #cutPower} end that process.
+ * <p>One process uses it at a time; {@link #kill} and {@link #cutPower} terminate that process.
  */
 public final class SimDisk implements Disk {
   /*
-   * Time. A process asks many things in one turn, and the turn itself takes no time. So the steps
-   * since the last settle are in flight: the process sees its effect at once, but whether it
-   * happened is only decided when the disk's time for it has passed (settle), or when the process
-   * dies in the middle: then the steps after some point are undone, as if never asked. Only the
-   * process itself can have seen them, because its answers wait for the same moment.
-   *
-   * Three states of a byte: in flight, held by the operating system (survives the process), durable (survives the
-   * machine).
+   * A process issues many operations in one turn, and a turn takes no simulated time. The steps
+   * since the last settle() are therefore in flight: the process sees their effects immediately,
+   * but they take effect only when the disk latency has elapsed. If the process dies first, a
+   * suffix of the steps is undone. No other process can have observed them, because responses are
+   * held back until the same moment. A byte is thus in one of three states: in flight, cached by
+   * the operating system (survives a process crash), or durable (survives a power failure).
    */
   static final int SECTOR_BYTES = 512;
 
-  /** Faults that the nemesis can cause, once each. */
+  /** One-shot faults that the nemesis can inject. */
   public enum Fault {
     /** A read fails. */
     READ,
-    /** A write fails, in part done. */
+    /** A write fails after writing part of its data. */
     WRITE,
-    /** A sync fails; its writes are lost in part, and never tried again. */
+    /** A sync fails; its writes are partly lost and are never retried. */
     SYNC
   }
 
@@ -54,53 +53,51 @@ public final class SimDisk implements Disk {
     this.random = random;
   }
 
-  /** A disk on which these files have these names for certain. */
+  /** Creates a disk that durably contains the given files. */
   public static SimDisk holding(SeededRandom random, Map<String, Inode> files) {
     SimDisk disk = new SimDisk(random);
     disk.fileNames.reset(files);
     return disk;
   }
 
-  /** From now on a listener gets each step just before it is carried out. */
+  /** Sets a listener that receives each step just before it is performed. */
   public void listen(Consumer<DiskStep> newListener) {
     listener = newListener;
   }
 
-  /** Remembers from now on the writes that damage needs. */
+  /** Starts tracking writes so that they can be corrupted later. */
   public void mayRot() {
     rot = new Rot(random.fork("rot"));
   }
 
   /**
-   * Damages something that was synced.
+   * Corrupts synced data.
    *
-   * @return whether there was something of the wanted kind, and nothing in flight
+   * @return false if steps are in flight or no suitable target exists
    */
   public boolean damage(Damage kind) {
     return rot != null && inFlight.isEmpty() && rot.strike(kind, fileNames.durableFiles());
   }
 
-  /** How it was damaged, or null. */
+  /** Returns the corruption applied to this disk, or null. */
   public @Nullable Damage damage() {
     return rot == null ? null : rot.done();
   }
 
-  /** A copy of the durable files. */
+  /** Returns a copy of the durable files. */
   public Map<String, Inode> backup() {
     return fileNames.backup();
   }
 
-  /** Replaces all files; no process uses the disk meanwhile. */
+  /** Replaces all files. No process may be using the disk. */
   public void putBack(Map<String, Inode> files) {
     fileNames.reset(files);
   }
 
-  /** The number of steps in flight. */
   public int stepsInFlight() {
     return inFlight.size();
   }
 
-  /** The number of syncs in flight. */
   public int syncsInFlight() {
     int count = 0;
     for (DiskStep step : inFlight) {
@@ -111,7 +108,7 @@ public final class SimDisk implements Disk {
     return count;
   }
 
-  /** The steps in flight have happened. */
+  /** Completes the steps in flight. */
   public void settle() {
     for (DiskStep step : inFlight) {
       carryOut(step);
@@ -119,14 +116,14 @@ public final class SimDisk implements Disk {
     inFlight.clear();
   }
 
-  /** The process ends by itself, after everything it asked has happened. */
+  /** Simulates a clean process exit, in which all issued steps complete. */
   public void exit() {
     settle();
     life++;
     armed = null;
   }
 
-  /** The process dies; the bytes in the operating system stay. */
+  /** Simulates a process crash; data cached by the operating system survives. */
   public void kill() {
     int done = random.below(inFlight.size() + 1);
     @Nullable DiskStep torn = done < inFlight.size() ? inFlight.get(done) : null;
@@ -147,7 +144,7 @@ public final class SimDisk implements Disk {
   }
 
   /**
-   * The machine loses power; only durable data stay.
+   * Simulates a power failure; only durable data is guaranteed to survive.
    *
    * @return whether a write was torn
    */
@@ -164,23 +161,23 @@ public final class SimDisk implements Disk {
     return torn;
   }
 
-  /** The next thing of this kind fails. */
+  /** Makes the next operation of the given kind fail. */
   public void arm(Fault fault) {
     armed = fault;
   }
 
-  /** Nothing is going to fail. */
+  /** Clears the pending fault and the capacity limit. */
   public void disarm() {
     armed = null;
     capacityBytes = Long.MAX_VALUE;
   }
 
-  /** There is room for little more than the present files. */
+  /** Limits the capacity to the current usage plus the given number of bytes. */
   public void fill(int spareBytes) {
     capacityBytes = usedBytes() + spareBytes;
   }
 
-  /** The files, by name, as a process would see them. */
+  /** Returns the files visible to a process, by name. */
   public Map<String, Inode> files() {
     return fileNames.seen();
   }
@@ -190,7 +187,7 @@ public final class SimDisk implements Disk {
     return Math.max(0, capacityBytes - usedBytes());
   }
 
-  /** Whether the disk can be full; then the used space must be counted at each write. */
+  /** Returns whether the capacity is limited, in which case each write must compute the usage. */
   private boolean isBounded() {
     return capacityBytes < Long.MAX_VALUE;
   }
@@ -253,7 +250,7 @@ public final class SimDisk implements Disk {
       throw new FileAlreadyExistsException(name);
     }
     if (isBounded() && usedBytes() >= capacityBytes) {
-      throw new DiskFullException("no room for " + name);
+      throw new DiskFullException("no space left to create " + name);
     }
     Inode file = new Inode();
     inFlight.add(fileNames.bind(name, file));
@@ -292,12 +289,12 @@ public final class SimDisk implements Disk {
   @Override
   public void sync() throws IOException {
     if (fails(Fault.SYNC)) {
-      throw new InjectedException("the directory cannot be synced");
+      throw new InjectedException("injected directory sync error");
     }
     inFlight.add(new DiskStep.SyncNames());
   }
 
-  /** A file in the hands of one process. */
+  /** A file handle that belongs to one process. */
   private final class OpenFile implements File {
     private final Inode file;
     private final boolean writable;
@@ -325,7 +322,7 @@ public final class SimDisk implements Disk {
     public int read(long position, ByteBuffer into) throws IOException {
       checkOpen();
       if (fails(Fault.READ)) {
-        throw new InjectedException("the disk does not give the bytes at " + position);
+        throw new InjectedException("injected read error at position " + position);
       }
       int length = (int) Math.min(into.remaining(), Math.max(0, file.sizeBytes() - position));
       if (length > 0) {
@@ -338,7 +335,7 @@ public final class SimDisk implements Disk {
     public void write(long position, ByteBuffer from) throws IOException {
       checkOpen();
       if (!writable) {
-        throw new IOException("the file was opened for reading");
+        throw new IOException("the file is read-only");
       }
       byte[] bytes = new byte[from.remaining()];
       from.get(bytes);
@@ -349,10 +346,10 @@ public final class SimDisk implements Disk {
         write((int) position, Arrays.copyOf(bytes, random.below(bytes.length + 1)));
       }
       if (fault) {
-        throw new InjectedException("the disk does not take the bytes at " + position);
+        throw new InjectedException("injected write error at position " + position);
       }
       if (full) {
-        throw new DiskFullException("no room for " + grows + " bytes");
+        throw new DiskFullException("no space left for " + grows + " bytes");
       }
       write((int) position, bytes);
     }
@@ -370,7 +367,7 @@ public final class SimDisk implements Disk {
       checkOpen();
       if (fails(Fault.SYNC)) {
         inFlight.add(new DiskStep.FailedSync(file));
-        throw new InjectedException("the disk does not say that it holds the file");
+        throw new InjectedException("injected file sync error");
       }
       inFlight.add(new DiskStep.Sync(file));
     }

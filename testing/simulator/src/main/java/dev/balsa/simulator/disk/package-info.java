@@ -1,4 +1,4 @@
-/** Disks, clocks and chance, all drawn from the seed. */
+/** Simulated disks, clocks and randomness, all derived from the seed. */
 @NullMarked
 package dev.balsa.simulator.disk;
 

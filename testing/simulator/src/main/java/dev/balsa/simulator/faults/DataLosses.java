@@ -8,8 +8,8 @@ import dev.balsa.simulator.machine.SimDataDirectory;
 import dev.balsa.simulator.machine.World;
 
 /**
- * Takes data away from machines, as far as the {@link dev.balsa.simulator.machine.FaultAtlas}
- * admits it and as soon as others can notice it.
+ * Injects data loss, within the limits of the {@link dev.balsa.simulator.machine.FaultAtlas} and
+ * only when peers can detect it.
  */
 final class DataLosses {
   private static final int TRIES_MAX = 100;
@@ -26,9 +26,10 @@ final class DataLosses {
   }
 
   /**
-   * Whether the next loss is noticed for sure: a replacement remembers no peers, and would let in
-   * an old directory that waits to be started (docs/server/repair.md, What remains). So where members
-   * rejoin, one loss is noticed before the next one comes.
+   * Returns whether the next loss is certain to be detected. A replacement has no record of its
+   * peers and would admit an outdated directory that has yet to start (see docs/server/repair.md).
+   * When members rejoin automatically, each loss must therefore be detected before the next is
+   * injected.
    */
   private boolean isNextNoticed() {
     return !world.plan().membership().rejoins()
@@ -36,7 +37,7 @@ final class DataLosses {
             .noneMatch(each -> each.loss().isLost() || each.disk().damage() != null);
   }
 
-  /** Damages a disk once it is idle and holds something that can be damaged in this way. */
+  /** Corrupts a disk once it is idle and contains a suitable target. */
   void damage(Machine machine, Damage kind, SeededRandom own) {
     damage(machine, kind, own, 0);
   }
@@ -52,7 +53,7 @@ final class DataLosses {
     }
   }
 
-  /** Copies a directory, and puts the copy back once its peers have met a later start. */
+  /** Backs up a directory and restores the backup after its peers have seen a later boot. */
   void putBackLater(Machine machine, SeededRandom own) {
     putBackLater(machine, machine.loss().backup(), own, 0);
   }
@@ -80,7 +81,7 @@ final class DataLosses {
         });
   }
 
-  /** Starts a copy of a directory beside the original. */
+  /** Starts a clone of a directory while the original is running. */
   void copyBeside(Machine machine) {
     Incarnation original = machine.process();
     if (original != null && !machine.loss().isLost()) {
@@ -88,7 +89,7 @@ final class DataLosses {
     }
   }
 
-  /** Wipes a directory once its peers have met it. */
+  /** Wipes a directory once its peers have recorded it. */
   void wipe(Machine machine, SeededRandom own) {
     wipe(machine, own, 0);
   }

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Voters that restart beside a living leader that they do not hear, while another member asks for
- * their votes: a voter that breaks the promises of its earlier process grants them too early.
+ * Restarts voters that are partitioned from a running leader while another member requests their
+ * votes. A voter that forgets the lease promise of its previous process grants its vote too early.
  */
 final class ForgottenPromises {
-  /** One of these cases in this many. */
+  /** The scenario runs in one of this many eligible cases. */
   private static final int ONE_IN = 2;
 
   private static final int LOOKS_IN_A_TIMEOUT = 16;
@@ -32,10 +32,10 @@ final class ForgottenPromises {
   }
 
   /**
-   * Where there are leases and processes die, sometimes cuts one member off from the leader alone,
-   * and kills voters when it asks for votes.
+   * If the plan has leases and kills, occasionally partitions one member from the leader only, and
+   * kills voters when that member requests votes.
    *
-   * @return whether it does
+   * @return whether the scenario was started
    */
   static boolean tempt(World world, SeededRandom random) {
     Machine leader = world.leading();
@@ -52,7 +52,7 @@ final class ForgottenPromises {
     Machine candidate = others.remove(random.below(others.size()));
     ForgottenPromises these = new ForgottenPromises(world, leader, candidate);
     these.block(candidate);
-    // As many as it needs beside its own vote.
+    // Select as many voters as the candidate needs in addition to itself.
     these.look(others.subList(0, (others.size() + 2) / 2), TIMEOUTS_MAX * LOOKS_IN_A_TIMEOUT);
     return true;
   }
@@ -95,7 +95,7 @@ final class ForgottenPromises {
     later(LOOKS_IN_A_TIMEOUT, voter::start);
   }
 
-  /** After a part of an election timeout, unless nothing goes wrong any more then. */
+  /** Schedules an action after a fraction of an election timeout, within the safety phase. */
   private void later(int part, Runnable action) {
     long nanos = world.nowNanos() + world.plan().electionNanos() / part;
     if (nanos < world.plan().safetyNanos()) {

@@ -7,15 +7,15 @@ import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 
 /**
- * Reads by lease at a leader that was cut off, about when its lease has to end: a leader that
- * trusts its lease for too long answers them for a few milliseconds more than it may.
+ * Sends lease reads to an isolated leader around the time its lease must expire. A leader that
+ * holds its lease too long serves them for a few milliseconds more than is safe.
  */
 final class LeaseReads {
   private static final int READS = 24;
 
   private LeaseReads() {}
 
-  /** From 0.6 to 1.4 election timeouts from now, as long as it leads. */
+  /** Schedules reads 0.6 to 1.4 election timeouts from now, while the machine remains leader. */
   static void askSoon(World world, Machine leader, SeededRandom random) {
     Incarnation process = leader.process();
     if (process == null || world.plan().leadership().leaseDriftPermille() == 0) {

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wishes for other members: mostly to the leader, of every kind, for members that are well, dead or
- * slow, and some that make no sense. A number is never given to another member, so machines that
- * were removed stay away, and when all have been members the wishes are about those that are left.
+ * Requests membership changes of every kind, mostly from the leader. They target healthy, dead and
+ * slow members, and some are invalid. IDs are never reused, so removed machines do not return; once
+ * every machine has been a member, changes involve only the remaining ones.
  */
 public final class MemberChanges {
   private record Wish(Incarnation process, CompletableFuture<MembershipView> outcome) {}
@@ -74,7 +74,7 @@ public final class MemberChanges {
             .node()
             .changeMembers(now -> {
               MembershipTarget change = new Draw(now, asked, own).change(process.node().status());
-              world.trace(asked, "is asked to change " + now + " to " + change);
+              world.trace(asked, "requests a change from " + now + " to " + change);
               return change;
             });
     wishes.add(new Wish(process, outcome));
@@ -94,8 +94,8 @@ public final class MemberChanges {
       boolean known = cluster.committed().lastIndex() >= members.index();
       if (known && !cluster.configurationAt(members.index()).equals(members.configuration())) {
         throw new BrokenProperty(
-            "members that are said to be committed are",
-            members + ", and committed is " + cluster.configurationAt(members.index()));
+            "a reported configuration is committed",
+            members + ", but the committed configuration is " + cluster.configurationAt(members.index()));
       }
     } else if (failure instanceof RequestException.NotDone) {
       world.mark(SimMarks.MEMBERS_NOT_CHANGED);
@@ -103,11 +103,11 @@ public final class MemberChanges {
       world.mark(SimMarks.MEMBERS_UNKNOWN);
     } else {
       throw new BrokenProperty(
-          "requests fail as promised", "a change of the members failed with " + failure);
+          "requests fail only with documented errors", "a membership change failed with " + failure);
     }
   }
 
-  /** The number of open changes at living processes. */
+  /** Returns the number of pending changes on running processes. */
   public long open() {
     return wishes.stream()
         .filter(wish ->
@@ -115,15 +115,15 @@ public final class MemberChanges {
         .count();
   }
 
-  /** A living process has reported the outcome. */
+  /** Checks that every running process has reported the outcome of its changes. */
   public void check() {
     if (open() > 0) {
       throw new BrokenProperty(
-          "every change of the members ends", open() + " wishes were never answered");
+          "every membership change completes", open() + " changes never completed");
     }
   }
 
-  /** One membership change, drawn when the leader gets it. */
+  /** One membership change, chosen when the leader receives the request. */
   private final class Draw {
     private final MembershipTarget now;
     private final long asked;
@@ -146,10 +146,7 @@ public final class MemberChanges {
       }
     }
 
-    /**
-     * The next change; where members are lost for good it never takes the majority from the
-     * remaining ones.
-     */
+    /** Returns the next change, which never leaves the undamaged members without a majority. */
     MembershipTarget change(NodeStatus leader) {
       MembershipTarget drawn = drawn();
       return world.atlas().mayDecide(drawn.voters()) && !reliesOnHiddenLoss(drawn, leader)
@@ -158,9 +155,9 @@ public final class MemberChanges {
     }
 
     /**
-     * Whether a removal, which does not wait for staged voters, would leave a majority only with a
-     * lost member that the leader still hears. The core must avoid such a step by itself if that
-     * member is silent.
+     * Returns whether a removal, which does not wait for staged voters, would leave a majority that
+     * depends on a lost member that still responds to the leader. If that member is unresponsive,
+     * the core itself must avoid such a step.
      */
     private boolean reliesOnHiddenLoss(MembershipTarget drawn, NodeStatus leader) {
       Configuration inForce = leader.members().configuration();
@@ -181,8 +178,7 @@ public final class MemberChanges {
     }
 
     private MembershipTarget drawn() {
-      // Operators remove dead members; one that starts again all the same must learn of its
-      // removal.
+      // Operators remove dead members. If one restarts anyway, it must be notified of its removal.
       List<Long> away = present.stream().filter(this::isAway).toList();
       if (!away.isEmpty() && mayLose() && own.below(3) > 0) {
         return now.without(own.pick(away));
@@ -202,13 +198,13 @@ public final class MemberChanges {
       };
     }
 
-    /** Whether it is down and will not rejoin with another id. */
+    /** Returns whether the member is down and has not been replaced under a new ID. */
     private boolean isAway(long id) {
       Machine machine = world.machine(id);
       return machine.member() == id && machine.process() == null;
     }
 
-    /** A unique address, sometimes long, or none. */
+    /** Returns a unique address, which is sometimes long, or an empty string. */
     private String address() {
       String host = host();
       return switch (own.below(8)) {
@@ -220,14 +216,16 @@ public final class MemberChanges {
     }
 
     /**
-     * A replacement is named beside the member that it replaces, and both must fit into one
-     * command.
+     * Returns a host name. With rejoining it is short, because one command must hold both a member
+     * and its replacement.
      */
     private String host() {
       return world.plan().membership().rejoins() ? "h" + own.below(1 << 30) : "host" + own.next();
     }
 
-    /** Removed members never start again, so some are kept for later. */
+    /**
+     * Returns whether a member may be removed. Removal is permanent, so some are kept for later.
+     */
     private boolean mayLose() {
       return present.size() > 2 && (!fresh.isEmpty() || own.below(3) == 0);
     }
@@ -249,7 +247,7 @@ public final class MemberChanges {
           : now.replacing(own.pick(now.voters()), own.pick(others), address());
     }
 
-    /** Any configuration, in one step. */
+    /** Returns an arbitrary configuration as a single change. */
     private MembershipTarget anything() {
       List<Long> voters = new ArrayList<>();
       List<Long> learners = new ArrayList<>();
@@ -273,7 +271,7 @@ public final class MemberChanges {
       return new MembershipTarget(voters, learners, List.of());
     }
 
-    /** Those that shall decide alone die just then, where processes are killed at all. */
+    /** Returns a change to two voters that crash at that moment, if the plan has crashes. */
     private MembershipTarget deadly() {
       List<Long> voters = new ArrayList<>(now.voters());
       voters.remove(asked);
@@ -289,7 +287,7 @@ public final class MemberChanges {
       return new MembershipTarget(chosen.stream().sorted().toList(), learners, List.of());
     }
 
-    /** An impossible change. */
+    /** Returns an invalid change. */
     private MembershipTarget wrong() {
       return switch (own.below(3)) {
         case 0 -> now.without(world.size() + 1);

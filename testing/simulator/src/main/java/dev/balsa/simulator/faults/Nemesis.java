@@ -19,13 +19,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects the faults of a simulation. The plan of a seed gives each {@link Fault} a mean time
- * between two occurrences; {@code strike} carries one out on a machine, a disk or the network.
+ * Injects the faults of a simulation. The plan gives each {@link Fault} a mean time between
+ * occurrences, and {@code strike} applies one to a machine, a disk or the network.
  */
 public final class Nemesis {
   private static final long MILLI = 1_000_000;
 
-  /** The largest error of a clock's rate, in millionths. */
+  /** The maximum clock rate error, in millionths. */
   public static final long CLOCK_SKEW_MAX = 450_000;
 
   private static final int FULL_RESTART_ONE_IN = 4;
@@ -62,7 +62,7 @@ public final class Nemesis {
     this.losses = new DataLosses(world, this);
   }
 
-  /** Begins. */
+  /** Starts injecting faults. */
   public void begin() {
     world
         .plan()
@@ -70,7 +70,7 @@ public final class Nemesis {
         .forEach((fault, meanNanos) -> strikeLater(fault, meanNanos, random.fork(fault.name())));
   }
 
-  /** Ends; existing faults stay. */
+  /** Stops injecting faults; existing faults remain. */
   public void end() {
     over = true;
   }
@@ -125,7 +125,7 @@ public final class Nemesis {
       }
       case DISK_ERROR -> machine.disk().arm(own.pick(List.of(SimDisk.Fault.values())));
       case FULL_DISK -> {
-        // A machine where nothing runs would hardly notice.
+        // A full disk has no effect on a machine without a process.
         Machine full = machine.process() == null && leader != null ? leader : machine;
         full.disk().fill(own.below(4_096));
         world.at(now + own.below(60 * electionNanos), full.disk()::disarm);
@@ -156,9 +156,7 @@ public final class Nemesis {
     }
   }
 
-  /**
-   * A member has noticed that its disk is full: sometimes its process ends, and the next finds it.
-   */
+  /** Called when a member detects a full disk. Occasionally restarts it while the disk is full. */
   public void diskFull(Machine machine) {
     if (fullDisks.below(FULL_RESTART_ONE_IN) == 0) {
       world.at(
@@ -171,7 +169,10 @@ public final class Nemesis {
     }
   }
 
-  /** A leader begins to hand over: sometimes it is slow just then, so that a third one may lead. */
+  /**
+   * Called when a leadership transfer starts. Occasionally pauses the leader so that a third member
+   * can be elected.
+   */
   void handsOver(Machine machine) {
     if (!over
         && world.plan().faults().containsKey(Fault.PAUSE_LEADER)
@@ -182,19 +183,19 @@ public final class Nemesis {
   }
 
   /**
-   * The tail of a log is being replaced on a disk. If the plan has crashes, one sometimes comes at
-   * this moment.
+   * Called when a log is being truncated on disk. Occasionally crashes the machine at this moment,
+   * if the plan has crashes.
    */
   public void tailCut(Machine machine) {
     crashSometimes(machine, cuts, TAIL_CRASH_ONE_IN);
   }
 
-  /** As {@link #tailCut}, when a snapshot replaces the one before; this is more frequent. */
+  /** Like {@link #tailCut}, but for the more frequent case of writing a snapshot. */
   public void snapshotWritten(Machine machine) {
     crashSometimes(machine, snapshotCuts, SNAPSHOT_CRASH_ONE_IN);
   }
 
-  /** The same, where a machine shall be one of very few that vote. */
+  /** Crashes a machine that is about to become one of very few voters, if the plan has crashes. */
   void newVoter(Machine machine) {
     crashSometimes(machine, memberCuts, 1);
   }
@@ -220,12 +221,12 @@ public final class Nemesis {
     return 1 + (machine.id() - 1 + step) % world.size();
   }
 
-  /** Whether nothing goes wrong any more. */
+  /** Returns whether fault injection has stopped. */
   boolean isOver() {
     return over;
   }
 
-  /** A process dies, and is started again later. */
+  /** Crashes a process and restarts it later. */
   void killed(Machine machine, SeededRandom own, boolean power) {
     if (power) {
       machine.cutPower();
@@ -235,12 +236,12 @@ public final class Nemesis {
     startLater(machine, own);
   }
 
-  /** Starts a machine again, after a while. */
+  /** Restarts a machine after a random delay. */
   void startLater(Machine machine, SeededRandom own) {
     long start = world.nowNanos() + own.spread(MILLI, 10 * electionNanos);
     world.at(start, machine::start);
     if (own.below(3) == 0) {
-      // A crash while it recovers from the last one.
+      // Crash again during recovery.
       boolean power = own.below(2) == 0;
       world.at(
           start + own.below(4 * world.plan().disk().syncNanos()),
@@ -288,7 +289,9 @@ public final class Nemesis {
     }
   }
 
-  /** Its log gets longer than those of the others, for nothing. */
+  /**
+   * Makes an isolated leader append entries that cannot commit, so that its log is the longest.
+   */
   private static void appendAlone(Machine machine) {
     Incarnation process = machine.process();
     if (process == null || !process.leads()) {
@@ -302,8 +305,8 @@ public final class Nemesis {
   }
 
   /**
-   * The new leader dies soon after the old one was cut off, and the old one returns with the
-   * entries that it has appended alone.
+   * Kills the new leader soon after the old one was isolated, and reconnects the old one with its
+   * uncommitted entries.
    */
   private void succeed(Machine returns, SeededRandom own, List<long[]> cut, int looks) {
     world.at(

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wishes that another member leads: mostly to the leader, for members that are well, dead, slow or
- * unknown.
+ * Requests leadership transfers, mostly from the leader, to healthy, dead, slow and unknown
+ * members.
  */
 public final class Transfers {
   private record Wish(Incarnation process, CompletableFuture<Long> outcome) {}
@@ -61,7 +61,7 @@ public final class Transfers {
     if (process == null) {
       return;
     }
-    world.trace(process.machine().id(), "is asked to hand over to " + to);
+    world.trace(process.machine().id(), "requests a leadership transfer to " + to);
     CompletableFuture<Long> outcome = process.node().transferLeadership(to);
     wishes.add(new Wish(process, outcome));
     process.asked();
@@ -77,12 +77,12 @@ public final class Transfers {
     if (leader != null) {
       world.mark(SimMarks.HANDED_OVER);
       if (to != HardState.NONE && leader != to) {
-        broken("leadership goes where it is said to", "to " + leader + " instead of " + to);
+        broken("leadership is transferred to the target", "transferred to " + leader + " instead of " + to);
       }
     } else if (failure instanceof RequestException.NotDone) {
       world.mark(SimMarks.NOT_HANDED_OVER);
     } else if (!(failure instanceof RequestException.Unknown)) {
-      broken("requests fail as promised", "a transfer failed with " + failure);
+      broken("requests fail only with documented errors", "a transfer failed with " + failure);
     }
   }
 
@@ -92,12 +92,12 @@ public final class Transfers {
     });
   }
 
-  /** A living process has reported the outcome. */
+  /** Checks that every running process has reported the outcome of its transfers. */
   public void check() {
     for (Wish wish : wishes) {
       if (wish.process().equals(wish.process().machine().process()) && !wish.outcome().isDone()) {
         throw new BrokenProperty(
-            "every transfer ends", "member " + wish.process().machine().id() + " never said how");
+            "every transfer completes", "member " + wish.process().machine().id() + " never reported the outcome");
       }
     }
   }

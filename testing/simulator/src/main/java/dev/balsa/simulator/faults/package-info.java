@@ -1,4 +1,4 @@
-/** The faults that the simulator injects into a cluster, and their times. */
+/** The faults that the simulator injects into a cluster, and their scheduling. */
 @NullMarked
 package dev.balsa.simulator.faults;
 

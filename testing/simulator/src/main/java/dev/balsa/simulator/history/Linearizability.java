@@ -13,29 +13,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a history is linearizable (Herlihy and Wing 1990).
+ * Checks whether a history is linearizable (Herlihy and Wing 1990).
  *
- * <p>Safe for use by many threads; a check is one thread's.
+ * <p>Thread-safe. Each check runs on the calling thread.
  */
 public final class Linearizability {
   /*
-   * Implementation note. The search is Wing and Gong's with Lowe's memory of dead ends: walk the
-   * calls and returns of one object in order of time; take any call before the first return still
-   * standing, if the model allows it, lift it and its return out of the list and start again from
-   * the front; when the first return still standing is met, no open call could go first, so the
-   * last choice is taken back. A pair (set of lifted operations, state) seen before leads nowhere
-   * new.
-   *
-   * Operations without an answer have their return after all others, and the walk may end while
-   * they stand: an operation that never happened needs no place. That is why the search succeeds as
-   * soon as no answered operation is left.
-   *
-   * The searches of all objects take turns, each turn longer than the last: where one object cannot
-   * be explained at all and another is merely hard, the first decides before the second has cost
-   * much.
+   * Implementation note. This is the Wing and Gong search with Lowe's memoization. It traverses the
+   * calls and returns of one object in time order. If the model allows a call that precedes the
+   * first remaining return, the call and its return are removed from the list and the traversal
+   * restarts. If it reaches the first remaining return, no pending call can be next, so it
+   * backtracks. A pair (set of removed operations, state) that was already visited is skipped.
+   * Operations without a response return after all others and may never have happened, so the
+   * search succeeds as soon as no completed operation remains. The searches for all objects are
+   * interleaved in growing time slices, so that a non-linearizable object is found before a merely
+   * expensive one has consumed much time.
    */
 
-  /** The standard number of steps for one object. */
+  /** The default step limit per object. */
   public static final long STEPS_MAX = 50_000_000;
 
   private static final long SLICE_STEPS = 10_000;
@@ -43,7 +38,7 @@ public final class Linearizability {
   private final long stepsMax;
 
   /**
-   * A checker that gives up on an object after some steps.
+   * Creates a checker with the given step limit per object.
    *
    * @param stepsMax at least 1
    */
@@ -54,7 +49,7 @@ public final class Linearizability {
     this.stepsMax = stepsMax;
   }
 
-  /** Checks every object of a history; the first one found to fail decides. */
+  /** Checks every object in a history and returns the first failure found, if any. */
   public <S, A> Verdict check(Model<S, A> model, List<Operation<A>> history) {
     Map<String, List<Integer>> objects = new TreeMap<>();
     for (int i = 0; i < history.size(); i++) {
@@ -82,7 +77,7 @@ public final class Linearizability {
     return new Verdict.Linearizable();
   }
 
-  /** A call or a return in the list that is walked. */
+  /** A call or a return in the event list. */
   private static final class Moment {
     final int operation;
     final @Nullable Moment itsReturn;
@@ -159,8 +154,7 @@ public final class Linearizability {
         }
         timed.add(new Timed(operation.returned(), true, itsReturn));
       }
-      // At the same moment calls come first: operations that touch count as concurrent, the lenient
-      // reading.
+      // At equal times, calls come first, so adjacent operations count as concurrent.
       timed.sort(Comparator.comparingLong(Timed::time).thenComparing(Timed::isReturn));
       Moment last = front;
       for (Timed next : timed) {
@@ -170,7 +164,7 @@ public final class Linearizability {
       }
     }
 
-    /** Searches on for some steps; null if that was not enough. */
+    /** Continues the search for the given number of steps; returns null if it is unfinished. */
     @Nullable Verdict advance(long sliceSteps, long stepsMax) {
       long pause = steps + sliceSteps;
       while (answeredLeft > 0) {
@@ -182,7 +176,7 @@ public final class Linearizability {
         }
         steps++;
         if (at == null) {
-          throw new IllegalStateException("an answered operation stands, but no return does");
+          throw new IllegalStateException("completed operations remain, but no return event does");
         }
         if (at.itsReturn != null) {
           S next = tryFirst(at, state);
@@ -207,7 +201,9 @@ public final class Linearizability {
       return new Verdict.Linearizable();
     }
 
-    /** Lifts a call if the model allows it here and that leads somewhere new; null if not. */
+    /**
+     * Linearizes a call and returns the new state, or null if it is invalid or already visited.
+     */
     private @Nullable S tryFirst(Moment call, S state) {
       Operation<A> operation = operation(call.operation);
       S next = model.step(state, operation.action(), operation.answered());
@@ -239,7 +235,7 @@ public final class Linearizability {
     private static Moment returnOf(Moment call) {
       Moment itsReturn = call.itsReturn;
       if (itsReturn == null) {
-        throw new IllegalStateException("a return has no return");
+        throw new IllegalStateException("expected a call event, but found a return event");
       }
       return itsReturn;
     }

@@ -3,26 +3,23 @@ package dev.balsa.simulator.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The behaviour of one object when its operations come one after the other.
+ * The sequential specification of one object.
  *
- * @param <S> states; compare by value
- * @param <A> actions
+ * @param <S> the type of states, which are compared by value
+ * @param <A> the type of actions
  */
 public interface Model<S, A> {
-  /** The state before the first operation. */
+  /** Returns the state before the first operation. */
   S initial();
 
   /**
-   * The state after an action.
+   * Returns the state after an action.
    *
-   * @param answered whether the answer in {@code action} was really given; if not, any answer would
-   *     do
-   * @return null if the object in this state could not have given that answer
+   * @param answered whether the result in {@code action} was observed; if not, any result is valid
+   * @return null if the object cannot produce that result in this state
    */
   @Nullable S step(S state, A action, boolean answered);
 
-  /**
-   * Whether an action can change no state, so that it explains nothing if it was never answered.
-   */
+  /** Returns whether an action never changes the state, and can be ignored if it has no result. */
   boolean isReadOnly(A action);
 }

@@ -1,33 +1,33 @@
 package dev.balsa.simulator.history;
 
 /**
- * One operation as its client saw it.
+ * One operation as observed by its client.
  *
- * @param client the client; a client has at most one operation open
- * @param key the object it concerns; objects are checked one by one, because linearizability is
- *     local to an object
- * @param invoked when it was asked, on any scale on which distinct moments differ
- * @param returned when it was answered, or {@link #NEVER} if it never was: then it may have
- *     happened at any time since, or not at all
- * @param action the request with its answer
- * @param <A> the actions a {@link Model} understands
+ * @param client the client, which has at most one pending operation
+ * @param key the target object; objects are checked separately, because linearizability is a local
+ * property
+ * @param invoked the invocation time, on any scale that distinguishes distinct moments
+ * @param returned the response time, or {@link #NEVER} if the operation may have taken effect at
+ * any later time or not at all
+ * @param action the request and its result
+ * @param <A> the action type of the {@link Model}
  */
 public record Operation<A>(int client, String key, long invoked, long returned, A action) {
-  /** The time of an answer that never came. */
+  /** The response time of an operation that never returned. */
   public static final long NEVER = Long.MAX_VALUE;
 
   /**
-   * Checks the times.
+   * Validates the times.
    *
-   * @throws IllegalArgumentException if the answer is not later than the question
+   * @throws IllegalArgumentException if the response is not later than the invocation
    */
   public Operation {
     if (returned <= invoked) {
-      throw new IllegalArgumentException("answered at " + returned + ", asked at " + invoked);
+      throw new IllegalArgumentException("return time " + returned + " must be after invocation time " + invoked);
     }
   }
 
-  /** Whether its outcome is known. */
+  /** Returns whether the outcome is known. */
   public boolean answered() {
     return returned != NEVER;
   }

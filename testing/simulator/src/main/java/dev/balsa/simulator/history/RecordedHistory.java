@@ -9,13 +9,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads histories that others recorded, one event a line, in either of two notations.
+ * Parses externally recorded histories with one event per line, in either of two formats.
  *
- * <p>In columns: {@code INFO jepsen.util - PROCESS :invoke|:ok|:fail|:info :read|:write|:cas
- * VALUE}, one register. Braced: <code>
- * {:process P, :type :invoke|:ok, :f :get|:put|:append|:cas, :key "K", :value "V"}</code>, one
- * register a key that starts as the empty text. The value of a {@code :cas} is {@code "[EXPECTED
- * NEW]"}.
+ * <p>The column format, {@code INFO jepsen.util - PROCESS :invoke|:ok|:fail|:info :read|:write|:cas
+ * VALUE}, describes one register. The map format, <code> {:process P, :type :invoke|:ok, :f
+ * :get|:put|:append|:cas, :key "K", :value "V"}</code>, describes one initially empty register per
+ * key. The value of a {@code :cas} is {@code "[EXPECTED NEW]"}.
  */
 public final class RecordedHistory {
   private static final Pattern TABBED =
@@ -36,21 +35,21 @@ public final class RecordedHistory {
     this.operations = List.copyOf(operations);
   }
 
-  /** How each object of the history starts. */
+  /** Returns the model of each object, with its initial state. */
   public Register model() {
     return model;
   }
 
-  /** The operations, in the order in which they were asked. */
+  /** Returns the operations in invocation order. */
   public List<Operation<Register.Action>> operations() {
     return operations;
   }
 
   /**
-   * Reads a history.
+   * Parses a history.
    *
-   * @param lines the file's lines; empty ones are skipped
-   * @throws IllegalArgumentException naming the line that is not understood, and why
+   * @param lines the lines of the file; blank lines are skipped
+   * @throws IllegalArgumentException if a line is malformed
    */
   public static RecordedHistory parse(List<String> lines) {
     Register model = Register.EMPTY;
@@ -67,14 +66,14 @@ public final class RecordedHistory {
       if (event.type.equals("invoke")) {
         if (open.put(event.client, event) != null) {
           throw new IllegalArgumentException(
-              "line " + (i + 1) + ": client " + event.client + " asks again before it is answered");
+              "line " + (i + 1) + ": client " + event.client + " invokes an operation while another is pending");
         }
         continue;
       }
       Event asked = open.remove(event.client);
       if (asked == null || !asked.name.equals(event.name)) {
         throw new IllegalArgumentException(
-            "line " + (i + 1) + ": client " + event.client + " is answered but did not ask that");
+            "line " + (i + 1) + ": client " + event.client + " has a response without a matching invocation");
       }
       add(operations, asked, event);
     }
@@ -113,7 +112,7 @@ public final class RecordedHistory {
           braced.group(4),
           text);
     }
-    throw new IllegalArgumentException("line " + number + " is in neither notation: " + line);
+    throw new IllegalArgumentException("line " + number + " has an unrecognized format: " + line);
   }
 
   private static void add(
@@ -140,7 +139,7 @@ public final class RecordedHistory {
     Matcher pair = PAIR.matcher(asked.value);
     if (!pair.matches()) {
       throw new IllegalArgumentException(
-          "line " + asked.line + ": compare-and-set needs [expected new], not " + asked.value);
+          "line " + asked.line + ": compare-and-set requires [expected new], but got " + asked.value);
     }
     return new Register.Action.CompareAndSet(
         value(asked.braced, pair.group(1)), value(asked.braced, pair.group(2)), done);

@@ -3,9 +3,9 @@ package dev.balsa.simulator.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value that is read, written, compared and set, and appended to.
+ * A register that supports read, write, compare-and-set and append.
  *
- * <p>States are texts; {@link #ABSENT} stands for "never written".
+ * <p>States are strings; {@link #ABSENT} means "never written".
  */
 public record Register(String initial) implements Model<String, Register.Action> {
   /** The state of a register that was never written. */
@@ -14,18 +14,18 @@ public record Register(String initial) implements Model<String, Register.Action>
   /** A register that was never written. */
   public static final Register EMPTY = new Register(ABSENT);
 
-  /** A client's request, with its answer if there was one. */
+  /** A client request and its result, if any. */
   public sealed interface Action {
-    /** Reads; {@code seen} is the answer. */
+    /** A read that returned {@code seen}. */
     record Read(String seen) implements Action {}
 
-    /** Writes. */
+    /** An unconditional write. */
     record Write(String value) implements Action {}
 
-    /** Writes {@code value} if {@code expected} stands there; {@code done} is the answer. */
+    /** A write of {@code value} if the state is {@code expected}; {@code done} is the result. */
     record CompareAndSet(String expected, String value, boolean done) implements Action {}
 
-    /** Appends to the present text; no value counts as the empty text. */
+    /** An append to the current value; an absent value is treated as empty. */
     record Append(String value) implements Action {}
   }
 

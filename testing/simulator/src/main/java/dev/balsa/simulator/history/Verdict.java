@@ -4,15 +4,15 @@ import java.util.List;
 
 /** The result of {@link Linearizability}. */
 public sealed interface Verdict {
-  /** There is an order that explains every answer. */
+  /** A valid linearization exists. */
   record Linearizable() implements Verdict {}
 
   /**
-   * No order explains the answers given for one object.
+   * No valid linearization exists for one object.
    *
    * @param key the object
-   * @param longest indexes into the history of an order that explains as much as any that was tried
-   * @param stuck index of the operation that returned first of those the order could not place
+   * @param longest the longest valid order found, as indexes into the history
+   * @param stuck the index of the earliest-returning operation that could not be linearized
    */
   record NotLinearizable(String key, List<Integer> longest, int stuck) implements Verdict {
     public NotLinearizable {
@@ -21,10 +21,10 @@ public sealed interface Verdict {
   }
 
   /**
-   * The search was given up; the caller counts this as a failure.
+   * The search reached its step limit; callers treat this as a failure.
    *
    * @param key the object
-   * @param steps the number of steps for it
+   * @param steps the number of steps taken
    */
   record OutOfSteps(String key, long steps) implements Verdict {}
 }

@@ -1,9 +1,9 @@
 /**
- * The operations of clients, and whether one copy of the data could have answered them.
+ * Client histories and the linearizability checker.
  *
- * <p>A history is a list of {@linkplain dev.balsa.simulator.history.Operation operations} with the
- * times of request and answer; {@link dev.balsa.simulator.history.Linearizability} decides whether
- * there is an order that explains it.
+ * <p>A history is a list of {@linkplain dev.balsa.simulator.history.Operation operations} with
+ * invocation and response times. {@link dev.balsa.simulator.history.Linearizability} checks whether
+ * a valid sequential order exists.
  */
 @NullMarked
 package dev.balsa.simulator.history;

@@ -4,9 +4,9 @@ import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
 
 /**
- * A server answers only after stable storage was updated (Figure 2): the entries that an
- * acknowledgement of AppendEntries claims are on the follower's disk, and equal the log of the
- * leader. So is the term in which it acknowledges them.
+ * A server responds only after updating stable storage (Figure 2). The entries that an
+ * AppendEntries response acknowledges are on the follower's disk and match the leader's log, and
+ * the term of the response is durable.
  */
 final class AcknowledgedIsDurable implements Property {
   private static final String NAME = "acknowledged entries are durable";
@@ -32,7 +32,7 @@ final class AcknowledgedIsDurable implements Property {
               + answer.matchIndex()
               + " in term "
               + answer.term()
-              + " and its disk holds term "
+              + ", but its disk has term "
               + member.durableState.term());
     }
     Member leader = cluster.member(answer.to());
@@ -50,7 +50,7 @@ final class AcknowledgedIsDurable implements Property {
           member
               + " acknowledges index "
               + index
-              + " and its disk holds up to "
+              + ", but its durable log ends at "
               + member.durable.lastIndex());
     }
     if (!leader.log.holds(index, member.durable.termAt(index))) {
@@ -61,7 +61,7 @@ final class AcknowledgedIsDurable implements Property {
               + index
               + " to "
               + leader
-              + ", where its entry has another term");
+              + ", but its entry has a different term");
     }
   }
 }

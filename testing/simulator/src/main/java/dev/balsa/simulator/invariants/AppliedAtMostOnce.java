@@ -9,26 +9,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of a session is applied at most once, its answer is its own, a reported outcome is true
- * (dissertation §6.3), and the commands of one client take effect in the order of its calls. All
- * commands must be different.
+ * Checks that a session command is applied at most once, that its client receives the matching
+ * result and a correct outcome (dissertation §6.3), and that the commands of one client take effect
+ * in call order. All commands must be distinct.
  */
 public final class AppliedAtMostOnce {
-  /** The fate of a command that arrives again or late. */
+  /** The handling of a duplicate or late command. */
   public enum What {
-    /** It got the same answer as before. */
+    /** The previous result was returned. */
     REPEATED,
-    /** Its client had given it up. */
+    /** The client had abandoned the command. */
     GIVEN_UP,
-    /** Its session had expired. */
+    /** The session had expired. */
     EXPIRED,
-    /** One before it had not been applied. */
+    /** An earlier command had not been applied. */
     OUT_OF_ORDER
   }
 
   private record Place(long session, long number) {}
 
-  /** The fate of a command. */
+  /** The tracked state of a command. */
   private static final class Fate {
     final int client;
     final long place;
@@ -49,24 +49,24 @@ public final class AppliedAtMostOnce {
   private final Map<Integer, Long> lastPlaces = new HashMap<>();
 
   /**
-   * Of a cluster that has not started.
+   * Creates a checker for a cluster that has not started.
    *
-   * @param noticed receives commands that arrived again or late
+   * @param noticed notified of duplicate and late commands
    */
   public AppliedAtMostOnce(Consumer<What> noticed) {
     this.noticed = noticed;
   }
 
   /**
-   * A client calls its session with a command, which it may send more than once.
+   * Records that a client submitted a command, which its session may send more than once.
    *
-   * @param client the client, also if it has several sessions one after the other
+   * @param client the client, which may use several sessions in sequence
    */
   public void asked(int client, Bytes command) {
     fates.put(command, new Fate(client, fates.size()));
   }
 
-  /** An entry was applied, by the first member to do so. */
+  /** Called when an entry is first applied by any member. */
   public void applied(SessionCommand.Numbered entry, Bytes result) {
     Fate fate = fates.get(entry.command());
     Place number = new Place(entry.session(), entry.number());
@@ -94,7 +94,7 @@ public final class AppliedAtMostOnce {
         }
       }
       case SessionAnswer.Opened opened ->
-          throw new BrokenProperty(ONCE, "a command was answered with " + opened);
+          throw new BrokenProperty(ONCE, "a command returned " + opened);
     }
   }
 
@@ -104,8 +104,8 @@ public final class AppliedAtMostOnce {
     }
     if (fate.notDone) {
       throw new BrokenProperty(
-          "a request reported as not done never happens",
-          number + " is applied, its client was told it is not");
+          "a request reported as not done is never applied",
+          number + " was applied after it was reported as not done");
     }
     Long last = lastPlaces.put(fate.client, fate.place);
     if (last != null && last > fate.place) {
@@ -119,27 +119,27 @@ public final class AppliedAtMostOnce {
   private void repeated(Place number, Fate fate, Bytes result) {
     if (fate.result == null || !result.equals(fate.result)) {
       throw new BrokenProperty(
-          "a command that comes again has the same answer", number + " has another one");
+          "a duplicate command returns the same result", number + " returned a different result");
     }
     noticed.accept(What.REPEATED);
   }
 
-  /** A client has its answer. */
+  /** Called when a client receives a result. */
   public void answered(Bytes command, Bytes result) {
     Fate fate = fates.get(command);
     if (fate == null || fate.result == null || !result.equals(fate.result)) {
       throw new BrokenProperty(
-          "an answer is that of its command", "a client got another one, or before it was applied");
+          "a result matches its command", "a client received a wrong result, or a result for an unapplied command");
     }
   }
 
-  /** A client got the answer that its command was not applied and never will be. */
+  /** Called when a command is reported as not done, which means that it is never applied. */
   public void notDone(Bytes command) {
     Fate fate = fates.get(command);
     if (fate == null || fate.result != null) {
       throw new BrokenProperty(
-          "a request reported as not done never happens",
-          "a client is told so after it was applied");
+          "a request reported as not done is never applied",
+          "an applied command was reported as not done");
     }
     fate.notDone = true;
   }

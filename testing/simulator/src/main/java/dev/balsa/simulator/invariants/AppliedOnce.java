@@ -4,8 +4,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.SnapshotMeta;
 
 /**
- * While a server runs it applies each entry once, in order of the log, and none before it is
- * committed (§5.3).
+ * A running server applies each entry once, in log order, and only after it is committed (§5.3).
  */
 final class AppliedOnce implements Property {
   private static final String NAME = "each entry is applied once, in order";
@@ -14,7 +13,7 @@ final class AppliedOnce implements Property {
   public void restoring(Member member, SnapshotMeta meta, long stateHash) {
     if (meta.index() <= member.appliedIndex) {
       throw new BrokenProperty(
-          NAME, member + " goes back from entry " + member.appliedIndex + " to " + meta.index());
+          NAME, member + " reverts from entry " + member.appliedIndex + " to " + meta.index());
     }
   }
 
@@ -30,9 +29,9 @@ final class AppliedOnce implements Property {
           member
               + " applies entry "
               + entry.index()
-              + " and knows only "
+              + ", but its commit index is "
               + member.commitIndex
-              + " to be committed");
+              );
     }
   }
 }

@@ -1,23 +1,23 @@
 package dev.balsa.simulator.invariants;
 
-/** Something that must hold in every run does not. */
+/** Thrown when an invariant is violated. */
 public final class BrokenProperty extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final String property;
 
   /**
-   * Reports a broken property.
+   * Creates an exception for a violated property.
    *
-   * @param property its short name, fixed wording
-   * @param detail the observation that broke it
+   * @param property the short, stable name of the property
+   * @param detail a description of the violation
    */
   public BrokenProperty(String property, String detail) {
     super(property + ": " + detail);
     this.property = property;
   }
 
-  /** The property's short name. */
+  /** Returns the short name of the property. */
   public String property() {
     return property;
   }

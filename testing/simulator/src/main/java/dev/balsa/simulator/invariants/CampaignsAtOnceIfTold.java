@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Only an election that the leader wants is not ignored for that leader's sake (dissertation §3.10,
- * §4.2.3): a candidate that claims this was told to campaign in the term before, by a leader of
- * that term.
+ * Only an election that the leader requested may bypass leader stickiness (dissertation §3.10,
+ * §4.2.3). A candidate that sets the transfer flag must have received TimeoutNow in the previous
+ * term.
  */
 final class CampaignsAtOnceIfTold implements Property {
   private final PerMember<Set<Long>> told = new PerMember<>(HashSet::new);
@@ -31,7 +31,7 @@ final class CampaignsAtOnceIfTold implements Property {
         && !told.of(member).contains(request.term() - 1)) {
       throw new BrokenProperty(
           "only a leader can order an election",
-          member + " does so in term " + request.term() + " and was not told");
+          member + " starts a transfer election in term " + request.term() + " without TimeoutNow");
     }
   }
 }

@@ -6,10 +6,9 @@ import dev.balsa.core.RoleName;
 import java.util.List;
 
 /**
- * A candidate stays one until it wins, another leads, or its time has passed, and then it begins a
- * new election (§5.2). In the same term it becomes a follower only if it heard of a leader, or gave
- * its vote to another while it was only asking whether it would win, or was told that it has no
- * place in the cluster any more.
+ * A candidate remains a candidate until it wins, another member becomes leader, or it times out and
+ * starts a new election (§5.2). Within a term it becomes a follower only if it hears from a leader,
+ * grants its vote while a pre-candidate, or is notified of its removal.
  */
 final class CandidateGoesOn implements Property {
   private boolean heard;
@@ -35,12 +34,12 @@ final class CandidateGoesOn implements Property {
     heard = false;
     if (gaveUp) {
       throw new BrokenProperty(
-          "a candidate gives way only to a leader or a vote",
-          member + " ends its campaign in term " + member.term + " by itself");
+          "a candidate yields only to a leader or a vote",
+          member + " abandons its campaign in term " + member.term + " without cause");
     }
   }
 
-  /** A winner may step down in the same turn, because its own disk hangs. */
+  /** A winner may step down in the same turn if its disk is stalled. */
   private static boolean isVictory(Effect effect) {
     return effect instanceof Effect.RoleChanged changed && changed.role() == RoleName.LEADER;
   }

@@ -11,39 +11,36 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A leader reports commits to each member that has been sent the whole log: within a millisecond,
- * and in the same turn if a client of that member waits for it (docs/internals/life-of-a-write.md).
+ * A leader announces commits to each member that has been sent the whole log: within a millisecond,
+ * or in the same turn if a client of that member is waiting (docs/internals/life-of-a-write.md).
  */
 final class CommitsAreTold implements Property {
   /*
-   * A follower whose log may differ, or that may have lost messages, is asked first: with one
-   * message at a time, which names the entry at which the leader hopes that both logs agree.
+   * A follower whose log may differ, or that may have lost messages, is probed first, with one
+   * message at a time that names the entry at which the logs are expected to match.
    */
   private static final long DELAY_NANOS = 1_000_000;
 
-  /** The messages between a leader and a follower. */
+  /** The replication state of one follower. */
   private static final class Follower {
     boolean isAsked;
 
-    /**
-     * Whether it refused entries in this turn: messages that the leader sent before it read this
-     * are void.
-     */
+    /** Whether the follower rejected entries in this turn, which invalidates earlier messages. */
     boolean hasRefused;
 
     long askedIndex;
 
-    /** The entry of the snapshot that it is being sent, 0 if it is sent none. */
+    /** The index of the snapshot being sent, or 0 if there is none. */
     long installIndex;
 
     long heardNanos = Long.MIN_VALUE / 2;
     long sentIndex;
     long toldIndex;
 
-    /** The first entry that a client there waits for, 0 if none does. */
+    /** The first entry that a client of the follower is waiting for, or 0 if there is none. */
     long awaitedIndex;
 
-    /** The first commit that it has not been sent, 0 if there is none. */
+    /** The first commit index not yet sent to the follower, or 0 if there is none. */
     long untoldIndex;
 
     long untoldSinceNanos;
@@ -160,19 +157,19 @@ final class CommitsAreTold implements Property {
     }
     if (follower.awaitedIndex > 0 && follower.awaitedIndex <= leader.commitIndex) {
       throw new BrokenProperty(
-          "a member with a waiting client is told of the commit at once",
-          leader + " does not tell member " + to + " of entry " + follower.awaitedIndex);
+          "a commit is announced immediately if a client is waiting",
+          leader + " does not notify member " + to + " of committed entry " + follower.awaitedIndex);
     }
     if (follower.untoldIndex == 0) {
       follower.untoldIndex = leader.commitIndex;
       follower.untoldSinceNanos = nowNanos;
     } else if (nowNanos - follower.untoldSinceNanos >= DELAY_NANOS) {
       throw new BrokenProperty(
-          "followers are told of commits within a millisecond",
+          "commits are announced within a millisecond",
           leader
-              + " has not told member "
+              + " has not notified member "
               + to
-              + " of entry "
+              + " of committed entry "
               + follower.untoldIndex
               + " after "
               + (nowNanos - follower.untoldSinceNanos) / 1_000

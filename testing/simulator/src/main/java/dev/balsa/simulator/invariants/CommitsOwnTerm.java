@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Only entries of the leader's current term are committed by counting replicas (§5.4.2, Figure 8):
- * every advance of the commit index ends with such an entry.
+ * Only entries of the leader's current term are committed by counting replicas (§5.4.2, Figure 8),
+ * so the commit index always advances to such an entry.
  */
 final class CommitsOwnTerm implements Property {
   private final ObservedCluster cluster;
@@ -42,7 +42,7 @@ final class CommitsOwnTerm implements Property {
     }
   }
 
-  /** A leader may lose its place before it has told any member of its commits. */
+  /** A leader may step down before it has announced its commits to any member. */
   @Override
   public void turned(Member member, long nowNanos, List<Effect> effects) {
     if (member.roleBefore == RoleName.LEADER
@@ -78,15 +78,15 @@ final class CommitsOwnTerm implements Property {
     announced = request.leaderCommit();
     if (member.log.termAt(announced) != request.term()) {
       throw new BrokenProperty(
-          "a leader counts copies of its own term's entries only",
+          "a leader counts replicas only for its own term",
           member
               + " leads term "
               + request.term()
-              + " and takes entry "
+              + " and is the first to commit entry "
               + announced
               + " of term "
               + member.log.termAt(announced)
-              + " for committed, which no member had reported before");
+              );
     }
   }
 }

@@ -4,17 +4,15 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Message;
 
-/** Committed entries are on the disks of a majority (§5.3, §5.4.2), and stay there. */
+/** Committed entries are, and remain, durable on a majority (§5.3, §5.4.2). */
 final class CommittedOnMajority implements Property {
   /*
-   * A disk outside that majority may lose it. A leader of an earlier term, whose log ends in a later
-   * term than the entry, replaces it on a disk; the write takes long; meanwhile the leader of a
-   * later term commits the entry by others that hold it.
-   *
-   * The configuration by which a leader counted is not reported. It is the one as of the entry or a
-   * later one of its log. A follower that says that the entry is committed need not have all of
-   * these; so a leader is checked when it first reports the commit, even if its own disk does not
-   * hold the entry yet.
+   * A disk outside that majority may lose the entry: a leader of an earlier term, whose log ends in
+   * a later term than the entry, starts a slow write that overwrites it, while the leader of a
+   * later term commits the entry on other members. A leader does not report which configuration it
+   * used for the quorum. It is the one as of the entry, or a later one in the leader's log. A
+   * follower that reports the commit need not have all of these, so the leader is checked when it
+   * first announces the commit, even if the entry is not yet on its own disk.
    */
   private static final String NAME = "committed entries are durable on a majority";
 
@@ -53,13 +51,13 @@ final class CommittedOnMajority implements Property {
     throw new BrokenProperty(
         NAME,
         member
-            + " takes entry "
+            + " commits entry "
             + index
             + " of term "
             + term
-            + " for committed, and it is on "
+            + ", but it is on "
             + cluster.durableOn(index, term)
-            + " disks, which are no quorum of "
+            + " disks, which are not a quorum of "
             + cluster.counting(member, index));
   }
 
@@ -77,14 +75,14 @@ final class CommittedOnMajority implements Property {
       throw new BrokenProperty(
           NAME,
           member
-              + " replaces the committed entry "
+              + " overwrites committed entry "
               + index
-              + ", which then is on no quorum of "
+              + ", which is then no longer on a quorum of "
               + cluster.configuration());
     }
   }
 
-  /** A leader that has a joint configuration committed may count by its new half alone (§6). */
+  /** After a joint configuration commits, a leader may count only the new voters (§6). */
   private boolean stays(Member loses, long index) {
     Configuration newHalf = new Configuration(cluster.configuration().voters());
     long term = cluster.committed.termAt(index);

@@ -5,9 +5,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 
 /**
- * Any majority of one configuration and any of the next have a member in common (§6): the voters
- * stay, or one of the two configurations is joint, and the voters of the other are one of its
- * halves.
+ * Any two majorities of consecutive configurations intersect (§6). Either the voters are unchanged,
+ * or one configuration is joint and the other's voters are one of its halves.
  */
 final class ConfigurationsOverlap implements Property {
   private final ObservedCluster cluster;
@@ -30,7 +29,7 @@ final class ConfigurationsOverlap implements Property {
             : next.voters().equals(before.voters());
     if (!overlap) {
       throw new BrokenProperty(
-          "configurations that follow each other share their majorities",
+          "consecutive configurations have overlapping majorities",
           member + " appends " + next + " at index " + entry.index() + " after " + before);
     }
   }

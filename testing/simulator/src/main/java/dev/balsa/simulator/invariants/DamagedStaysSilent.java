@@ -4,20 +4,20 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.Message;
 
 /**
- * A member that has found its log damaged neither votes nor acknowledges nor starts again before it
- * is repaired: it may have forgotten promises (rule D3).
+ * A member that has detected log corruption does not vote, acknowledge entries or restart until it
+ * is repaired, because it may have lost earlier votes and entries (rule D3).
  */
 final class DamagedStaysSilent implements Property {
-  private static final String NAME = "a damaged member stays silent";
+  private static final String NAME = "a corrupt member does not participate";
 
   @Override
   public void sending(Member member, Message message) {
     if (member.refused && promises(message)) {
-      throw new BrokenProperty(NAME, member + " found damage and sends " + message);
+      throw new BrokenProperty(NAME, member + " detected corruption but sends " + message);
     }
   }
 
-  /** Whether a message contains a vote, or acknowledges entries. */
+  /** Returns whether a message contains a vote or acknowledges entries. */
   static boolean promises(Message message) {
     return message instanceof Message.RequestVote
         || (message instanceof Message.RequestVoteResponse vote && vote.granted())
@@ -27,7 +27,7 @@ final class DamagedStaysSilent implements Property {
   @Override
   public void starting(Member member, HardState state, LogFacts found) {
     if (member.refused) {
-      throw new BrokenProperty(NAME, member + " found damage and starts again");
+      throw new BrokenProperty(NAME, member + " detected corruption but restarts");
     }
   }
 }

@@ -10,10 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A candidate wins if it receives votes from a majority of the servers in the full cluster for the
- * same term (§5.2): votes of an earlier term do not count, nor does one voter count twice. While a
- * configuration is joint it needs a majority of each half (§6), and servers without a vote in it
- * are not counted, the candidate included.
+ * A candidate wins if it receives votes from a majority of the full cluster for the same term
+ * (§5.2). Votes from earlier terms and duplicate votes do not count. In a joint configuration it
+ * needs a majority of each half (§6). Non-voters are not counted, even if the candidate is one.
  */
 final class ElectedByMajority implements Property {
   private record Candidacy(long candidate, long term) {}
@@ -47,9 +46,9 @@ final class ElectedByMajority implements Property {
           member
               + " leads term "
               + member.term
-              + " with votes of "
+              + " with votes from "
               + new TreeSet<>(granted)
-              + " and its own, of "
+              + " and itself, in "
               + configuration);
     }
   }

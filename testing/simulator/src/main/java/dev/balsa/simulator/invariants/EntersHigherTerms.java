@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * If an RPC request or response contains a higher term, a server adopts it (§5.1, Figure 2, All
- * Servers). Not adopted are the terms of requests that only disturb: a pre-vote, and a vote while a
- * leader is alive (dissertation §9.6, §4.2.3).
+ * Servers). The exceptions are potentially disruptive requests: pre-votes, and vote requests while
+ * a leader is active (dissertation §9.6, §4.2.3).
  */
 final class EntersHigherTerms implements Property {
   private long heardTerm;
@@ -28,7 +28,7 @@ final class EntersHigherTerms implements Property {
     if (member.term < heard) {
       throw new BrokenProperty(
           "a higher term is adopted",
-          member + " hears of term " + heard + " and stays in term " + member.term);
+          member + " receives term " + heard + " but stays in term " + member.term);
     }
   }
 }

@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A leader does not send an entry again that a follower has accepted from it, unless the network
- * between them has duplicated or reordered a message in that term. A full link or a paused follower
- * is no reason to resend anything, and after a loss only the missing entries are resent.
+ * A leader does not resend an entry that a follower has accepted from it, unless the network
+ * between them duplicated or reordered a message in that term. A saturated link or a paused
+ * follower does not cause a resend, and after a loss only the missing entries are resent.
  */
 final class EntriesAreSentOnce implements Property {
-  /** What a follower has received from the leader of one term. */
+  /** The entries that a follower has received from the leader of one term. */
   private static final class Received {
     long term;
     long acceptedIndex;

@@ -19,8 +19,8 @@ final class EqualStates implements Property {
     }
     if (at >= hashes.size() || hashes.get(at) != stateHash) {
       throw new BrokenProperty(
-          "equal logs make equal states",
-          member + " is in another state than others after the snapshot of entry " + meta.index());
+          "equal logs produce equal states",
+          member + " diverges from other members after restoring the snapshot at entry " + meta.index());
     }
   }
 
@@ -34,8 +34,8 @@ final class EqualStates implements Property {
       hashes.add(stateHash);
     } else if (at < hashes.size() && hashes.get(at) != stateHash) {
       throw new BrokenProperty(
-          "equal logs make equal states",
-          member + " is in another state than others after entry " + entry.index());
+          "equal logs produce equal states",
+          member + " diverges from other members after entry " + entry.index());
     }
   }
 }

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A server answers each RequestVote and AppendEntries in the same turn, yes or no (Figure 2,
- * receivers). It may be silent only to a candidate that disturbs a living leader (dissertation
- * §4.2.3), or while its vote is on the way to the disk, and reports that in a note.
+ * A server responds to each RequestVote and AppendEntries in the same turn (Figure 2, receivers).
+ * It may omit the response only to a candidate that would disrupt an active leader (dissertation
+ * §4.2.3), or while its vote is being persisted, and it must record a mark when it does.
  */
 final class EveryoneAnswers implements Property {
   private final List<Message> requests = new ArrayList<>();
@@ -28,13 +28,13 @@ final class EveryoneAnswers implements Property {
     for (int i = 0; i < requests.size(); i++) {
       Message request = requests.get(i);
       if (isDue(member, request) && !isAnswered(request, effects)) {
-        throw new BrokenProperty("a server answers every request", member + " leaves " + request);
+        throw new BrokenProperty("a server responds to every request", member + " does not respond to " + request);
       }
     }
     requests.clear();
   }
 
-  /** Requests of a term that began, or ended, within the turn are outdated. */
+  /** Requests from a term that was superseded during the turn need no response. */
   private static boolean isDue(Member member, Message request) {
     return request instanceof Message.PreVote
         || request.term() < member.termBefore

@@ -6,9 +6,8 @@ import java.util.List;
 
 /**
  * If leaderCommit &gt; commitIndex, a follower sets commitIndex = min(leaderCommit, index of last
- * new entry) (Figure 2, AppendEntries RPC, receiver 5): in the same turn and not when the next
- * message comes. The entries that the follower acknowledges at once are verified and durable, so it
- * must commit up to there.
+ * new entry) (Figure 2, AppendEntries RPC, receiver 5) in the same turn, not on the next message.
+ * Entries that it acknowledges immediately are verified and durable, so it must commit up to them.
  */
 final class FollowerCommits implements Property {
   private final PerMember<Asked> asked = new PerMember<>(Asked::new);
@@ -49,11 +48,11 @@ final class FollowerCommits implements Property {
     long known = Math.min(now.leaderCommit, answer.matchIndex());
     if (member.commitIndex < known) {
       throw new BrokenProperty(
-          "a follower commits what it is told",
+          "a follower adopts the leader's commit index",
           member
-              + " was told that entry "
+              + " has entry "
               + known
-              + " is committed, holds it, and stays at "
+              + " and was notified of its commit, but its commit index is "
               + member.commitIndex);
     }
   }

@@ -6,16 +6,16 @@ import dev.balsa.core.RoleName;
 import java.util.List;
 
 /**
- * When a follower refuses, it says where its log may agree, and the leader asks there next: one
- * question for each term with conflicting entries rather than one for each entry (§5.3).
+ * A follower's rejection includes a hint of where the logs may match, and the leader probes there
+ * next. This takes one probe per conflicting term rather than one per entry (§5.3).
  */
 final class GoesBackByTerms implements Property {
   /*
-   * Only the first refusal of the latest question counts, and only if the leader has not gone back
-   * by the refusal of an earlier one in the meantime: others may be outdated by later answers, and
-   * are then ignored. And it counts from the next turn on, because entries read from disk may have
-   * left in this one before it was heard. A rejection from a round in which the follower has also
-   * accepted something does not count, because it may be left over from an earlier loss.
+   * Only the first rejection of the latest probe counts, and only if the leader has not already
+   * backtracked because of an earlier one; other rejections may be outdated and ignored. It counts
+   * from the next turn on, because entries read from disk may have been sent earlier in this turn.
+   * A rejection from a round in which the follower also accepted entries does not count, because it
+   * may be left over from an earlier loss.
    */
   private static final long ANYTHING = Long.MAX_VALUE;
 
@@ -70,7 +70,7 @@ final class GoesBackByTerms implements Property {
           && send.message() instanceof Message.AppendEntries request) {
         check(member, request);
       } else if (effects.get(i) instanceof Effect.SendSnapshot send) {
-        // Its log will change, and so will its answers.
+        // The snapshot changes the follower's log, so earlier hints no longer apply.
         Follower follower = leaders.of(member).of(send.to());
         follower.heardAtMost = ANYTHING;
         follower.askedAt = NOTHING;
@@ -84,13 +84,13 @@ final class GoesBackByTerms implements Property {
     long atMost = Math.max(follower.agreesAtMost, follower.acknowledged);
     if (request.prevLogIndex() > atMost) {
       throw new BrokenProperty(
-          "a leader goes back by terms, not by entries",
+          "a leader backtracks by term, not by entry",
           member
-              + " asks member "
+              + " probes member "
               + request.to()
-              + " about entry "
+              + " at entry "
               + request.prevLogIndex()
-              + " and was told that their logs agree at most up to "
+              + ", although their logs match at most up to "
               + atMost);
     }
     follower.sentRound = request.round();

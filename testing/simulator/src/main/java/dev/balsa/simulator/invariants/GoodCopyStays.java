@@ -1,9 +1,9 @@
 package dev.balsa.simulator.invariants;
 
 /**
- * Committed entries are on at least one undamaged disk: under this condition damage must cost
- * nothing (P1), so this also checks the choice of damaged disks. By Log Matching the last committed
- * entry stands for all before it.
+ * Committed entries remain on at least one uncorrupted disk. Corruption must cause no data loss
+ * under this condition (P1), so this also validates the choice of corrupted disks. By Log Matching,
+ * checking the last committed entry covers all earlier ones.
  */
 final class GoodCopyStays implements Property {
   private final ObservedCluster cluster;
@@ -31,7 +31,7 @@ final class GoodCopyStays implements Property {
       }
     }
     throw new BrokenProperty(
-        "a good copy of committed entries stays",
-        "entry " + index + " of term " + term + " is on damaged disks only");
+        "an intact copy of committed entries remains",
+        "entry " + index + " of term " + term + " is only on corrupted disks");
   }
 }

@@ -5,7 +5,7 @@ import dev.balsa.core.Mark;
 import java.util.List;
 
 /**
- * During a transfer of leadership no proposal is accepted, and a transfer always ends within one
+ * No proposal is accepted during a leadership transfer, and a transfer always finishes within one
  * election timeout (dissertation §3.10).
  */
 final class HandsOver implements Property {
@@ -37,15 +37,15 @@ final class HandsOver implements Property {
     }
     if (transfer.underWay && nowNanos - transfer.begunNanos >= electionNanos) {
       throw new BrokenProperty(
-          "leadership is handed over within an election timeout",
-          member + " still does so " + (nowNanos - transfer.begunNanos) / 1_000 + " us later");
+          "a transfer finishes within an election timeout",
+          member + " is still transferring leadership after " + (nowNanos - transfer.begunNanos) / 1_000 + " us");
     }
     if (wasUnderWay) {
       for (int i = 0; i < effects.size(); i++) {
         if (effects.get(i) instanceof Effect.Proposed proposed) {
           throw new BrokenProperty(
-              "no proposal is taken in while leadership is handed over",
-              member + " appends one at index " + proposed.firstIndex());
+              "no proposal is accepted during a transfer",
+              member + " appends a proposal at index " + proposed.firstIndex());
         }
       }
     }

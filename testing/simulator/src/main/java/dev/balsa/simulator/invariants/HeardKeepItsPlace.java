@@ -4,14 +4,13 @@ import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
 
 /**
- * A replacement gets the place of a member only if the leader has heard nothing from that member
- * for ten election timeouts: a machine that asks to join may have its number by mistake
- * (docs/server/repair.md).
+ * A member is replaced only if the leader has not heard from it for ten election timeouts, because
+ * a machine that requests to join may have been given its ID by mistake (docs/server/repair.md).
  */
 final class HeardKeepItsPlace implements Property {
   private static final int SILENT_TIMEOUTS = 10;
 
-  /** When a leader heard a member last, and in which term. */
+  /** The time and term in which a leader last heard from a member. */
   private static final class Heard {
     long term;
     long nanos;
@@ -41,13 +40,13 @@ final class HeardKeepItsPlace implements Property {
     Heard heard = leaders.of(leader).of(former);
     if (heard.term == leader.term && nowNanos - heard.nanos < silentNanos) {
       throw new BrokenProperty(
-          "a living member keeps its place",
+          "an active member is not replaced",
           leader
-              + " heard member "
+              + " heard from member "
               + former
               + " "
               + (nowNanos - heard.nanos) / 1_000
-              + " us ago, and gives its place away");
+              + " us ago but replaces it");
     }
   }
 }

@@ -20,8 +20,8 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Sees everything that happens in a cluster, keeps the facts and checks every property. For one
- * thread. Each method throws {@link BrokenProperty} if a property does not hold.
+ * Observes all events in a cluster, tracks its state and checks every property. Each method throws
+ * {@link BrokenProperty} on a violation. Not thread-safe.
  */
 public final class InvariantChecker {
   private static final ClassValue<Set<String>> OWN_METHODS =
@@ -54,19 +54,19 @@ public final class InvariantChecker {
   private final Property[] knowing;
   private final Property[] readmitting;
 
-  /** For a cluster that has not started. It checks only that nothing forbidden happens. */
+  /** Creates a checker of the safety properties only, for a cluster that has not started. */
   public InvariantChecker(Configuration configuration) {
     this(new ObservedCluster(configuration), cluster -> List.of());
   }
 
   /**
-   * For a cluster that has not started; also checks every rule of the paper: a missing step is
-   * noticed before it does harm.
+   * Creates a checker that also verifies every rule of the paper, so that a missing step is
+   * detected before it causes harm. The cluster must not have started.
    *
-   * @param machines the most members that it may have later, from 1
+   * @param machines the maximum number of members, which are numbered from 1
    * @param electionNanos the minimum election timeout
-   * @param driftPermille the error of a clock that leases allow for
-   * @param clocks gives the time on the clock of a member
+   * @param driftPermille the clock drift that leases tolerate
+   * @param clocks returns the time on a member's clock
    */
   public InvariantChecker(
       Configuration configuration,
@@ -121,24 +121,24 @@ public final class InvariantChecker {
     this.readmitting = which(all, "readmitting");
   }
 
-  /** The properties that handle one kind of step; the others need not be called. */
+  /** Returns the properties that override the given callback; the others need not be called. */
   private static Property[] which(List<Property> all, String method) {
     return all.stream()
         .filter(each -> OWN_METHODS.get(each.getClass()).contains(method))
         .toArray(Property[]::new);
   }
 
-  /** The facts. */
+  /** Returns the observed state of the cluster. */
   public ObservedCluster cluster() {
     return cluster;
   }
 
-  /** A member starts with the data on its disk; {@code entries} are all that its log still has. */
+  /** Called when a member starts from its disk; {@code entries} are all entries in its log. */
   public void started(long id, Recovered recovered, List<Entry> entries) {
     started(id, recovered.hardState(), snapshot(recovered), recovered.start(), entries);
   }
 
-  /** A member without a snapshot starts with the data on its disk. */
+  /** Called when a member without a snapshot starts from its disk. */
   void started(long id, HardState state, List<Entry> entries) {
     started(id, state, LogId.ORIGIN, LogId.ORIGIN, entries);
   }
@@ -155,7 +155,7 @@ public final class InvariantChecker {
     return snapshot == null ? LogId.ORIGIN : snapshot.logStart();
   }
 
-  /** The entries of a snapshot were committed, or no member could have taken it. */
+  /** Rebuilds the full log; the entries that a snapshot covers must have been committed. */
   private LogFacts found(LogId start, List<Entry> entries) {
     check(start);
     LogFacts found = new LogFacts();
@@ -169,13 +169,13 @@ public final class InvariantChecker {
         || !cluster.committed.holds(start.index(), start.term())) {
       throw new BrokenProperty(
           "only committed entries are discarded",
-          "a log begins after entry " + start.index() + " of term " + start.term());
+          "a log starts after entry " + start.index() + " of term " + start.term());
     }
   }
 
   /**
-   * A member starts with less than its disk held once. It must do no harm: from now on it may
-   * promise nothing.
+   * Called when a member starts after losing durable data. From then on it must not vote or
+   * acknowledge entries.
    */
   public void forgot(long id, Recovered recovered, List<Entry> entries) {
     Member member = cluster.member(id);
@@ -198,32 +198,32 @@ public final class InvariantChecker {
     member.appliedIndex = 0;
   }
 
-  /** A member ended, on purpose or not. */
+  /** Called when a member stops or crashes. */
   public void ended(long id) {
     cluster.member(id).role = RoleName.FOLLOWER;
   }
 
-  /** A member applies nothing to any state. */
+  /** Marks a member as a witness, which has no state machine. */
   public void keepsNoState(long id) {
     cluster.member(id).keepsNoState = true;
   }
 
-  /** The disk of a member was damaged. */
+  /** Called when a member's disk is corrupted. */
   public void damaged(long id) {
     Member member = cluster.member(id);
     member.damaged = true;
     Arrays.stream(damaged).forEach(each -> each.damaged(member));
   }
 
-  /** A member has noticed that its disk is damaged. */
+  /** Called when a member detects that its disk is corrupt. */
   public void refused(long id) {
     cluster.member(id).refused = true;
   }
 
   /**
-   * The core of a member took a turn.
+   * Called after a turn of a member's core.
    *
-   * @param nowNanos the member's own time
+   * @param nowNanos the time on the member's clock
    */
   public void turned(long id, long nowNanos, List<Event> events, List<Effect> effects) {
     Member member = cluster.member(id);
@@ -250,7 +250,7 @@ public final class InvariantChecker {
     }
   }
 
-  /** After a turn the core of a member goes by a configuration. */
+  /** Called after a turn with the member's active configuration. */
   public void knows(long id, Configuration inForce) {
     Member member = cluster.member(id);
     for (Property property : knowing) {
@@ -258,7 +258,7 @@ public final class InvariantChecker {
     }
   }
 
-  /** A leader takes a member for gone, and is about to give its place to another one. */
+  /** Called when a leader considers a member lost and is about to replace it. */
   public void readmits(long id, long former, long nowNanos) {
     Member leader = cluster.member(id);
     Arrays.stream(readmitting).forEach(each -> each.readmitting(leader, former, nowNanos));
@@ -332,13 +332,13 @@ public final class InvariantChecker {
     }
   }
 
-  /** The disk of a member holds its oldest write in flight. */
+  /** Called when a member's oldest in-flight write becomes durable. */
   public void persisted(long id, Effect.Persist write) {
     Member member = cluster.member(id);
     Effect.Persist oldest = member.inFlight.poll();
     if (oldest == null || oldest.sequence() != write.sequence()) {
       throw new BrokenProperty(
-          "writes are carried out in order", member + " wrote " + write.sequence());
+          "writes complete in order", member + " wrote " + write.sequence());
     }
     HardState state = write.hardState();
     if (state != null) {
@@ -357,7 +357,7 @@ public final class InvariantChecker {
     }
   }
 
-  /** The disk of a member holds a snapshot. */
+  /** Called when a snapshot is durable on a member's disk. */
   public void snapshot(long id, SnapshotMeta meta) {
     Member member = cluster.member(id);
     if (meta.index() > member.snapshotIndex) {
@@ -369,7 +369,7 @@ public final class InvariantChecker {
     }
   }
 
-  /** A member applied an entry. */
+  /** Called when a member applies an entry. */
   public void applied(long id, Entry entry, long stateHash) {
     Member member = cluster.member(id);
     for (Property property : applying) {
@@ -378,7 +378,7 @@ public final class InvariantChecker {
     member.appliedIndex = entry.index();
   }
 
-  /** A member restored the state of a snapshot. */
+  /** Called when a member restores a snapshot. */
   public void restored(long id, SnapshotMeta meta, long stateHash) {
     Member member = cluster.member(id);
     for (Property property : restoring) {
@@ -387,7 +387,7 @@ public final class InvariantChecker {
     member.appliedIndex = meta.index();
   }
 
-  /** A message leaves a member. */
+  /** Called when a member sends a message. */
   public void sent(Message message) {
     Member member = cluster.member(message.from());
     for (Property property : sending) {

@@ -7,8 +7,8 @@ import dev.balsa.core.RoleName;
 import java.util.List;
 
 /**
- * Each leader begins its term with an empty entry (§8), so that the entries of earlier terms are
- * committed, and reads are answered, even if no client ever writes again.
+ * Each leader starts its term with a no-op entry (§8), so that entries of earlier terms commit and
+ * reads are served even if no client writes again.
  */
 final class LeaderBeginsWithNoOp implements Property {
   @Override
@@ -29,7 +29,7 @@ final class LeaderBeginsWithNoOp implements Property {
       }
     }
     throw new BrokenProperty(
-        "a leader begins with an empty entry",
-        member + " leads term " + member.term + " and appended none");
+        "a leader starts with a no-op entry",
+        member + " leads term " + member.term + " without appending a no-op entry");
   }
 }

@@ -4,7 +4,7 @@ import dev.balsa.core.RoleName;
 
 /**
  * Leader Completeness (§5.4): an entry committed in a term is in the logs of the leaders of all
- * later terms. With Log Matching the last committed entry stands for all before it.
+ * later terms. By Log Matching, checking the last committed entry covers all earlier ones.
  */
 final class LeaderCompleteness implements Property {
   private final ObservedCluster cluster;

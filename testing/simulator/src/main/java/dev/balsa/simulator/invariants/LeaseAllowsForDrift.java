@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 
 /**
- * A lease would also hold if the leader's clock were as slow, and the others as fast, as the
- * settings allow (dissertation §6.4.1). {@link LeasesHold} judges by the clocks of the run, which
- * are seldom that far apart.
+ * A lease remains safe even if the leader's clock is as slow, and the other clocks as fast, as the
+ * settings allow (dissertation §6.4.1). {@link LeasesHold} uses the actual clocks of the run, which
+ * rarely differ that much.
  */
 final class LeaseAllowsForDrift implements Property {
   private final ObservedCluster cluster;
   private final long leaseNanos;
 
-  /** For each leader, its own time at the last answer of each follower. */
+  /** For each leader, its local time at the last response from each follower. */
   private final PerMember<Map<Long, Long>> answers = new PerMember<>(HashMap::new);
 
   LeaseAllowsForDrift(ObservedCluster cluster, long electionNanos, int driftPermille) {
@@ -49,9 +49,9 @@ final class LeaseAllowsForDrift implements Property {
         };
     if (!Quorum.agrees(cluster.inForceAt(leader), bound)) {
       throw new BrokenProperty(
-          "a lease allows for the drift of clocks",
+          "a lease tolerates clock drift",
           leader
-              + " grants a read by lease, and no majority has answered for "
+              + " grants a lease read, but no majority has responded for "
               + leaseNanos / 1_000
               + " us");
     }

@@ -10,32 +10,30 @@ import java.util.Set;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A leader grants reads by lease only while a majority, itself included, has heard from it so
- * lately, each by its own clock, that it votes for no other server; and a voter keeps that promise,
- * also after a restart (dissertation §6.4.1). Only an election that the leader wants overrides
- * promises, so a leader that has asked for one grants no more reads by lease in its term.
+ * A leader grants lease reads only while a majority, including itself, has heard from it recently
+ * enough, by their own clocks, to withhold their votes from other servers. A voter keeps that
+ * promise across restarts (dissertation §6.4.1). Only a leadership transfer overrides promises, so
+ * a leader that has sent TimeoutNow grants no further lease reads in its term.
  */
 final class LeasesHold implements Property {
   private record Heard(long leader, long term, long nanos) {
     static final Heard NONE = new Heard(0, 0, 0);
   }
 
-  /** The votes and promises of a member; a restart does not undo them. */
+  /** The votes and promises of a member, which survive restarts. */
   private static final class Voter {
     boolean promises;
     Heard last = Heard.NONE;
 
-    /** The last it heard of a leader that it still followed when its turn was over. */
+    /** The last contact with a leader that the member still followed at the end of its turn. */
     Heard followed = Heard.NONE;
 
     final Set<Long> wantedTerms = new HashSet<>();
 
-    /**
-     * Terms for which a server asked for its vote in this turn after it was heard as the leader.
-     */
+    /** The terms whose established leader sent a late vote request in this turn. */
     final Set<Long> wonTerms = new HashSet<>();
 
-    /** Later terms than that in which it heard leaders in this turn. */
+    /** The terms, later than the followed one, whose leaders made contact in this turn. */
     final Set<Long> laterTerms = new HashSet<>();
   }
 
@@ -46,9 +44,9 @@ final class LeasesHold implements Property {
   private final PerMember<Set<Long>> handedOver = new PerMember<>(HashSet::new);
 
   /**
-   * Of a cluster.
+   * Creates the property.
    *
-   * @param clocks gives the time on the clock of a member
+   * @param clocks returns the time on a member's clock
    */
   LeasesHold(ObservedCluster cluster, long electionNanos, LongUnaryOperator clocks) {
     this.cluster = cluster;
@@ -91,7 +89,7 @@ final class LeasesHold implements Property {
     }
     voter.laterTerms.clear();
     voter.wonTerms.clear();
-    // Reads granted in the turn that asks for the election were granted before that.
+    // Reads granted in the turn that sends TimeoutNow were granted before it was sent.
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.Send send
           && send.message() instanceof Message.TimeoutNow word) {
@@ -103,17 +101,17 @@ final class LeasesHold implements Property {
   private void granted(Member leader) {
     if (handedOver.of(leader).contains(leader.term)) {
       throw new BrokenProperty(
-          "a leader that hands over has no lease",
-          leader + " grants a read by lease in term " + leader.term);
+          "a transferring leader has no lease",
+          leader + " grants a lease read in term " + leader.term);
     }
     Configuration configuration = cluster.inForceAt(leader);
     if (!Quorum.agrees(configuration, id -> id == leader.id || isBound(id, leader))) {
       throw new BrokenProperty(
-          "the holder of a lease cannot be replaced",
+          "a leaseholder cannot be replaced",
           leader
-              + " grants a read by lease, and no majority of "
+              + " grants a lease read, but no majority of "
               + configuration
-              + " votes for no other server");
+              + " is withholding its votes");
     }
   }
 
@@ -152,15 +150,15 @@ final class LeasesHold implements Property {
               + candidate
               + " in term "
               + term
-              + " and heard leader "
+              + " but heard from leader "
               + heard.leader()
               + " "
               + (nowNanos - heard.nanos()) / 1_000
-              + " us before");
+              + " us earlier");
     }
   }
 
-  /** A leader that was elected after another one shows that the lease of that one had ended. */
+  /** The election of an intermediate leader proves that the earlier leader's lease had expired. */
   private static boolean hasLedBetween(Voter voter, long earlier, long later) {
     return voter.laterTerms.stream().anyMatch(term -> term > earlier && term < later);
   }

@@ -4,8 +4,8 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.RoleName;
 
 /**
- * A leader leads no longer than it takes to commit the configuration that takes its vote
- * (dissertation §4.2.2).
+ * A leader steps down as soon as a configuration in which it is not a voter commits (dissertation
+ * §4.2.2).
  */
 final class LeavesWithoutVote implements Property {
   @Override
@@ -19,9 +19,9 @@ final class LeavesWithoutVote implements Property {
           member
               + " leads term "
               + member.term
-              + " and knows that "
+              + ", although "
               + inForce
-              + " is committed, in which it has no vote");
+              + " is committed and does not include it as a voter");
     }
   }
 }

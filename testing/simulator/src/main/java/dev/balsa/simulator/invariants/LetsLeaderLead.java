@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * A follower campaigns only if the election timeout elapses without receiving AppendEntries from
- * the current leader or granting a vote (§5.2, Figure 2, Followers): also a follower that cannot
- * take the entries in yet.
+ * the current leader or granting a vote (§5.2, Figure 2, Followers). This also applies to a
+ * follower that cannot accept the entries yet.
  */
 final class LetsLeaderLead implements Property {
   private static final class Heard {
@@ -62,13 +62,13 @@ final class LetsLeaderLead implements Property {
     Heard last = heard.of(member);
     if (campaigns && last.ever && nowNanos - last.nanos < electionNanos) {
       throw new BrokenProperty(
-          "no server campaigns against a leader it hears",
+          "no server campaigns against an active leader",
           member
               + " campaigns in term "
               + member.term
-              + " and heard its leader, or gave its vote, "
+              + " but heard from its leader or granted a vote "
               + (nowNanos - last.nanos) / 1_000
-              + " us before");
+              + " us earlier");
     }
   }
 

@@ -9,42 +9,42 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A log as an onlooker knows it, from index 1. */
+/** The checker's complete copy of a log, starting at index 1. */
 public final class LogFacts {
   private @Nullable Entry[] entries = new @Nullable Entry[64];
   private int last;
   private final List<ConfigurationAt> configurations = new ArrayList<>();
 
-  /** The index of the last entry, 0 for an empty log. */
+  /** Returns the index of the last entry, or 0 if the log is empty. */
   public long lastIndex() {
     return last;
   }
 
-  /** The term of the last entry, 0 for an empty log. */
+  /** Returns the term of the last entry, or 0 if the log is empty. */
   public long lastTerm() {
     return termAt(last);
   }
 
-  /** The term of an entry; 0 for index 0 and beyond the end. */
+  /** Returns the term of an entry, or 0 if the index is out of range. */
   public long termAt(long index) {
     return index < 1 || index > last ? 0 : at(index).term();
   }
 
-  /** Whether an entry is here; index 0 with term 0 always is. */
+  /** Returns whether the log contains the entry; index 0 with term 0 always matches. */
   public boolean holds(long index, long term) {
     return index <= last && termAt(index) == term;
   }
 
-  /** An entry, which must be here. */
+  /** Returns the entry at the given index, which must exist. */
   public Entry at(long index) {
     Entry entry = entries[(int) index];
     if (entry == null) {
-      throw new IllegalStateException("there is no entry " + index);
+      throw new IllegalStateException("no entry at index " + index);
     }
     return entry;
   }
 
-  /** The configuration as of an entry, and where it stands: at 0 if no entry has changed it yet. */
+  /** Returns the configuration as of an entry; the initial configuration has index 0. */
   ConfigurationAt configurationAt(long index, Configuration began) {
     for (int i = configurations.size() - 1; i >= 0; i--) {
       if (configurations.get(i).index() <= index) {
@@ -54,22 +54,22 @@ public final class LogFacts {
     return new ConfigurationAt(0, began);
   }
 
-  /** The configuration in force here, which is the last one, committed or not (§6). */
+  /** Returns the active configuration, which is the latest one, committed or not (§6). */
   ConfigurationAt configuration(Configuration began) {
     return configurationAt(last, began);
   }
 
-  /** The index of that configuration, 0 for the first one of the cluster. */
+  /** Returns the index of the active configuration, or 0 for the initial one. */
   long configurationIndex() {
     return configurations.isEmpty() ? 0 : configurations.getLast().index();
   }
 
-  /** All configurations that stand here, ascending. */
+  /** Returns all configurations in the log, in index order. */
   List<ConfigurationAt> configurations() {
     return configurations;
   }
 
-  /** Adds an entry after cutting the log before it; it must not leave a gap. */
+  /** Truncates the log at the entry's index and appends the entry, which must not leave a gap. */
   void add(Entry entry) {
     if (entry.index() < 1 || entry.index() > last + 1) {
       throw new IllegalStateException("entry " + entry.index() + " cannot follow " + last);
@@ -87,7 +87,7 @@ public final class LogFacts {
     }
   }
 
-  /** Becomes the same as another log. */
+  /** Replaces this log with a copy of another. */
   void copy(LogFacts other) {
     entries = other.entries.clone();
     last = other.last;
@@ -95,16 +95,16 @@ public final class LogFacts {
     configurations.addAll(other.configurations);
   }
 
-  /** Becomes the same as another log up to an index. */
+  /** Replaces this log with a copy of another up to the given index. */
   void copy(LogFacts other, long upToIndex) {
     if (upToIndex > other.last) {
-      throw new IllegalStateException("there is no entry " + upToIndex);
+      throw new IllegalStateException("no entry at index " + upToIndex);
     }
     copy(other);
     reset(upToIndex, List.of());
   }
 
-  /** Keeps only a part of itself, and then some entries. */
+  /** Truncates the log after the given index and appends the given entries. */
   void reset(long keptIndex, List<Entry> added) {
     Arrays.fill(entries, (int) keptIndex + 1, last + 1, null);
     last = (int) keptIndex;

@@ -6,12 +6,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log Matching (§5.3): if two logs hold an entry with the same index and term, they are identical
- * up to it. By induction over the appended entries: an entry of an index and term is the same
- * everywhere, and so is the term before it.
+ * Log Matching (§5.3): if two logs contain an entry with the same index and term, they are
+ * identical up to that entry. The check is inductive: an entry with a given index and term is the
+ * same everywhere, and so is the term of its predecessor.
  */
 final class LogMatching implements Property {
-  /** The first entry seen with an index and a term; the next one has another term. */
+  /** The first entry seen with an index and term, linked to those with other terms. */
   private record Known(Entry entry, long termBefore, @Nullable Known next) {}
 
   private @Nullable Known[] knownAt = new @Nullable Known[256];
@@ -47,18 +47,18 @@ final class LogMatching implements Property {
       throw new BrokenProperty(
           "log matching",
           member
-              + " holds at index "
+              + " has a different entry at index "
               + entry.index()
               + " of term "
               + entry.term()
-              + " another entry, or one after term "
+              + ", or its previous term is "
               + termBefore
               + " instead of "
               + first.termBefore());
     }
   }
 
-  /** A copy of a committed entry is the same object, and most of a log are such copies. */
+  /** Compares references first, because most entries are shared instances. */
   @SuppressWarnings("ReferenceEquality")
   private static boolean areEqual(Entry one, Entry other) {
     return one == other || one.equals(other);

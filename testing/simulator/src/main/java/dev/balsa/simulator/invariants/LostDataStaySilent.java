@@ -3,10 +3,10 @@ package dev.balsa.simulator.invariants;
 import dev.balsa.core.Message;
 
 /**
- * A member with an old copy of its data directory, or an emptied one, neither votes nor
- * acknowledges entries: it may have forgotten promises (rule D3). Its peers enforce that, since it
- * does not know of the loss; only two members that both lost data may accept each other, and they
- * are never a majority.
+ * A member with an outdated or wiped data directory does not vote or acknowledge entries, because
+ * it may have lost earlier votes and entries (rule D3). The member cannot detect the loss, so its
+ * peers enforce this. Two members that both lost data may accept each other, but they never form a
+ * majority.
  */
 final class LostDataStaySilent implements Property {
   private final ObservedCluster cluster;
@@ -21,8 +21,8 @@ final class LostDataStaySilent implements Property {
         && DamagedStaysSilent.promises(message)
         && !cluster.member(message.to()).forgot) {
       throw new BrokenProperty(
-          "an id whose data were lost neither votes nor acknowledges again",
-          member + " has lost data and sends " + message);
+          "a member that lost data never votes or acknowledges again",
+          member + " has lost data but sends " + message);
     }
   }
 }

@@ -7,47 +7,47 @@ import dev.balsa.log.directory.MemberId;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** One member as an onlooker knows it. */
+/** The observed state of one member. */
 public final class Member {
   final long id;
 
-  /** The log in the memory of its core. */
+  /** The in-memory log of the core. */
   final LogFacts log = new LogFacts();
 
-  /** The log on its disk, as far as it is durable. */
+  /** The durable log. */
   final LogFacts durable = new LogFacts();
 
-  /** Writes handed to the disk and not certain yet, in order. */
+  /** The writes issued to the disk that are not yet durable, in order. */
   final ArrayDeque<Effect.Persist> inFlight = new ArrayDeque<>();
 
   HardState durableState = HardState.INITIAL;
   RoleName role = RoleName.FOLLOWER;
   long term;
 
-  /** Its state before its present turn. */
+  /** The role before the current turn. */
   RoleName roleBefore = RoleName.FOLLOWER;
 
   long termBefore;
 
-  /** The last entry that a snapshot on its disk certainly replaces. */
+  /** The index of the last entry covered by a durable snapshot. */
   long snapshotIndex;
 
   long commitIndex;
   long appliedIndex;
 
-  /** Whether it is a witness, which applies entries to nothing. */
+  /** Whether the member is a witness, which has no state machine. */
   boolean keepsNoState;
 
-  /** Whether data on its disk have changed. */
+  /** Whether the member's disk is corrupt. */
   boolean damaged;
 
-  /** The durable log before an older copy of its directory was put back. */
+  /** The durable log before an older copy of the directory was restored. */
   final LogFacts heldOnce = new LogFacts();
 
-  /** Whether it has noticed that its disk is damaged. */
+  /** Whether the member has detected that its disk is corrupt. */
   boolean refused;
 
-  /** Whether it runs on less than its disk held once, without knowing it. */
+  /** Whether the member is running after an undetected loss of durable data. */
   boolean forgot;
 
   /** For each peer, this member's term when a message between them was last out of order. */
@@ -57,7 +57,7 @@ public final class Member {
     this.id = id;
   }
 
-  /** It runs on less than its disk held from now on. */
+  /** Records that the member has lost durable data. */
   void forget() {
     if (!forgot) {
       heldOnce.copy(durable);
@@ -65,47 +65,46 @@ public final class Member {
     forgot = true;
   }
 
-  /** Whether a restart will find an entry, or a snapshot that includes it. */
+  /** Returns whether an entry, or a snapshot that covers it, survives a restart. */
   boolean keeps(long index, long entryTerm) {
     return index <= snapshotIndex || durable.holds(index, entryTerm);
   }
 
-  /** The member's id. */
   public long id() {
     return id;
   }
 
-  /** Its role after its last turn. */
+  /** Returns the role after the last turn. */
   public RoleName role() {
     return role;
   }
 
-  /** Its term after its last turn. */
+  /** Returns the term after the last turn. */
   public long term() {
     return term;
   }
 
-  /** The log in the memory of its core. */
+  /** Returns the in-memory log of the core. */
   public LogFacts log() {
     return log;
   }
 
-  /** The log on its disk, as far as it is durable. */
+  /** Returns the durable log. */
   public LogFacts durable() {
     return durable;
   }
 
-  /** Term and vote as its disk holds them for certain. */
+  /** Returns the durable term and vote. */
   public HardState durableState() {
     return durableState;
   }
 
-  /** Writes handed to the disk and not certain yet, in order. */
+  /** Returns the writes issued to the disk that are not yet durable, in order. */
   public List<Effect.Persist> inFlight() {
     return List.copyOf(inFlight);
   }
 
-  /** Whether some writes replace entries that its disk holds. */
+  /** Returns whether any of the given writes overwrites durable entries. */
   public boolean losesTailTo(List<Effect.Persist> writes) {
     for (Effect.Persist write : writes) {
       if (!write.entries().isEmpty() && write.entries().getFirst().index() <= durable.lastIndex()) {
@@ -115,12 +114,10 @@ public final class Member {
     return false;
   }
 
-  /** Index of the last entry that it knows to be committed. */
   public long commitIndex() {
     return commitIndex;
   }
 
-  /** Index of the last entry that it has applied. */
   public long appliedIndex() {
     return appliedIndex;
   }

@@ -4,7 +4,7 @@ import dev.balsa.core.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration in force at a member is the latest in its log (§6), also after the log was
+ * A member's active configuration is the latest one in its log (§6), even after the log is
  * truncated or replaced by a snapshot.
  */
 final class MembersAsTheLogSays implements Property {
@@ -30,13 +30,13 @@ final class MembersAsTheLogSays implements Property {
     }
     last.inForce = inForce;
     last.index = index;
-    // A member that waits to be added does not know the first configuration, and a wiped one may
-    // have started with another list of members.
+    // A member that is waiting to be added does not have the initial configuration, and a wiped
+    // member may have started with a different member list.
     boolean asStarted = index == 0 && member.forgot;
     if (!inForce.isNone() && !asStarted && !inForce.equals(cluster.inForceAt(member))) {
       throw new BrokenProperty(
-          "the members are those that the log names",
-          member + " goes by " + inForce + ", and its log says " + cluster.inForceAt(member));
+          "the configuration matches the log",
+          member + " uses " + inForce + ", but its log has " + cluster.inForceAt(member));
     }
   }
 }

@@ -6,9 +6,9 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 
 /**
- * A new voter gets its vote only after it has caught up (dissertation §4.2.1): it holds at least
- * the log as of the beginning of the change. Otherwise the cluster could commit nothing until it
- * has.
+ * A member becomes a voter only after it has caught up (dissertation §4.2.1), that is, after it has
+ * the log as of the start of the change. Otherwise the cluster might be unable to commit until it
+ * does.
  */
 final class NewcomersCatchUp implements Property {
   private final ObservedCluster cluster;
@@ -30,11 +30,11 @@ final class NewcomersCatchUp implements Property {
         throw new BrokenProperty(
             "a new voter has caught up",
             member
-                + " gives member "
+                + " promotes member "
                 + voter
-                + " a vote at index "
+                + " at index "
                 + entry.index()
-                + ", which does not hold entry "
+                + ", but that member lacks entry "
                 + before.index());
       }
     }

@@ -6,11 +6,11 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 
 /**
- * Synced data are found again after a restart (Figure 2, persistent state): the log and the vote
- * are those that were certain, followed by some first part of the writes in flight, in their order.
+ * Synced data survives a restart (Figure 2, persistent state). The recovered log and vote equal the
+ * durable ones plus some prefix of the in-flight writes.
  */
 final class NothingForgotten implements Property {
-  private static final String NAME = "nothing synced is forgotten";
+  private static final String NAME = "synced data survives a restart";
 
   private final ObservedCluster cluster;
 
@@ -20,17 +20,16 @@ final class NothingForgotten implements Property {
 
   @Override
   public void starting(Member member, HardState state, LogFacts found, LogId snapshot) {
-    // A damaged snapshot is removed if the log still has all of its entries; otherwise the start is
-    // refused.
+    // A corrupt snapshot is deleted if the log still has all its entries; otherwise startup fails.
     if (snapshot.index() < member.snapshotIndex && !member.damaged) {
       throw new BrokenProperty(
           NAME,
           member
-              + " finds a snapshot of entry "
+              + " recovers a snapshot at entry "
               + snapshot.index()
-              + ", and one of "
+              + ", but one at entry "
               + member.snapshotIndex
-              + " was certain");
+              + " was durable");
     }
     Found there = new Found(state, found, snapshot);
     LogFacts log = new LogFacts();
@@ -64,7 +63,7 @@ final class NothingForgotten implements Property {
     throw new BrokenProperty(
         NAME,
         member
-            + " finds term "
+            + " recovers term "
             + state.term()
             + " with vote "
             + state.votedFor()
@@ -72,7 +71,7 @@ final class NothingForgotten implements Property {
             + found.lastIndex()
             + " of term "
             + found.lastTerm()
-            + "; certain were term "
+            + "; the durable state was term "
             + member.durableState.term()
             + " with vote "
             + member.durableState.votedFor()
@@ -80,16 +79,16 @@ final class NothingForgotten implements Property {
             + member.durable.lastIndex()
             + " of term "
             + member.durable.lastTerm()
-            + "; in flight were "
+            + "; "
             + member.inFlight.size()
-            + " writes");
+            + " writes were in flight");
   }
 
-  /** The data found after a restart. */
+  /** The data recovered after a restart. */
   private record Found(HardState state, LogFacts log, LogId snapshot) {
     /**
-     * Whether such a disk can leave these data: a log that lacks the last entry of the newest
-     * snapshot begins again after it, in its term at least.
+     * Returns whether recovering the given disk contents can produce this data. A log that lacks
+     * the last entry of the newest snapshot restarts after that entry, with at least its term.
      */
     boolean is(HardState writtenState, LogFacts written) {
       if (written.holds(snapshot.index(), snapshot.term())) {

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The whole cluster as an onlooker knows it. */
+/** The observed state of the whole cluster. */
 public final class ObservedCluster {
   private final Configuration began;
   private final List<Member> members = new ArrayList<>();
@@ -17,16 +17,16 @@ public final class ObservedCluster {
   /** The entries that any member has reported as committed. */
   final LogFacts committed = new LogFacts();
 
-  /** A cluster whose members never change. */
+  /** Creates a cluster with fixed membership. */
   ObservedCluster(Configuration began) {
     this(began, began.voters().size());
   }
 
   /**
-   * A cluster that has not started.
+   * Creates a cluster that has not started.
    *
-   * @param began its members at first
-   * @param machines the most members that it may have later, from 1
+   * @param began the initial configuration
+   * @param machines the maximum number of members, which are numbered from 1
    */
   ObservedCluster(Configuration began, int machines) {
     this.began = began;
@@ -35,12 +35,11 @@ public final class ObservedCluster {
     }
   }
 
-  /** All present, earlier and possible members: the first ones by id, then their replacements. */
+  /** Returns all current, former and potential members in ID order, followed by replacements. */
   public List<Member> members() {
     return members;
   }
 
-  /** One member. */
   public Member member(long id) {
     return MemberId.isSuccessor(id) ? successor(id) : members.get((int) id - 1);
   }
@@ -55,43 +54,43 @@ public final class ObservedCluster {
     return known;
   }
 
-  /** The entries that any member has reported as committed. */
+  /** Returns the entries that any member has reported as committed. */
   public LogFacts committed() {
     return committed;
   }
 
-  /** The first configuration of the cluster. */
+  /** Returns the initial configuration. */
   Configuration began() {
     return began;
   }
 
-  /** The last configuration that any member has said to be committed. */
+  /** Returns the latest configuration that any member has reported as committed. */
   public Configuration configuration() {
     return committed.configuration(began).configuration();
   }
 
-  /** Index of the entry that {@link #configuration} stands in, 0 if it is none. */
+  /** Returns the index of {@link #configuration}, or 0 for the initial configuration. */
   public long configurationIndex() {
     return committed.configuration(began).index();
   }
 
-  /** The configuration as of an entry. */
+  /** Returns the committed configuration as of an entry. */
   public Configuration configurationAt(long index) {
     return committed.configurationAt(index, began).configuration();
   }
 
-  /** Whether a member had a place in a configuration that any member has said to be committed. */
+  /** Returns whether the ID appears in any committed configuration. */
   public boolean wasMember(long id) {
     return began.isMember(id)
         || committed.configurations().stream().anyMatch(each -> each.configuration().isMember(id));
   }
 
-  /** The configuration in force at a member (§6). */
+  /** Returns a member's active configuration (§6). */
   Configuration inForceAt(Member member) {
     return member.log.configuration(began).configuration();
   }
 
-  /** The last committed configuration, and those after it that a member may still hold. */
+  /** Returns the last committed configuration and any later ones in a member's log. */
   public List<Configuration> ahead() {
     List<Configuration> all = new ArrayList<>(List.of(configuration()));
     long index = configurationIndex();
@@ -107,7 +106,7 @@ public final class ObservedCluster {
     return all;
   }
 
-  /** The configurations by which a member's leader may have counted copies of an entry. */
+  /** Returns the configurations that a member's leader may have used to commit an entry. */
   List<Configuration> counting(Member member, long index) {
     List<Configuration> all = new ArrayList<>();
     all.add(member.log.configurationAt(index, began).configuration());
@@ -120,8 +119,8 @@ public final class ObservedCluster {
   }
 
   /**
-   * Whether a member may use a configuration in which it decides alone. A copy of its directory
-   * would lead before another member can tell it of later entries.
+   * Returns whether a member may use a configuration in which it alone is a quorum. A copy of its
+   * directory would become leader before it could receive later entries.
    */
   public boolean decidesAlone(long id) {
     Member member = member(id);
@@ -131,8 +130,8 @@ public final class ObservedCluster {
   }
 
   /**
-   * Whether a member holds an entry durably, or held it until its disk was damaged: it may have
-   * acknowledged it, and no other member can know better.
+   * Returns whether an entry is durable on a member, or was until the member lost data. In both
+   * cases the member may have acknowledged it.
    */
   boolean isDurableOn(long id, long index, long term) {
     Member member = member(id);
@@ -143,7 +142,7 @@ public final class ObservedCluster {
     return (int) members.stream().filter(each -> isDurableOn(each.id, index, term)).count();
   }
 
-  /** Whether a quorum holds an entry, as {@link #isDurableOn}. */
+  /** Returns whether {@link #isDurableOn} holds for a quorum. */
   boolean isDurableOnQuorum(Configuration configuration, long index, long term) {
     return Quorum.agrees(configuration, id -> isDurableOn(id, index, term));
   }

@@ -6,12 +6,12 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.RoleName;
 
 /**
- * A leader appends a configuration only when the one before it is committed (dissertation §4.1),
- * and an entry of its own term is (Ongaro's correction of 2015): else two leaders could each have a
- * configuration that the other one does not know.
+ * A leader appends a configuration only after the previous one has committed (dissertation §4.1)
+ * and an entry of its own term has committed (Ongaro's 2015 correction). Otherwise two leaders
+ * could use configurations that do not overlap.
  */
 final class OneChangeAtATime implements Property {
-  private static final String NAME = "members are changed in one step after the other";
+  private static final String NAME = "one membership change at a time";
 
   private final ObservedCluster cluster;
 
@@ -31,7 +31,7 @@ final class OneChangeAtATime implements Property {
           member
               + " appends a configuration at index "
               + entry.index()
-              + ", and that at index "
+              + ", but the one at index "
               + before.index()
               + " is not committed");
     }
@@ -42,19 +42,19 @@ final class OneChangeAtATime implements Property {
           member
               + " appends a configuration at index "
               + entry.index()
-              + ", and no entry of its term "
+              + ", but no entry of its term "
               + entry.term()
               + " is committed");
     }
   }
 
-  /** It may lose its place in the turn in which it appends. */
+  /** A leader may step down in the same turn in which it appends. */
   private static boolean leadsFor(Member member, long term) {
     return (member.role == RoleName.LEADER && member.term == term)
         || (member.roleBefore == RoleName.LEADER && member.termBefore == term);
   }
 
-  /** The leader is the first to know, and need not have said so yet. */
+  /** The leader may have committed the entry without reporting it yet. */
   private boolean isCommitted(Member member, long index) {
     long term = member.log.termAt(index);
     return cluster.committed.holds(index, term)

@@ -7,14 +7,14 @@ import dev.balsa.core.RoleName;
 import java.util.List;
 
 /**
- * A leader sends a follower a snapshot only after the transfer before has ended, and none with only
- * entries that the follower has acknowledged (§7); otherwise the transfers would never end. And it
- * does send one to a follower whose next entry it has discarded.
+ * A leader sends a follower a snapshot only after the previous transfer has finished, and never one
+ * that covers only acknowledged entries (§7); otherwise transfers would repeat forever. It must
+ * send one if it has compacted the follower's next entry.
  */
 final class OneSnapshotAtATime implements Property {
   private static final String NAME = "a snapshot is sent once, to a member that needs it";
 
-  /** After a failed transfer the next one waits for a new round. */
+  /** After a failed transfer, the next one waits for a new round. */
   private static final int WAITED_ROUNDS_MAX = 2;
 
   private static final class Follower {
@@ -22,7 +22,7 @@ final class OneSnapshotAtATime implements Property {
     long sendingIndex;
     long askedRound;
 
-    /** Rounds in which it needed a snapshot, and none was on its way. */
+    /** The number of rounds in which the follower needed a snapshot and none was in flight. */
     int waitedRounds;
   }
 
@@ -72,15 +72,15 @@ final class OneSnapshotAtATime implements Property {
           member
               + " sends member "
               + send.to()
-              + " another snapshot while that of entry "
+              + " another snapshot while the one at entry "
               + follower.sendingIndex
-              + " is on its way");
+              + " is in flight");
     }
     if (follower.acknowledged >= send.meta().index()) {
       throw new BrokenProperty(
           NAME,
           member
-              + " sends a snapshot of entry "
+              + " sends a snapshot at entry "
               + send.meta().index()
               + " to member "
               + send.to()
@@ -91,7 +91,7 @@ final class OneSnapshotAtATime implements Property {
     follower.waitedRounds = 0;
   }
 
-  /** A leader asks below the match index only if it has discarded the entry after it. */
+  /** A leader probes below the match index only if it has compacted the next entry. */
   private static void asked(Member member, Message.AppendEntries request, Follower follower) {
     if (request.prevLogIndex() >= request.matchIndex() || follower.sendingIndex > 0) {
       follower.waitedRounds = 0;

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Each server votes for at most one candidate in a given term (§5.2), also over restarts, and
- * reports a vote only when it is on its disk. A candidate votes for itself.
+ * Each server votes for at most one candidate in a given term (§5.2), even across restarts, and
+ * sends a vote only after it is durable. A candidate votes for itself.
  */
 final class OneVote implements Property {
-  private static final String NAME = "one vote in a term";
+  private static final String NAME = "one vote per term";
 
   private record Ballot(long voter, long term) {}
 
@@ -37,11 +37,11 @@ final class OneVote implements Property {
       throw new BrokenProperty(
           NAME,
           member
-              + " tells its vote for "
+              + " sends its vote for "
               + candidate
               + " in term "
               + term
-              + " before its disk holds it");
+              + " before it is durable");
     }
   }
 }

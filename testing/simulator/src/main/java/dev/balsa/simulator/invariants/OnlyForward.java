@@ -5,19 +5,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Figure 2, State: currentTerm increases monotonically, over restarts as far as the disk held it;
- * votedFor changes only with it; commitIndex increases while a server runs. A member that has lost
- * data begins anew; that it does no harm is checked by {@link LostDataStaySilent}.
+ * Figure 2, State: currentTerm increases monotonically, and its durable value does so across
+ * restarts; a cast votedFor changes only with the term; commitIndex increases while a server runs.
+ * Members that have lost data are exempt and are checked by {@link LostDataStaySilent}.
  */
 final class OnlyForward implements Property {
-  private static final String NAME = "term, vote and commit only go forward";
+  private static final String NAME = "term, vote and commit index are monotonic";
 
   private final Map<Member, HardState> last = new HashMap<>();
 
   @Override
   public void changed(Member member) {
     if (!member.forgot && member.term < last(member).term()) {
-      throw new BrokenProperty(NAME, member + " goes back to term " + member.term);
+      throw new BrokenProperty(NAME, member + " reverts to term " + member.term);
     }
   }
 
@@ -33,7 +33,7 @@ final class OnlyForward implements Property {
   public void committing(Member member, long index, boolean isNews) {
     if (index <= member.commitIndex) {
       throw new BrokenProperty(
-          NAME, member + " goes back from commit index " + member.commitIndex + " to " + index);
+          NAME, member + " reverts from commit index " + member.commitIndex + " to " + index);
     }
   }
 
@@ -57,7 +57,7 @@ final class OnlyForward implements Property {
       throw new BrokenProperty(
           NAME,
           member
-              + " goes from term "
+              + " changes from term "
               + before.term()
               + " with vote "
               + before.votedFor()

@@ -4,8 +4,8 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.RoleName;
 
 /**
- * A server without a vote neither campaigns nor leads (dissertation §4.2.1). One that loses its
- * vote by an uncommitted configuration may still be needed, and goes on until that is committed
+ * A non-voter does not campaign or lead (dissertation §4.2.1). A server that is demoted by an
+ * uncommitted configuration may still be needed, and participates until that configuration commits
  * (§4.2.2).
  */
 final class OnlyVotersCampaign implements Property {
@@ -30,9 +30,9 @@ final class OnlyVotersCampaign implements Property {
         member
             + " is "
             + member.role
-            + " of term "
+            + " in term "
             + member.term
-            + " and has no vote in "
+            + " but is not a voter in "
             + cluster.inForceAt(member));
   }
 }

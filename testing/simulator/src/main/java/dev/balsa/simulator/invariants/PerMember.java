@@ -8,23 +8,21 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 
-/** Something that a property keeps for each member. */
+/** The per-member state of a property. */
 final class PerMember<T> {
   private final Supplier<T> first;
   private final List<T> kept = new ArrayList<>();
   private final Map<Long, T> ofSuccessors = new LinkedHashMap<>();
 
-  /** Empty at first; the supplier makes the first value of a member. */
+  /** Creates an empty instance; the supplier provides each member's initial value. */
   PerMember(Supplier<T> first) {
     this.first = first;
   }
 
-  /** The value of a member. */
   T of(Member member) {
     return of(member.id);
   }
 
-  /** The value of a member. */
   T of(long member) {
     if (MemberId.isSuccessor(member)) {
       return ofSuccessors.computeIfAbsent(member, any -> first.get());
@@ -35,12 +33,11 @@ final class PerMember<T> {
     return kept.get((int) member - 1);
   }
 
-  /** Replaces the value of a member by the result of a function of both. */
+  /** Merges the given value into a member's current value. */
   void merge(long member, T value, BinaryOperator<T> both) {
     set(member, both.apply(of(member), value));
   }
 
-  /** The values of all members. */
   List<T> all() {
     if (ofSuccessors.isEmpty()) {
       return kept;
@@ -50,7 +47,7 @@ final class PerMember<T> {
     return all;
   }
 
-  /** Removes the value of a member. */
+  /** Resets a member's value to the initial one. */
   void clear(Member member) {
     of(member);
     set(member.id, first.get());

@@ -11,85 +11,83 @@ import dev.balsa.core.SnapshotMeta;
 import java.util.List;
 
 /**
- * A property that must hold after every step of a run. Its methods get each event, after the facts
- * about the member were updated unless they say otherwise, and throw {@link BrokenProperty}.
+ * A property that must hold after every step of a run. Unless noted otherwise, callbacks run after
+ * the member's observed state has been updated. They throw {@link BrokenProperty} on a violation.
  */
 interface Property {
   /**
-   * A member's core receives a message. Called before its effects.
+   * Called when a member's core receives a message, before the resulting effects.
    *
-   * @param nowNanos the member's own time
+   * @param nowNanos the time on the member's clock
    */
   default void hearing(Member member, Message message, long nowNanos) {}
 
-  /** A member's core receives a proposal or a read. Called before its effects. */
+  /** Called when a member's core receives a proposal or a read, before the resulting effects. */
   default void asking(Member member, Event request) {}
 
-  /** A member's core took a turn. Called after all other methods for this turn. */
+  /** Called at the end of a turn, after all other callbacks for that turn. */
   default void turned(Member member, long nowNanos, List<Effect> effects) {}
 
-  /** After a turn of its core a member goes by a configuration. */
+  /** Called after a turn with the member's active configuration. */
   default void knowing(Member member, Configuration inForce) {}
 
-  /** A member's term or role changed. */
+  /** Called when a member's term or role changes. */
   default void changed(Member member) {}
 
-  /**
-   * A member's core appended an entry; the old entries from there on are cut. Called before that.
-   */
+  /** Called before an entry is appended in memory, which truncates the log at its index. */
   default void appending(Member member, Entry entry) {}
 
-  /** A member's core handed term and vote to the disk. */
+  /** Called when a member's core issues a write of its term and vote. */
   default void voting(Member member, HardState state) {}
 
-  /** A member's disk holds an entry; the old entries from there on are cut. Called before that. */
+  /** Called before an entry is recorded as durable, which truncates the log at its index. */
   default void storing(Member member, Entry entry) {}
 
   /**
-   * A member reports that everything up to an index is committed. Called before the facts change.
+   * Called when a member reports a commit index, before its observed state is updated.
    *
    * @param isNews whether no member has reported this index before
    */
   default void committing(Member member, long index, boolean isNews) {}
 
-  /** A member applied an entry. Called before the facts change. */
+  /** Called when a member applies an entry, before its observed state is updated. */
   default void applying(Member member, Entry entry, long stateHash) {}
 
-  /** A member restored the state of a snapshot. Called before the facts change. */
+  /** Called when a member restores a snapshot, before its observed state is updated. */
   default void restoring(Member member, SnapshotMeta meta, long stateHash) {}
 
-  /** A member's disk has a new snapshot. Called before the facts change. */
+  /** Called when a member has a new durable snapshot, before its observed state is updated. */
   default void keeping(Member member, SnapshotMeta meta) {}
 
-  /** A message leaves a member. */
+  /** Called when a member sends a message. */
   default void sending(Member member, Message message) {}
 
   /**
-   * A member starts again with the data on its disk. Called before the facts change.
+   * Called when a member restarts from its disk, before its observed state is updated.
    *
-   * @param state term and vote it found
-   * @param found the log it found, with the entries that its snapshot covers
-   * @param snapshot the last entry of its snapshot, {@link LogId#ORIGIN} if it has none
+   * @param state the recovered term and vote
+   * @param found the recovered log, including the entries that its snapshot covers
+   * @param snapshot the last entry of the snapshot, or {@link LogId#ORIGIN} if there is none
    */
   default void starting(Member member, HardState state, LogFacts found, LogId snapshot) {
     starting(member, state, found);
   }
 
-  /** As above, for properties that do not depend on snapshots. */
+  /** Called on a restart, for properties that do not depend on snapshots. */
   default void starting(Member member, HardState state, LogFacts found) {}
 
   /**
-   * A new process of a member begins, also one on an old directory, for which {@code starting} is
-   * not called: no work of its earlier process goes on.
+   * Called when a new process of a member starts and all work of the previous process is gone.
+   * Unlike {@code starting}, this is also called for an outdated directory.
    */
   default void beginning(Member member) {}
 
-  /** The core of a member learns that the transfer of a snapshot has ended. */
+  /** Called when a member's core is notified that a snapshot transfer has finished. */
   default void snapshotSent(Member member, Event.SnapshotSent sent) {}
 
-  /** A leader is about to give the place of a member that it takes for gone to another one. */
+  /** Called when a leader considers a member lost and is about to replace it. */
   default void readmitting(Member leader, long former, long nowNanos) {}
 
-  /** Durable data of a member have changed on its disk. */
+  /** Called when a member's durable data is corrupted. */
   default void damaged(Member member) {}
 }

@@ -5,15 +5,13 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Majorities, computed independently of the core: a majority of the voters, and while joint one of
- * the outgoing voters as well (§6).
+ * Computes quorums independently of the core: a majority of the voters and, in a joint
+ * configuration, also a majority of the outgoing voters (§6).
  */
 final class Quorum {
   private Quorum() {}
 
-  /**
-   * Whether the members that agree are a majority; members without a vote are never asked about.
-   */
+  /** Returns whether the agreeing members form a quorum; non-voters are not tested. */
   static boolean agrees(Configuration configuration, LongPredicate agrees) {
     boolean old = configuration.outgoing().isEmpty() || most(configuration.outgoing(), agrees);
     return old && most(configuration.voters(), agrees);

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A leader answers a read only after a majority, itself included, has echoed a round of its term
- * that began after it was asked (dissertation §6.4), unless a lease will do. Otherwise another
- * member may lead by now, and the read would miss its commits.
+ * Unless it uses a lease, a leader serves a read only after a majority, including itself, has
+ * acknowledged a round of its term that started after the request (dissertation §6.4). Otherwise
+ * the read could miss the commits of a newer leader.
  */
 final class ReadsAreConfirmed implements Property {
   /*
-   * All events of a turn come before any of its messages, so a round whose number was not sent
-   * before a turn began is later than every read of that turn.
+   * All events of a turn precede its messages, so a round that had not been sent when a turn
+   * started is later than every read of that turn.
    */
   private static final class Leadership {
     long sentRound;
@@ -90,9 +90,9 @@ final class ReadsAreConfirmed implements Property {
       throw new BrokenProperty(
           "a read is confirmed by a majority",
           member
-              + " answers a read asked after round "
+              + " serves a read requested after round "
               + before
-              + ", and no majority of "
+              + ", but no majority of "
               + configuration
               + " has confirmed a later one");
     }

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A read sees everything that was committed when the leader was asked (dissertation §6.4, §8): the
- * leader has committed an entry of its own term, and a majority took it for the leader since then.
+ * A read observes everything that was committed when the leader received it (dissertation §6.4,
+ * §8). The leader must have committed an entry of its own term, and a majority must have confirmed
+ * its leadership since the request.
  */
 final class ReadsAreFresh implements Property {
   private final ObservedCluster cluster;
@@ -32,13 +33,13 @@ final class ReadsAreFresh implements Property {
         Long committed = committedWhenAsked.remove(ready.id());
         if (committed != null && ready.readIndex() < committed) {
           throw new BrokenProperty(
-              "a read sees all that was committed before it",
+              "a read observes all earlier commits",
               member
-                  + " answers a read as of entry "
+                  + " serves a read at entry "
                   + ready.readIndex()
-                  + ", and entry "
+                  + ", but entry "
                   + committed
-                  + " was committed before it was asked");
+                  + " was committed before the request");
         }
       } else if (effects.get(i) instanceof Effect.Refused refused) {
         committedWhenAsked.remove(refused.id());

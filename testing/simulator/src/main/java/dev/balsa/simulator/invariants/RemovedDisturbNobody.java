@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A server that was removed and does not know it does not disturb the others (dissertation §4.2.3):
- * it begins no election, and so raises no term, unless the leader wanted it to, or the grants for
- * that were given before it was removed.
+ * A server that is unaware of its removal does not disrupt the cluster (dissertation §4.2.3). It
+ * starts no election, and so raises no term, unless the leader sent it TimeoutNow or its pre-votes
+ * were granted before the removal.
  */
 final class RemovedDisturbNobody implements Property {
   private final ObservedCluster cluster;
 
-  /** The members that would have voted for a member in the next term, before it was removed. */
+  /** For each member and term, the voters that granted it a pre-vote before its removal. */
   private final PerMember<Map<Long, Set<Long>>> granted = new PerMember<>(HashMap::new);
 
   private final PerMember<Set<Long>> wantedInTerm = new PerMember<>(HashSet::new);
@@ -54,12 +54,12 @@ final class RemovedDisturbNobody implements Property {
     Set<Long> before = granted.of(member).getOrDefault(member.term - 1, Set.of());
     if (!Quorum.agrees(cluster.inForceAt(member), id -> id == member.id || before.contains(id))) {
       throw new BrokenProperty(
-          "a removed member disturbs no other",
-          member + " was removed, and begins an election in term " + member.term);
+          "a removed member does not disrupt the cluster",
+          member + " was removed but starts an election in term " + member.term);
     }
   }
 
-  /** Whether the entry that takes its place away is committed, and its own log lacks it. */
+  /** Returns whether the member's removal is committed but missing from its own log. */
   private boolean isRemoved(Member member) {
     ConfigurationAt removal = null;
     for (ConfigurationAt each : cluster.committed.configurations()) {

@@ -3,11 +3,11 @@ package dev.balsa.simulator.invariants;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
-/** The rules of the paper: each is a step that keeps the cluster safe, or goes on. */
+/** The rules of the paper, each of which is required for safety or liveness. */
 final class Rules {
   private Rules() {}
 
-  /** All of them; the arguments are those of {@link InvariantChecker}. */
+  /** Returns all rules; see {@link InvariantChecker} for the parameters. */
   static List<Property> of(
       ObservedCluster cluster, long electionNanos, int driftPermille, LongUnaryOperator clocks) {
     return List.of(

@@ -4,8 +4,8 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.SnapshotMeta;
 
 /**
- * A snapshot names the configuration that was in force as of its entry (§7): not an earlier one,
- * and none that is not committed yet.
+ * A snapshot contains the configuration as of its last entry (§7), not an earlier or an uncommitted
+ * one.
  */
 final class SnapshotConfiguration implements Property {
   private final ObservedCluster cluster;
@@ -20,13 +20,13 @@ final class SnapshotConfiguration implements Property {
         cluster.committed.configurationAt(meta.index(), cluster.began()).configuration();
     if (!meta.configuration().equals(right)) {
       throw new BrokenProperty(
-          "a snapshot names the members as of its entry",
+          "a snapshot has the configuration of its last entry",
           member
-              + " has one of entry "
+              + " has a snapshot at entry "
               + meta.index()
               + " with "
               + meta.configuration()
-              + " and not "
+              + " instead of "
               + right);
     }
   }

@@ -3,8 +3,8 @@ package dev.balsa.simulator.invariants;
 import dev.balsa.core.Entry;
 
 /**
- * State Machine Safety (§5.4.3): if a server has applied an entry at an index, no other applies a
- * different one there; and all servers agree on committed entries.
+ * State Machine Safety (§5.4.3): if a server has applied an entry at an index, no other server
+ * applies a different entry at that index. All servers also agree on committed entries.
  */
 final class StateMachineSafety implements Property {
   private final ObservedCluster cluster;
@@ -21,11 +21,11 @@ final class StateMachineSafety implements Property {
       throw new BrokenProperty(
           "state machine safety",
           member
-              + " takes its entry "
+              + " commits entry "
               + common
               + " of term "
               + member.log.termAt(common)
-              + " for committed, others the one of term "
+              + ", but others committed one of term "
               + committed.termAt(common));
     }
   }
@@ -36,7 +36,7 @@ final class StateMachineSafety implements Property {
     if (entry.index() > committed.lastIndex()) {
       throw new BrokenProperty(
           "state machine safety",
-          member + " applies entry " + entry.index() + ", which no member takes for committed");
+          member + " applies entry " + entry.index() + ", which no member has committed");
     }
     if (!committed.at(entry.index()).equals(entry)) {
       throw new BrokenProperty(
@@ -46,7 +46,7 @@ final class StateMachineSafety implements Property {
               + entry.index()
               + " an entry of term "
               + entry.term()
-              + ", others one of term "
+              + ", but others applied one of term "
               + committed.termAt(entry.index()));
     }
   }

@@ -7,12 +7,12 @@ import java.util.List;
 
 /**
  * If successful: update nextIndex and matchIndex for the follower (Figure 2, Leaders). A leader
- * that forgets it asks below them, and sends the same entries again and again.
+ * that omits this probes below them and resends the same entries repeatedly.
  */
 final class StaysAboveAcknowledged implements Property {
   /*
-   * Entries read from disk may leave in the very turn whose later events bring the acknowledgement,
-   * so answers of a turn count from the next one on.
+   * Entries read from disk may be sent earlier in the turn that receives the acknowledgment, so
+   * responses count only from the next turn on.
    */
   private static final class Acknowledged {
     long index;
@@ -54,15 +54,15 @@ final class StaysAboveAcknowledged implements Property {
 
   private static void check(
       Member member, Message.AppendEntries request, Acknowledged acknowledged) {
-    // A member that waits for a snapshot only learns that there is a leader.
+    // A member that is waiting for a snapshot receives only heartbeats without a position.
     boolean asksNothing = request.prevLogIndex() == 0 && request.entries().isEmpty();
     if (!asksNothing && request.prevLogIndex() < acknowledged.index) {
       throw new BrokenProperty(
-          "a leader does not go back below acknowledged entries",
+          "a leader does not backtrack below acknowledged entries",
           member
-              + " goes back to entry "
+              + " backtracks to entry "
               + request.prevLogIndex()
-              + " of member "
+              + " for member "
               + request.to()
               + ", which acknowledged "
               + acknowledged.index);

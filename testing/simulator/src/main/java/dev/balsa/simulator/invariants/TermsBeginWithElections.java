@@ -3,9 +3,9 @@ package dev.balsa.simulator.invariants;
 import dev.balsa.core.RoleName;
 
 /**
- * Each term begins with an election (§5.1): no server is in a term that no candidate has begun. So
- * a question whether an election would be won (dissertation §9.6) raises no term, neither where it
- * is asked nor where it is answered.
+ * Each term begins with an election (§5.1), so no server is in a term that no candidate has
+ * started. In particular, a pre-vote (dissertation §9.6) raises the term of neither its sender nor
+ * its receiver.
  */
 final class TermsBeginWithElections implements Property {
   private long highestTerm;
@@ -22,7 +22,7 @@ final class TermsBeginWithElections implements Property {
               + member.term
               + " as "
               + member.role
-              + ", and candidates have only reached term "
+              + ", but candidates have only reached term "
               + highestTerm);
     }
   }

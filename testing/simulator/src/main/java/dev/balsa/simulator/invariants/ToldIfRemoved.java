@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A member that learns of its removal was a member, was removed by a committed configuration, and
- * is never added again: it stops for good.
+ * A member is notified of its removal only if it was a member, was removed by a committed
+ * configuration, and is never added again, because it then stops permanently.
  */
 final class ToldIfRemoved implements Property {
   private record Told(Member member, long index) {}
@@ -35,7 +35,7 @@ final class ToldIfRemoved implements Property {
     checkedIndex = last;
   }
 
-  /** The sender may know of the commit before any member has reported it. */
+  /** The sender may have committed the removal before any member has reported it. */
   private void check(Told one) {
     LogFacts committed = cluster.committed;
     if (committed.lastIndex() < one.index()) {
@@ -49,12 +49,12 @@ final class ToldIfRemoved implements Property {
     }
     if (!left || !cluster.wasMember(id)) {
       throw new BrokenProperty(
-          "only removed members are told that they were removed",
+          "only removed members are notified of removal",
           one.member()
-              + " is told so as of entry "
+              + " is notified of its removal at entry "
               + one.index()
-              + ", and "
-              + (left ? "never was a member" : "is a member after that"));
+              + ", but it "
+              + (left ? "was never a member" : "is a member afterward"));
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The invariants of every run, one file for each. The members that count votes, and the size of a
- * majority, follow from the configuration in the log of the counting member.
+ * The invariants of every run, one per file. Voters and quorum sizes come from the configuration in
+ * the log of the member that counts the votes.
  *
  * <table>
  * <caption>Properties</caption>
@@ -10,81 +10,69 @@
  * <tr><td>Log Matching</td><td>§5.3</td><td>LogMatching</td></tr>
  * <tr><td>Leader Completeness</td><td>§5.4</td><td>LeaderCompleteness</td></tr>
  * <tr><td>State Machine Safety</td><td>§5.4.3</td><td>StateMachineSafety</td></tr>
- * <tr><td>term, vote and commit index never go back</td><td>Figure 2</td><td>OnlyForward</td></tr>
- * <tr><td>one vote in a term, over restarts</td><td>§5.2</td><td>OneVote</td></tr>
- * <tr><td>synced data are found again</td><td>Figure 2, persistent
+ * <tr><td>term, vote and commit index are monotonic</td><td>Figure 2</td><td>OnlyForward</td></tr>
+ * <tr><td>one vote per term, across restarts</td><td>§5.2</td><td>OneVote</td></tr>
+ * <tr><td>synced data survives a restart</td><td>Figure 2, persistent
  * state</td><td>NothingForgotten</td></tr>
- * <tr><td>an acknowledgement claims only durable entries</td><td>Figure 2, "updated on stable
+ * <tr><td>an acknowledgment covers only durable entries</td><td>Figure 2, "updated on stable
  * storage before responding"</td><td>AcknowledgedIsDurable</td></tr>
  * <tr><td>committed entries are durable on a majority, and stay there</td><td>§5.3,
  * §5.4</td><td>CommittedOnMajority</td></tr>
- * <tr><td>the commit index does not exceed the durable entries here</td><td>rule 4 of
+ * <tr><td>the commit index does not exceed the local durable log</td><td>rule 4 of
  * docs/internals/design.md</td><td>CommitIsDurable</td></tr>
  * <tr><td>entries are applied once, in order</td><td>§5.3</td><td>AppliedOnce</td></tr>
  * <tr><td>each term begins with an election</td><td>§5.1</td><td>TermsBeginWithElections</td></tr>
  * <tr><td>a higher term is adopted</td><td>§5.1</td><td>EntersHigherTerms</td></tr>
  * <tr><td>a leader has the votes of a majority, of its own
  * term</td><td>§5.2</td><td>ElectedByMajority</td></tr>
- * <tr><td>a candidate gives way only to a leader or a
- * vote</td><td>§5.2</td><td>CandidateGoesOn</td></tr>
- * <tr><td>no server campaigns against a leader it
- * hears</td><td>§5.2</td><td>LetsLeaderLead</td></tr>
- * <tr><td>a server answers every request</td><td>Figure 2,
+ * <tr><td>a candidate yields only to a leader or a vote</td><td>§5.2</td><td>CandidateGoesOn</td></tr>
+ * <tr><td>no server campaigns against an active leader</td><td>§5.2</td><td>LetsLeaderLead</td></tr>
+ * <tr><td>a server responds to every request</td><td>Figure 2,
  * receivers</td><td>EveryoneAnswers</td></tr>
- * <tr><td>a leader begins with an empty entry</td><td>§8</td><td>LeaderBeginsWithNoOp</td></tr>
- * <tr><td>a leader counts copies of its own term's entries
- * only</td><td>§5.4.2</td><td>CommitsOwnTerm</td></tr>
- * <tr><td>followers are told of commits within a millisecond, and at once if a client waits
- * there</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreTold</td></tr>
- * <tr><td>a follower commits what it is told</td><td>Figure 2, AppendEntries, receiver
+ * <tr><td>a leader starts with a no-op entry</td><td>§8</td><td>LeaderBeginsWithNoOp</td></tr>
+ * <tr><td>a leader counts replicas only for its own term</td><td>§5.4.2</td><td>CommitsOwnTerm</td></tr>
+ * <tr><td>commits are announced within a millisecond, or immediately if a client is waiting</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreTold</td></tr>
+ * <tr><td>a follower adopts the leader's commit index</td><td>Figure 2, AppendEntries, receiver
  * 5</td><td>FollowerCommits</td></tr>
- * <tr><td>a leader goes back by terms, not by
- * entries</td><td>§5.3</td><td>GoesBackByTerms</td></tr>
+ * <tr><td>a leader backtracks by term, not by entry</td><td>§5.3</td><td>GoesBackByTerms</td></tr>
  * <tr><td>no entry is sent twice without a fault</td><td>dissertation
  * §10.2.2</td><td>EntriesAreSentOnce</td></tr>
- * <tr><td>a leader does not go back below acknowledged entries</td><td>Figure 2, Leaders:
+ * <tr><td>a leader does not backtrack below acknowledged entries</td><td>Figure 2, Leaders:
  * nextIndex</td><td>StaysAboveAcknowledged</td></tr>
  * <tr><td>a snapshot is sent once, to a member that needs
  * it</td><td>§7</td><td>OneSnapshotAtATime</td></tr>
- * <tr><td>a read sees all that was committed before it</td><td>dissertation
+ * <tr><td>a read observes all earlier commits</td><td>dissertation
  * §6.4</td><td>ReadsAreFresh</td></tr>
  * <tr><td>a read is confirmed by a majority</td><td>dissertation
  * §6.4</td><td>ReadsAreConfirmed</td></tr>
- * <tr><td>a session's command is applied at most once, and answered with its own
- * answer</td><td>dissertation §6.3</td><td>AppliedAtMostOnce</td></tr>
+ * <tr><td>a session's command is applied at most once, and returns the matching result</td><td>dissertation §6.3</td><td>AppliedAtMostOnce</td></tr>
  * <tr><td>only a leader can order an election</td><td>dissertation §3.10,
  * §4.2.3</td><td>CampaignsAtOnceIfTold</td></tr>
- * <tr><td>leadership is handed over within an election timeout, and no proposal is taken in
- * meanwhile</td><td>dissertation §3.10</td><td>HandsOver</td></tr>
- * <tr><td>the holder of a lease cannot be replaced; a promised vote is given to no other server; a
- * leader that hands over has no lease</td><td>dissertation §6.4.1</td><td>LeasesHold</td></tr>
- * <tr><td>a lease allows for the drift of clocks</td><td>dissertation
+ * <tr><td>a transfer finishes within an election timeout, and blocks proposals</td><td>dissertation §3.10</td><td>HandsOver</td></tr>
+ * <tr><td>a leaseholder cannot be replaced; a promised vote is given to no other server; a transferring leader has no lease</td><td>dissertation §6.4.1</td><td>LeasesHold</td></tr>
+ * <tr><td>a lease tolerates clock drift</td><td>dissertation
  * §6.4.1</td><td>LeaseAllowsForDrift</td></tr>
- * <tr><td>members are changed in one step after the other, and not before an entry of the term is
+ * <tr><td>one membership change at a time, and not before an entry of the term is
  * committed</td><td>dissertation §4.1, Ongaro's correction of
  * 2015</td><td>OneChangeAtATime</td></tr>
- * <tr><td>configurations that follow each other share their
- * majorities</td><td>§6</td><td>ConfigurationsOverlap</td></tr>
- * <tr><td>the members are those that the log names</td><td>§6</td><td>MembersAsTheLogSays</td></tr>
+ * <tr><td>consecutive configurations have overlapping majorities</td><td>§6</td><td>ConfigurationsOverlap</td></tr>
+ * <tr><td>the configuration matches the log</td><td>§6</td><td>MembersAsTheLogSays</td></tr>
  * <tr><td>a new voter has caught up</td><td>dissertation §4.2.1</td><td>NewcomersCatchUp</td></tr>
  * <tr><td>only voters campaign</td><td>dissertation §4.2.1,
  * §4.2.2</td><td>OnlyVotersCampaign</td></tr>
  * <tr><td>a leader without a vote steps down</td><td>dissertation
  * §4.2.2</td><td>LeavesWithoutVote</td></tr>
- * <tr><td>only removed members are told that they were removed</td><td>decision
+ * <tr><td>only removed members are notified of removal</td><td>decision
  * 0009</td><td>ToldIfRemoved</td></tr>
- * <tr><td>a removed member disturbs no other</td><td>dissertation
+ * <tr><td>a removed member does not disrupt the cluster</td><td>dissertation
  * §4.2.3</td><td>RemovedDisturbNobody</td></tr>
- * <tr><td>a snapshot names the members as of its
- * entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
- * <tr><td>a snapshot that arrives is whole, also if it has copied
- * chunks</td><td>§7</td><td>Arrivals, beside this package</td></tr>
- * <tr><td>a living member keeps its place</td><td>docs/server/repair.md,
+ * <tr><td>a snapshot has the configuration of its last entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
+ * <tr><td>a received snapshot is intact, even if it reuses chunks</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
+ * <tr><td>an active member is not replaced</td><td>docs/server/repair.md,
  * readmission</td><td>HeardKeepItsPlace</td></tr>
- * <tr><td>equal logs make equal states</td><td>§2</td><td>EqualStates</td></tr>
- * <tr><td>a good copy of committed entries stays</td><td>P1, with a minority
- * damaged</td><td>GoodCopyStays</td></tr>
- * <tr><td>a member that finds damage stays silent</td><td>rule
+ * <tr><td>equal logs produce equal states</td><td>§2</td><td>EqualStates</td></tr>
+ * <tr><td>an intact copy of committed entries remains</td><td>P1, with a minority corrupted</td><td>GoodCopyStays</td></tr>
+ * <tr><td>a corrupt member does not participate</td><td>rule
  * D3</td><td>DamagedStaysSilent</td></tr>
  * </table>
  */

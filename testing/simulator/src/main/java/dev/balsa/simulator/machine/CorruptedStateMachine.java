@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The state machine of one process; it may once do something else than those of the others. */
+/** The state machine of one process, which can be made to diverge from the others. */
 final class CorruptedStateMachine implements StateMachine {
   private final StateMachine machine;
   private final StateCorruption corruption;
@@ -22,7 +22,7 @@ final class CorruptedStateMachine implements StateMachine {
     this.member = member;
   }
 
-  /** The first entry that was applied otherwise and is still part of the state, or 0. */
+  /** Returns the index of the first divergent entry that still affects the state, or 0. */
   long corruptedIndex() {
     return corruptedIndex;
   }
@@ -36,7 +36,7 @@ final class CorruptedStateMachine implements StateMachine {
     if (corruptedIndex == 0) {
       corruptedIndex = entry.index();
     }
-    // Each member is wrong in its own way.
+    // Each member diverges differently.
     byte[] other = Arrays.copyOf(answer.toArray(), answer.length() + 1);
     other[answer.length()] = (byte) member.id();
     return Bytes.wrap(other);

@@ -5,13 +5,13 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.simulator.disk.Damage;
 import dev.balsa.simulator.marks.SimMarks;
 
-/** How the data directory of a machine is damaged or lost, and the way back (docs/server/repair.md). */
+/** Corrupts or loses the data directory of a machine, and recovers it (docs/server/repair.md). */
 public final class DataLoss {
   /*
-   * A process on an emptied or old directory may have forgotten votes and entries. Its peers
-   * remember the directory that it should have, and refuse it for good. Then the process ends;
-   * where members rejoin by themselves, it sets the data aside and asks to join as another member.
-   * Nothing here decides that: both sides ask their Admission, see Handshakes.
+   * A process with a wiped or outdated directory may have lost votes and entries. Its peers have a
+   * record of the expected directory and reject it permanently. The process then exits; with
+   * automatic rejoining, it sets its data aside and requests to join as a new member. Those
+   * decisions are made by the Admission on each side (see Handshakes), not by this class.
    */
   private final World world;
   private final Machine machine;
@@ -28,15 +28,15 @@ public final class DataLoss {
   }
 
   /**
-   * Damages synced data of the disk.
+   * Corrupts synced data on the disk.
    *
-   * @return whether that was possible now
+   * @return false if that is not currently possible
    */
   public boolean damage(Damage kind) {
     if (!directory.disk().damage(kind)) {
       return false;
     }
-    world.trace(member(), "is damaged: " + kind);
+    world.trace(member(), "is corrupted: " + kind);
     machine.rot().struck();
     hit();
     Incarnation process = machine.process();
@@ -51,21 +51,21 @@ public final class DataLoss {
     world.checker().damaged(member());
   }
 
-  /** Copies the durable data. */
+  /** Returns a copy of the durable data. */
   public SimDataDirectory.Backup backup() {
     return directory.backup();
   }
 
-  /** The machine loses power, and an older copy of its data directory replaces the present one. */
+  /** Simulates a power failure and restores an older copy of the data directory. */
   public void putBack(SimDataDirectory.Backup backup) {
     machine.cutPower();
     world.trace(
-        member(), "has the directory of start " + backup.identity().bootCounter() + " put back");
+        member(), "has the directory of boot " + backup.identity().bootCounter() + " restored");
     hit();
     directory.putBack(backup);
   }
 
-  /** The machine loses power, and its data directory is gone. */
+  /** Simulates a power failure and wipes the data directory. */
   public void wipe() {
     world.mark(SimMarks.WIPED);
     machine.cutPower();
@@ -76,15 +76,15 @@ public final class DataLoss {
     }
   }
 
-  /** Whether its data directory is an old copy, or empty although it was not once. */
+  /** Returns whether the data directory is an outdated copy or has been wiped. */
   public boolean isLost() {
     return directory.isIncomplete();
   }
 
   /**
-   * Whether all other machines remember a later start of this directory than that of a copy, or any
-   * start if the directory would be empty. If not, a peer could take the copy for the newest state,
-   * which is a limit of what the members can know (docs/server/identity.md).
+   * Returns whether all other machines have recorded a boot of this directory later than the given
+   * one. If not, a peer could mistake a copy for the latest state, which is a known limitation
+   * (docs/server/identity.md).
    */
   public boolean isRememberedSince(long bootCounter) {
     return world.machines().stream()
@@ -95,7 +95,7 @@ public final class DataLoss {
   private boolean remembers(long other, long bootCounter) {
     Incarnation process = machine.process();
     if (process != null && process.raft().configuration().votes(other)) {
-      // It must not have forgotten a voter that it has met; another check looks for that.
+      // A voter that has connected must never be forgotten; Handshakes checks that.
       KnownPeer met = directory.met(other);
       return met != null && met.bootCounter() > bootCounter;
     }
@@ -108,8 +108,8 @@ public final class DataLoss {
   }
 
   /**
-   * Damage that the machine has not met yet must not come up when all shall be well, and people
-   * know which directories they have lost.
+   * Forces undetected corruption to surface before the liveness phase, and sets lost directories
+   * aside, as an operator would.
    */
   void heal() {
     if (directory.disk().damage() != null || isLost()) {
@@ -120,11 +120,11 @@ public final class DataLoss {
     }
   }
 
-  /** All data are set aside, and the next process here is another member. */
+  /** Sets all data aside, so that the next process on this machine is a new member. */
   void setAside() {
     long former = member();
     directory.setAside();
     world.mark(SimMarks.SET_ASIDE);
-    world.trace(former, "sets its data aside; from now on here is " + MemberId.text(member()));
+    world.trace(former, "sets its data aside; the new member ID is " + MemberId.text(member()));
   }
 }

@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The core of a machine with a slow disk: the events of the log writer are delayed until the disk's
- * time has passed.
+ * The core of a machine with a slow disk. Events from the log writer are delayed until the disk
+ * latency has elapsed.
  */
 final class DelayedCore implements ConsensusCore {
   /*
-   * The log writer does its turn in no time and reports at once. Its answers are held here, and its messages in the
-   * machine, until the moment at which a thread would have come back from the disk. Meanwhile the core goes on taking
-   * turns, as it does while a real disk works; so a write can be overtaken by messages, proposals and truncations.
+   * The log writer's turn takes no simulated time and reports immediately. Its events are held
+   * here, and its messages in the machine, until the I/O would have completed. The core continues
+   * to run in the meantime, as it does with a real disk, so messages, proposals and truncations can
+   * overtake a write.
    */
   private final Raft raft;
   private final List<Event> held = new ArrayList<>();
@@ -28,15 +29,15 @@ final class DelayedCore implements ConsensusCore {
     this.raft = raft;
   }
 
-  /** The disk begins to work. */
+  /** Called when disk I/O starts. */
   void workBegins() {
     diskWorks = true;
   }
 
   /**
-   * The disk has finished its work, so its report is not delayed by the next work.
+   * Called when disk I/O completes. Releases its events so that the next I/O cannot delay them.
    *
-   * @param write the number up to which writes are done
+   * @param write the sequence number of the last completed write
    */
   void workEnds(long write) {
     diskWorks = false;
@@ -84,7 +85,6 @@ final class DelayedCore implements ConsensusCore {
     return raft.status();
   }
 
-  /** The core itself. */
   Raft raft() {
     return raft;
   }

@@ -7,18 +7,14 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.Message;
 
-/**
- * A 64-bit digest of everything that happened in a run, in order and with its time; it differs
- * between two runs.
- */
+/** A 64-bit digest of all events of a run, including their order and times. */
 public final class Digest {
   /*
-   * Mixes the numbers that Trace would print instead of the printed lines: the same content at a tenth of the cost, for
-   * every turn of every seed.
+   * Hashes the values that Trace would print rather than the formatted lines, which covers the same
+   * content at a tenth of the cost.
    */
   private long value = 0x62616c7361L;
 
-  /** The digest so far. */
   public long value() {
     return value;
   }

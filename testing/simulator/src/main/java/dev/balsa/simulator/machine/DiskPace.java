@@ -5,7 +5,7 @@ import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.plan.Plan;
 import java.util.function.Supplier;
 
-/** How long the disk of one machine takes. */
+/** The disk latency model of one machine. */
 public final class DiskPace {
   private final World world;
   private final Supplier<SimDisk> disks;
@@ -20,29 +20,29 @@ public final class DiskPace {
     this.random = random;
   }
 
-  /** Does nothing until a time. */
+  /** Stalls the disk until the given time. */
   public void hang(long untilNanos) {
     hungUntilNanos = Math.max(hungUntilNanos, untilNanos);
   }
 
-  /** Is slow until a time. */
+  /** Slows the disk down until the given time. */
   public void slow(long untilNanos) {
     slowUntilNanos = Math.max(slowUntilNanos, untilNanos);
   }
 
-  /** Takes so much longer for each sync. */
+  /** Adds the given delay to each sync. */
   public void delaySyncs(long nanos) {
     syncDelayNanos = nanos;
   }
 
-  /** Is as quick as usual from now on. */
+  /** Restores normal latency. */
   public void heal() {
     syncDelayNanos = 0;
     hungUntilNanos = world.nowNanos();
     slowUntilNanos = world.nowNanos();
   }
 
-  /** The time that it needs for the steps in flight. */
+  /** Returns the time needed to complete the steps in flight. */
   public long nanos() {
     Plan.Disk behaviour = world.diskBehaviour();
     SimDisk disk = disks.get();

@@ -9,14 +9,14 @@ import dev.balsa.simulator.disk.InjectedException;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.marks.SimMarks;
 
-/** Judges a node that gave up by itself. */
+/** Checks the cause of a node failure. */
 final class FailureCheck {
   private FailureCheck() {}
 
   /**
-   * Checks that it had to.
+   * Checks that the failure was justified.
    *
-   * @return whether it must never run on its data again
+   * @return whether the node must never run on its data again
    */
   static boolean forGood(World world, Incarnation process, Throwable cause) {
     Throwable root = cause;
@@ -27,12 +27,12 @@ final class FailureCheck {
     if (root instanceof InjectedException) {
       world.mark(SimMarks.DISK_FAILED);
     } else if (root instanceof RemovedException) {
-      // The invariants check, at the core's report, whether it really was removed.
+      // The invariants verify the removal when the core reports it.
       world.mark(SimMarks.MEMBER_REMOVED);
       machine.leave();
     } else if (root instanceof EntriesLostException && machine.loss().isLost()) {
       world.mark(SimMarks.ENTRIES_LOST);
-      world.trace(machine.member(), "has noticed that it lost entries");
+      world.trace(machine.member(), "detects that it lost entries");
     } else if (root instanceof DivergedException differs) {
       world.corruption().stopped(process, differs);
     } else if ((root instanceof DamagedLogException || root instanceof DamagedSnapshotException)
@@ -41,7 +41,7 @@ final class FailureCheck {
       world.checker().refused(machine.member());
     } else {
       throw new BrokenProperty(
-          "a node only stops if its disk fails", "member " + machine.id() + ": " + root);
+          "a node stops only if its disk fails", "member " + machine.id() + ": " + root);
     }
     return root instanceof EntriesLostException;
   }

@@ -8,19 +8,18 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * Decides which disks may be damaged or lost. Everything that a majority held keeps a good copy,
- * and a majority of good members can go on: so no acknowledged write may be lost.
+ * Decides which disks may be corrupted or lost. Everything stored on a majority keeps an intact
+ * copy, and a majority of intact members remains, so no acknowledged write may be lost.
  */
 public final class FaultAtlas {
   /*
-   * Per run and not per range of indexes: a member whose log is damaged stays down until it can be
-   * repaired from its peers, so each one hit is one vote less until the end.
-   *
-   * Where members change, each one hit is a vote less in every configuration that may still come into
-   * force, until there is none any more that names it.
+   * The limit applies per run rather than per index range, because a member with a corrupt log
+   * stays down until it is repaired from its peers and so costs one vote for the rest of the run.
+   * With membership changes, it costs one vote in every configuration that includes it and may
+   * still become active.
    */
   private interface Survivable {
-    /** Whether a member may be lost, after which all these are. */
+    /** Returns whether a member may be lost, given the resulting set of lost members. */
     boolean is(long member, Set<Long> lost);
   }
 
@@ -31,12 +30,12 @@ public final class FaultAtlas {
     this.survivable = survivable;
   }
 
-  /** Of members that stay the same. */
+  /** Creates an atlas for a cluster with fixed membership. */
   public FaultAtlas(int members) {
     this((member, lost) -> lost.size() <= (members - 1) / 2);
   }
 
-  /** For a cluster with membership changes and replacements. */
+  /** Creates an atlas for a cluster with membership changes and replacements. */
   public static FaultAtlas ofChanging(ObservedCluster cluster) {
     return new FaultAtlas((member, lost) -> {
       List<Configuration> ahead = cluster.ahead();
@@ -51,23 +50,23 @@ public final class FaultAtlas {
         && (!configuration.isStaging() || new Configuration(configuration.next()).isQuorum(left));
   }
 
-  /** Whether this member's disk may be damaged now; each is at most once. */
+  /** Returns whether this member's disk may be corrupted now; each is corrupted at most once. */
   public boolean admits(long member) {
     Set<Long> lost = new TreeSet<>(hit);
     return lost.add(member) && survivable.is(member, lost);
   }
 
-  /** A member's disk was damaged. */
+  /** Records that a member's disk was corrupted. */
   public void hit(long member) {
     hit.add(member);
   }
 
-  /** Whether everything that was synced on this member's disk is as it was written. */
+  /** Returns whether all synced data on this member's disk is intact. */
   public boolean isGood(long member) {
     return !hit.contains(member);
   }
 
-  /** Whether enough of some voters are good to decide. */
+  /** Returns whether the intact members are a majority of the given voters. */
   public boolean mayDecide(List<Long> voters) {
     return leavesMajority(new Configuration(voters), hit);
   }

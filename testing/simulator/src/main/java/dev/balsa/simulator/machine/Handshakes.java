@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Makes connections as the transport does: each side sends its identity and asks its {@link
- * Admission}, and the verdict is carried out. This class has no rules of its own.
+ * Establishes connections as the transport does: each side sends its identity, consults its {@link
+ * Admission} and acts on the verdict. This class adds no admission rules.
  */
 public final class Handshakes {
   private static final long GROUP = 0;
@@ -38,7 +38,7 @@ public final class Handshakes {
     this.random = random;
   }
 
-  /** The {@link Admission} of a new process. Its list of members names all machines. */
+  /** Creates the {@link Admission} of a new process, with all machines in its member list. */
   Admission admission(SimDataDirectory directory) {
     Map<Long, InetSocketAddress> addresses = new TreeMap<>();
     for (long machine = 1; machine <= world.plan().machines(); machine++) {
@@ -48,7 +48,7 @@ public final class Handshakes {
         directory.identity(), GROUP, addresses, directory.known(), places(world.plan()));
   }
 
-  /** Slightly more than there can be voters at a time, and fewer than the members that rejoin. */
+  /** Returns the known-peer limit: above the number of voters, but below that of replacements. */
   private static int places(Plan plan) {
     return Math.min(plan.machines() + 1, KnownPeer.MAX);
   }
@@ -57,10 +57,7 @@ public final class Handshakes {
     return "machine" + MemberId.number(member);
   }
 
-  /**
-   * A process has another configuration. The addresses in it are random texts here, which nothing
-   * could be reached at; the right ones take their place.
-   */
+  /** Applies a new configuration, replacing its random addresses with reachable ones. */
   void configured(Admission admission, Configuration newest) {
     Configuration reachable =
         new Configuration(
@@ -75,9 +72,9 @@ public final class Handshakes {
   }
 
   /**
-   * One process dials another.
+   * Connects one process to another.
    *
-   * @return whether both sides let the other one in
+   * @return whether each side admitted the other
    */
   boolean dial(Incarnation from, Incarnation to) {
     long dialled = idOf(from.transport().admission(), to.machine());
@@ -100,8 +97,8 @@ public final class Handshakes {
   }
 
   /**
-   * A copy of the data directory of a process is started beside it, and dials the others. Those
-   * that the original is connected with must find out that it lives.
+   * Starts a clone of a running process's data directory and connects it to the other members.
+   * Those connected to the original must detect that the original is still running.
    */
   public void copyDials(Incarnation original) {
     SimDataDirectory copy = original.machine().directory().copy();
@@ -118,8 +115,8 @@ public final class Handshakes {
         }
         if (!(verdict instanceof Verdict.Refuse)) {
           throw new BrokenProperty(
-              "of a data directory and its copy only one is let in",
-              "member " + other.member() + " lets in a copy of " + hello.identity());
+              "a cloned data directory is rejected",
+              "member " + other.member() + " admits a clone of " + hello.identity());
         }
         world.mark(SimMarks.COPY_REFUSED);
       }
@@ -133,7 +130,7 @@ public final class Handshakes {
         .judge(hello, Certified.NOT_ASKED, former, world.nowNanos());
   }
 
-  /** The member that a process expects at a machine, 0 if it knows none that is there. */
+  /** Returns the ID of the member that a process expects on a machine, or 0 if there is none. */
   private static long idOf(Admission admission, Machine machine) {
     Map<Long, InetSocketAddress> peers = admission.peers();
     if (peers.containsKey(machine.member())) {
@@ -194,14 +191,14 @@ public final class Handshakes {
           && !kept.contains(voter)
           && !newest.electorate().containsAll(kept)) {
         throw new BrokenProperty(
-            "a voter that was met is never forgotten",
+            "a known voter is never forgotten",
             "member "
                 + directory.identity().memberId()
-                + " keeps "
+                + " has records of "
                 + kept
-                + ", and of "
+                + ", but from "
                 + newest
-                + " not "
+                + " it has forgotten "
                 + voter);
       }
     }
@@ -216,11 +213,11 @@ public final class Handshakes {
     if (process.transport().admission().refused(reason, by) != null
         || (blank && reason.tellsOfAnotherDirectory())) {
       world.mark(SimMarks.OLD_DIRECTORY_REFUSED);
-      world.trace(process.machine().member(), "is refused for good: " + reason);
+      world.trace(process.machine().member(), "is permanently rejected: " + reason);
       if (!process.machine().loss().isLost()) {
         throw new BrokenProperty(
-            "only a member that lost data is refused for good",
-            "member " + process.machine().member() + " has lost none: " + reason);
+            "only a member that lost data is permanently rejected",
+            "member " + process.machine().member() + " has not lost data: " + reason);
       }
       process.machine().retire();
     }
@@ -233,7 +230,7 @@ public final class Handshakes {
     }
   }
 
-  /** A provisional peer counts as one that asks to join as long as it stays one. */
+  /** Repeats the join request for as long as the peer remains provisional. */
   private void askAgainLater(Incarnation judge) {
     long electionNanos = world.plan().electionNanos();
     world.at(

@@ -25,21 +25,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One life of a node on a machine: the shipped agents, each turned when its time has come.
+ * One process of a node on a machine. Runs the production agents when they are due.
  *
- * <p>One idea: one process, from its start to its end.
+ * <p>One idea: the lifetime of one process.
  */
 public final class Incarnation implements NodeObserver {
   /*
-   * An agent is turned some time after it got mail, as a thread is scheduled some time after it
-   * was woken, or at its own deadline. Only one timer is under way for each; it is set again if it
-   * finds that the deadline has moved on.
-   *
-   * The core may also be turned at once by the thread that has brought it mail, as in production.
-   * Half of the seeds do so, each time by chance.
-   *
-   * The log writer, the snapshotter and the maker of segments share one disk, which works for one
-   * of them at a time.
+   * An agent runs at its deadline or shortly after it receives an event, just as a thread is
+   * scheduled shortly after it is woken. Each agent has at most one pending timer, which is reset
+   * if the deadline has moved. In half of the seeds, the core sometimes runs inline on the thread
+   * that enqueued the event, as in production. The log writer, the snapshotter and the segment
+   * allocator share one disk, which serves one of them at a time.
    */
   private static final int CONSENSUS = 0;
   private static final int LOG_WRITER = 1;
@@ -111,12 +107,12 @@ public final class Incarnation implements NodeObserver {
     return stateMachine.store;
   }
 
-  /** The first entry that this process has applied otherwise than others, or 0. */
+  /** Returns the index of the first entry at which this process diverged, or 0. */
   long corruptedIndex() {
     return stateMachine.corrupted.corruptedIndex();
   }
 
-  /** Whether it keeps no state. */
+  /** Returns whether this process is a witness. */
   public boolean witnesses() {
     return stateMachine.witnesses();
   }
@@ -133,26 +129,26 @@ public final class Incarnation implements NodeObserver {
     return quiescentCore.raft();
   }
 
-  /** Begins to turn. */
+  /** Starts running the agents. */
   void begin() {
     wake(CONSENSUS);
     wake(APPLIER);
     setTimer(LOG_WRITER);
   }
 
-  /** Entries are read as they were written, or the process learns that it cannot read them. */
+  /** Checks that each entry either reads back as written or fails with an error. */
   void readBack() {
     if (!diskWorks) {
       ReadBack.of(world, machine.member(), log);
     }
   }
 
-  /** Nothing more comes from this process. */
+  /** Marks the process as dead, so that it produces no further events. */
   void end() {
     dead = true;
   }
 
-  /** Stops the node, which answers all open requests. */
+  /** Stops the node, which completes all pending requests. */
   void close() {
     dead = true;
     node.close();
@@ -249,7 +245,7 @@ public final class Incarnation implements NodeObserver {
     }
   }
 
-  /** Timers that were set by the clock's old rate may be late. */
+  /** Resets the timers, which were computed with the previous clock rate. */
   void clockChanged() {
     for (int agent = 0; agent < agents.length; agent++) {
       timers[agent] = NEVER;
@@ -278,7 +274,7 @@ public final class Incarnation implements NodeObserver {
     world.at(world.nowNanos() + machine.diskNanos(), this::writtenAll);
   }
 
-  /** The moment at which a thread would come back from the disk. */
+  /** Called when the disk I/O completes. */
   private void writtenAll() {
     if (dead) {
       return;
@@ -309,24 +305,22 @@ public final class Incarnation implements NodeObserver {
     setTimer(SNAPSHOTTER);
   }
 
-  /** A message arrives. */
   void receive(long from, PeerMessage message) {
     node.received(from, message);
     wakeThoseWithMail();
   }
 
-  /** A connection is gone. */
   void disconnected(long from) {
     node.disconnected(from);
     wakeThoseWithMail();
   }
 
-  /** Has another observer see all events of the node from now on. */
+  /** Adds an observer of all subsequent node events. */
   public void observe(NodeObserver observer) {
     observers.add(observer);
   }
 
-  /** A client asked something. */
+  /** Wakes the agents after a client has submitted a request. */
   public void asked() {
     wakeThoseWithMail();
   }

@@ -18,12 +18,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated machine: a disk and a clock that stay, and processes that come and go.
+ * A simulated machine, whose disk and clock outlive its processes.
  *
- * <p>One idea: what happens to a machine: starts, crashes, damage and pauses.
+ * <p>One idea: the lifecycle of a machine: starts, crashes, corruption and pauses.
  */
 public final class Machine {
-  /** The largest error of a clock's rate, in millionths, in the phase without faults. */
+  /** The maximum clock rate error during the liveness phase, in millionths. */
   private static final long HEALED_SKEW_MAX = 200_000;
 
   private final World world;
@@ -59,12 +59,12 @@ public final class Machine {
     this.rot = new RotWatch(world, this);
   }
 
-  /** Its number, which stays. */
+  /** Returns the machine's ID, which never changes. */
   public long id() {
     return id;
   }
 
-  /** The member that runs here now; after a loss of its data it has another id. */
+  /** Returns the ID of the member on this machine, which changes after data loss. */
   public long member() {
     return directory.identity().memberId();
   }
@@ -73,22 +73,20 @@ public final class Machine {
     return directory.disk();
   }
 
-  /** The time on its clock. */
   public long clockNanos() {
     return clock.nanos();
   }
 
-  /** The highest rate that its clock has had, in millionths of the right one. */
+  /** Returns the highest rate of this machine's clock so far, in millionths. */
   public long clockRateMax() {
     return clock.rateMax();
   }
 
-  /** The bounds of its log. */
   public LogSettings logSettings() {
     return directory.logSettings();
   }
 
-  /** The process, if one runs and has recovered. */
+  /** Returns the running process, or null if the machine is down or still recovering. */
   public @Nullable Incarnation process() {
     return process;
   }
@@ -105,17 +103,17 @@ public final class Machine {
     return process != null && process.leads();
   }
 
-  /** When its processes go on, if they are paused. */
+  /** Returns the time at which a paused process resumes. */
   public long pausedUntilNanos() {
     return pausedUntilNanos;
   }
 
-  /** When its state machine goes on, if it is paused. */
+  /** Returns the time at which a paused state machine resumes. */
   long applierPausedUntilNanos() {
     return Math.max(pausedUntilNanos, applierPausedUntilNanos);
   }
 
-  /** Starts a process, unless one runs already or the machine is held down. */
+  /** Starts a process, unless one is already running or the machine is held down. */
   public void start() {
     if (process != null || starting || held || refuses || left) {
       return;
@@ -166,17 +164,17 @@ public final class Machine {
   }
 
   /**
-   * Damaged data are not used: no vote, no acknowledgement, and no start until they are repaired.
-   * Where members rejoin by themselves, the data are set aside.
+   * Handles corruption found at startup. The member must not vote, acknowledge entries or start
+   * until it is repaired. With automatic rejoining, the data is set aside.
    */
   private void refuse(DamagedLogException found) {
     Damage damage = disk().damage();
     if (damage == null) {
       throw new BrokenProperty(
-          "a crash damages no log",
-          "member " + member() + " refuses to start: " + found.getMessage());
+          "a crash does not corrupt the log",
+          "member " + member() + " failed to start: " + found.getMessage());
     }
-    world.trace(member(), "refuses to start: " + found.getMessage());
+    world.trace(member(), "fails to start: " + found.getMessage());
     world.mark(damage.noticed());
     rot.found(found);
     world.checker().refused(member());
@@ -209,27 +207,24 @@ public final class Machine {
     begun.begin();
   }
 
-  /** Expects that rot is found. */
   RotWatch rot() {
     return rot;
   }
 
-  /** How its data directory is lost. */
   public DataLoss loss() {
     return loss;
   }
 
-  /** The identity of its data directory. */
+  /** Returns the identity stored in the data directory. */
   public Identity identity() {
     return directory.identity();
   }
 
-  /** Its data directory. */
   SimDataDirectory directory() {
     return directory;
   }
 
-  /** Its data directory is fenced: it stays down, or rejoins with another id. */
+  /** Fences the data directory; the machine stays down or rejoins with a new ID. */
   void retire() {
     Incarnation retired = process;
     if (retired != null) {
@@ -244,7 +239,7 @@ public final class Machine {
     }
   }
 
-  /** At the end: damage that was not read yet is noticed now, or did no harm. */
+  /** Checks at the end of a run that unread corruption is either detected now or harmless. */
   public void examine() {
     if (disk().damage() == null || refuses) {
       return;
@@ -265,14 +260,14 @@ public final class Machine {
     world.at(world.nowNanos() + 1 + random.below(4 * world.plan().electionNanos()), this::start);
   }
 
-  /** The process dies, its machine goes on. */
+  /** Kills the process; the operating system keeps running. */
   public void kill() {
     markDeath();
     disk().kill();
     ended();
   }
 
-  /** The machine loses power. */
+  /** Simulates a power failure. */
   public void cutPower() {
     markDeath();
     world.mark(SimMarks.POWER_CUT);
@@ -293,7 +288,7 @@ public final class Machine {
     }
   }
 
-  /** Stops the node on purpose, which answers all waiting clients. */
+  /** Stops the node gracefully, which completes all pending requests. */
   public void stop() {
     Incarnation stopped = process;
     if (stopped == null) {
@@ -305,17 +300,17 @@ public final class Machine {
     ended();
   }
 
-  /** The cluster has removed this member: it never starts again. */
+  /** Records that this member was removed from the cluster and never starts again. */
   void leave() {
     left = true;
   }
 
-  /** Whether it has learned that the cluster removed it. */
+  /** Returns whether this member was notified of its removal. */
   public boolean hasLeft() {
     return left;
   }
 
-  /** The node gave up by itself. */
+  /** Called when the node fails. */
   void failed(Throwable cause) {
     Incarnation failed = process;
     if (failed == null) {
@@ -344,45 +339,45 @@ public final class Machine {
     }
   }
 
-  /** Keeps the machine from starting, or no longer. */
+  /** Sets whether the machine is prevented from starting. */
   public void hold(boolean down) {
     held = down;
   }
 
-  /** Nothing runs here until a time. */
+  /** Pauses the process until the given time. */
   public void pause(long untilNanos) {
     rot.heldUp(untilNanos);
     pausedUntilNanos = Math.max(pausedUntilNanos, untilNanos);
   }
 
-  /** The state machine does nothing until a time. */
+  /** Pauses the state machine until the given time. */
   public void pauseApplier(long untilNanos) {
     applierPausedUntilNanos = Math.max(applierPausedUntilNanos, untilNanos);
   }
 
-  /** The disk does nothing until a time. */
+  /** Stalls the disk until the given time. */
   public void hangDisk(long untilNanos) {
     rot.heldUp(untilNanos);
     pace.hang(untilNanos);
   }
 
-  /** The disk is slow until a time. */
+  /** Slows the disk down until the given time. */
   public void slowDisk(long untilNanos) {
     rot.heldUp(untilNanos);
     pace.slow(untilNanos);
   }
 
-  /** Each sync takes so much longer, until it is said otherwise. */
+  /** Adds the given delay to each subsequent sync. */
   public void delaySyncs(long nanos) {
     pace.delaySyncs(nanos);
   }
 
-  /** The clock runs at another rate. */
+  /** Sets the clock to a random rate within the given skew. */
   public void skewClock(long skew) {
     setClock(world.plan().leadership().clockRate(skew, random));
   }
 
-  /** The clock runs at this rate, in millionths of the right one. */
+  /** Sets the clock rate, in millionths of the true rate. */
   public void setClock(long rate) {
     clock.setRate(rate);
     if (process != null) {
@@ -390,7 +385,7 @@ public final class Machine {
     }
   }
 
-  /** Everything about this machine works as well as it can, from now on. */
+  /** Clears all faults on this machine and starts it. */
   public void heal() {
     pausedUntilNanos = world.nowNanos();
     applierPausedUntilNanos = pausedUntilNanos;
@@ -405,19 +400,17 @@ public final class Machine {
     start();
   }
 
-  /** The time that the disk needs for the steps in flight. */
+  /** Returns the time that the disk needs to complete the steps in flight. */
   long diskNanos() {
     return pace.nanos();
   }
 
-  /** A message arrives. */
   void receive(long from, PeerMessage message) {
     if (process != null) {
       process.receive(from, message);
     }
   }
 
-  /** A connection is gone. */
   void disconnected(long from) {
     if (process != null) {
       process.disconnected(from);

@@ -15,21 +15,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A log that was recovered, and all entries it still holds.
+ * A recovered log and all its entries.
  *
- * @param marks the rare events of the recovery
+ * @param marks the rare events that occurred during recovery
  */
 public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> marks) {
   /** The prefix of the journal's file names. */
   static final String JOURNAL = "journal.";
 
-  /** Whether everything can be opened although the disk is full. */
+  /** Returns whether the reserve files exist that allow a start on a full disk. */
   static boolean hasReserve(SimDisk disk, boolean journaled) {
     return disk.files().containsKey("reserve")
         && (!journaled || disk.files().containsKey(JOURNAL + "reserve"));
   }
 
-  /** Recovers the log of a member, if it has a journal with that. */
+  /** Recovers a member's log, using its journal if it has one. */
   public static OpenedLog of(SimDisk disk, LogSettings settings, long member, boolean journaled)
       throws IOException {
     return journaled ? journaled(disk, settings, member) : of(disk, settings, member);
@@ -64,7 +64,7 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
     @Override
     public void refuses(int group, DamagedLogException why) {
       throw new BrokenProperty(
-          "a crash damages no log", "the journal of member " + member + ": " + why.getMessage());
+          "a crash does not corrupt the log", "the journal of member " + member + ": " + why.getMessage());
     }
   }
 
@@ -77,8 +77,8 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
       List<Entry> more = log.read(start + entries.size() + 1, 1 << 20);
       if (more.isEmpty()) {
         throw new BrokenProperty(
-            "nothing synced is forgotten",
-            "member " + member + " recovers " + last + " entries and can read " + entries.size());
+            "synced data survives a restart",
+            "member " + member + " recovers " + last + " entries but can read only " + entries.size());
       }
       entries.addAll(more);
     }

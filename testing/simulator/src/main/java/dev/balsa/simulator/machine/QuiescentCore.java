@@ -15,13 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The core of a process. If the seed says so, it sleeps while its group is idle, as in a host of
- * many groups.
+ * The core of a process. If the plan enables quiescence, the core quiesces while its group is idle,
+ * as it does in a multi-group host.
  */
 public final class QuiescentCore {
   /*
-   * Clients fall silent again and again where groups sleep, each time for long enough, or hardly any
-   * would ever get to it.
+   * With quiescence enabled, clients pause periodically; otherwise groups would rarely be idle long
+   * enough to quiesce.
    */
   private static final long LULL_QUIETS = 6;
   private static final int SLEEP_TIMEOUTS_LEAST = 30;
@@ -47,7 +47,7 @@ public final class QuiescentCore {
             : null;
   }
 
-  /** Whether groups sleep at all. */
+  /** Returns whether the plan enables quiescence. */
   public static boolean mayCome(Plan plan) {
     return plan.leadership().quietTimeouts() > 0;
   }
@@ -62,14 +62,14 @@ public final class QuiescentCore {
         plan.leadership().quietTimeouts() * electionMillis, timeouts * electionMillis);
   }
 
-  /** Whether clients are silent now, so that a group may go to sleep. */
+  /** Returns whether clients are currently paused so that the group can quiesce. */
   public static boolean isLull(Plan plan, long nowNanos) {
     return mayCome(plan)
         && nowNanos / (LULL_QUIETS * plan.leadership().quietTimeouts() * plan.electionNanos()) % 2
             == 1;
   }
 
-  /** The core that the node turns. */
+  /** Returns the core that the node runs. */
   ConsensusCore core() {
     return quiescence == null ? core : quiescence;
   }
@@ -82,14 +82,14 @@ public final class QuiescentCore {
     return core.raft();
   }
 
-  /** The disk begins to work. */
+  /** Called when disk I/O starts. */
   void workBegins() {
     core.workBegins();
   }
 
   /**
-   * The disk has ended its work, up to a write. Its report wakes a group; here the report was held
-   * back until now, so the node gets an empty event instead: the loss of a connection to no member.
+   * Called when disk I/O completes. In production the completion event wakes a quiesced group. Here
+   * that event was held back, so the node is woken with a no-op disconnect event instead.
    */
   void workEnds(long write, RaftNode node) {
     core.workEnds(write);
@@ -102,7 +102,7 @@ public final class QuiescentCore {
     return quiescence != null && quiescence.isAsleep();
   }
 
-  /** A turn of the core ended. */
+  /** Called after each turn of the core. */
   void turned(List<Event> events) {
     boolean asleep = isAsleep();
     if (asleep && !slept) {

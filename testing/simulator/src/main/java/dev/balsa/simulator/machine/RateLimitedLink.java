@@ -7,8 +7,9 @@ import dev.balsa.simulator.marks.SimMarks;
 import java.util.function.Consumer;
 
 /**
- * The sending end of a link with a finite rate. Messages wait in the production {@link SendQueue},
- * and long ones leave in frames between which urgent messages can pass, as over TCP.
+ * The sending end of a rate-limited link. Messages wait in the production {@link SendQueue}. Large
+ * messages are split into frames so that urgent messages can overtake them, as in the TCP
+ * transport.
  */
 final class RateLimitedLink {
   private static final int FRAME_BYTES = 4096;
@@ -23,13 +24,13 @@ final class RateLimitedLink {
   private final SendQueue<QueuedMessage> queue;
   private boolean busy;
 
-  /** How much of the oldest message with a payload has left. */
+  /** The number of bytes already sent of the oldest message with a payload. */
   private int sentOfBulk;
 
   /**
    * Creates an idle link.
    *
-   * @param wire receives each message when its last frame starts to leave
+   * @param wire receives each message when transmission of its last frame starts
    */
   RateLimitedLink(World world, long bytesPerSecond, Consumer<PeerMessage> wire) {
     this.world = world;

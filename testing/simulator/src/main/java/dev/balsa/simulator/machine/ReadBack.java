@@ -6,11 +6,11 @@ import dev.balsa.simulator.invariants.LogFacts;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads a whole log again after its disk was damaged. */
+/** Rereads a whole log after its disk was corrupted. */
 final class ReadBack {
   private ReadBack() {}
 
-  /** Entries must be read as they were written, unless the log notices that it cannot read them. */
+  /** Checks that each entry either reads back as written or fails with an error. */
   static void of(World world, long member, SegmentedLog log) {
     LogFacts written = world.checker().cluster().member(member).durable();
     for (long index = log.start().index() + 1; index <= written.lastIndex(); index++) {
@@ -18,7 +18,7 @@ final class ReadBack {
         if (!log.read(index, 1).equals(List.of(written.at(index)))) {
           throw new BrokenProperty(
               "entries are read as they were written",
-              "member " + member + " reads another entry " + index);
+              "member " + member + " reads a different entry at index " + index);
         }
       } catch (IOException noticed) {
         world.trace(member, "cannot read entry " + index + ": " + noticed.getMessage());

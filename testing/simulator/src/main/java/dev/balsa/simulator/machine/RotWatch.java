@@ -10,22 +10,19 @@ import dev.balsa.simulator.plan.Scrubbing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expects that a living process finds rot in sealed data, although it does not need them: it reads
- * them again within a bounded time.
+ * Checks that a running process detects corruption in sealed data that it does not otherwise read.
+ * The scrubber must reread that data within a bounded time.
  */
 final class RotWatch {
   /*
-   * Only data that were sealed when the damage came count: the segment that was open then is not
-   * read again before it is sealed, and a newer snapshot replaces an older one.
+   * Only data that was sealed at the time of the corruption counts. The active segment is not
+   * scrubbed until it is sealed, and a newer snapshot replaces an older one.
    */
   private static final String SEGMENT = ".segment";
   private static final int ROUNDS_MAX = 2;
   private static final int TIMEOUTS_MORE = 20;
 
-  /**
-   * A step of the scrub takes at most this many times as long as one read of the disk, with all
-   * pauses.
-   */
+  /** The maximum duration of a scrub step, including pauses, as a multiple of one disk read. */
   private static final int STEP_MAX = 4;
 
   private final World world;
@@ -41,7 +38,7 @@ final class RotWatch {
     this.machine = machine;
   }
 
-  /** Data on the disk have changed. */
+  /** Called when the disk is corrupted. */
   void struck() {
     due = false;
     struck = machine.process();
@@ -53,12 +50,12 @@ final class RotWatch {
             .orElse("");
   }
 
-  /** Nothing is read, or slowly, until a time. */
+  /** Records that reads are stalled or slow until the given time. */
   void heldUp(long untilNanos) {
     sinceNanos = Math.max(sinceNanos, untilNanos);
   }
 
-  /** A process ends; did it live long enough to read everything again? */
+  /** Called when a process exits; records whether it ran long enough for a full scrub. */
   void ends() {
     if (struck != null && struck == machine.process()) {
       livedNanos = world.nowNanos() - sinceNanos;
@@ -66,14 +63,14 @@ final class RotWatch {
     }
   }
 
-  /** The start of a process found this. */
+  /** Called when a process detects corruption at startup. */
   void found(DamagedLogException damage) {
     if (due && damage.file().endsWith(SEGMENT) && damage.file().compareTo(open) < 0) {
       throw new BrokenProperty(
-          "rot in unused data is found",
+          "corruption in unused data is detected",
           "member "
               + machine.member()
-              + " has not noticed for "
+              + " did not detect the corruption for "
               + livedNanos / 1_000_000
               + " ms: "
               + damage.getMessage());

@@ -4,14 +4,13 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The future actions, in order of time; actions at the same time keep their order. */
+/** A queue of future actions in time order; actions with the same time run in insertion order. */
 final class Schedule {
   /*
-   * A heap in which each place has four below it: half as deep as one with two, and the keys of the
-   * four lie side by side. A key is a time and, behind it, a number that grows.
-   *
-   * Many actions are due at once, at the time of the last one taken. They wait in a line of their
-   * own, behind those of that time that the heap had before.
+   * A 4-ary heap, which is half as deep as a binary heap and stores sibling keys adjacently. A key
+   * is a time followed by a sequence number. Many actions are due immediately, at the time of the
+   * last removed action. They wait in a separate FIFO queue and run after the heap's actions for
+   * that time.
    */
   private static final int BELOW = 4;
 
@@ -22,7 +21,7 @@ final class Schedule {
   private final ArrayDeque<Runnable> atOnce = new ArrayDeque<>();
   private long nowNanos = Long.MIN_VALUE;
 
-  /** Adds an action for a time, which is not before that of the last one taken. */
+  /** Adds an action; its time must not precede that of the last removed action. */
   void at(long nanos, Runnable action) {
     if (nanos == nowNanos) {
       atOnce.add(action);
@@ -40,7 +39,7 @@ final class Schedule {
     size++;
     while (at > 0) {
       int above = (at - 1) / BELOW;
-      // It is the newest, so other actions of the same time come before it.
+      // The new action goes after existing actions with the same time.
       if (keys[2 * above] <= nanos) {
         break;
       }
@@ -55,19 +54,19 @@ final class Schedule {
     return size == 0 && atOnce.isEmpty();
   }
 
-  /** When the next thing happens; only if there is one. */
+  /** Returns the time of the next action; the schedule must not be empty. */
   long nextNanos() {
     return atOnce.isEmpty() ? keys[0] : nowNanos;
   }
 
-  /** Takes the next thing out. */
+  /** Removes and returns the next action. */
   Runnable take() {
     if (!atOnce.isEmpty() && (size == 0 || keys[0] > nowNanos)) {
       return atOnce.remove();
     }
     Runnable first = actions[0];
     if (size == 0 || first == null) {
-      throw new IllegalStateException("nothing is going to happen");
+      throw new IllegalStateException("the schedule is empty");
     }
     nowNanos = keys[0];
     size--;

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of a machine: a log, an identity, and the known peers. If it is lost, another
- * one takes its place, and with it another member: a voter is a directory, not only a number.
+ * The data directory of a machine: a log, an identity and the known peers. A voter is identified by
+ * its directory, not only by its ID, so replacing a lost directory creates a new member.
  */
 public final class SimDataDirectory {
   /** A copy of a data directory. */
@@ -27,7 +27,7 @@ public final class SimDataDirectory {
 
   private static final long CLUSTER = 0xba15a;
 
-  /** One wiped directory in this many is started with another list of members than before. */
+  /** One in this many wiped directories restarts with a different member list. */
   private static final int WRONG_LIST_ONE_IN = 3;
 
   private final long machine;
@@ -46,7 +46,7 @@ public final class SimDataDirectory {
   private int successions;
   private int copies;
 
-  /** The first directory of a machine. */
+  /** Creates the initial directory of a machine. */
   SimDataDirectory(Plan plan, long machine, SeededRandom random) {
     this.machine = machine;
     this.random = random;
@@ -73,36 +73,31 @@ public final class SimDataDirectory {
     return made;
   }
 
-  /** The identity of the process that runs on it. */
   Identity identity() {
     return identity;
   }
 
-  /** The members that the cluster began with, as they were written down at the first start. */
+  /** Returns the initial configuration, as recorded at the first start. */
   Configuration initial() {
     return initial;
   }
 
-  /** Its member has been let into a cluster. */
+  /** Records that the member has been admitted to a cluster. */
   void joined(long bootstrapId) {
     identity = identity.in(bootstrapId);
   }
 
-  /** The known peers. */
   List<KnownPeer> known() {
     return known;
   }
 
-  /** Remembers other members as they are now. */
+  /** Stores the current records of the known peers. */
   void remember(List<KnownPeer> others) {
     known = others;
     others.forEach(each -> met.put(each.memberId(), each));
   }
 
-  /**
-   * The record of another member that its process has met, though it may have forgotten it; or
-   * null.
-   */
+  /** Returns the record of a peer that this process has seen, even if since evicted, or null. */
   @Nullable KnownPeer met(long member) {
     return met.get(member);
   }
@@ -111,12 +106,11 @@ public final class SimDataDirectory {
     return disk;
   }
 
-  /** The bounds of the log in it. */
   LogSettings logSettings() {
     return logSettings;
   }
 
-  /** A copy of its identity and its known peers, without the log. */
+  /** Returns a copy of the identity and the known peers, without the log. */
   SimDataDirectory copy() {
     SimDataDirectory copy = new SimDataDirectory(plan, machine, random.fork("copy", ++copies));
     copy.identity = identity;
@@ -124,7 +118,7 @@ public final class SimDataDirectory {
     return copy;
   }
 
-  /** It is started once more. */
+  /** Records a new boot. */
   void starts() {
     met.clear();
     remember(known);
@@ -140,22 +134,22 @@ public final class SimDataDirectory {
             identity.bootstrapId());
   }
 
-  /** The log was opened. */
+  /** Called when the log has been opened. */
   void opened(Recovered recovered) {
     blank = recovered.lastIndex() == 0 && known.isEmpty();
   }
 
-  /** Whether there was nothing when it was opened, and no other member was known. */
+  /** Returns whether the directory had no entries and no known peers when it was opened. */
   boolean wasBlank() {
     return blank;
   }
 
-  /** Copies the durable data. */
+  /** Returns a copy of the durable data. */
   Backup backup() {
     return new Backup(identity, known, disk.backup());
   }
 
-  /** Replaces the data by an older copy. */
+  /** Replaces the data with an older copy. */
   void putBack(Backup backup) {
     identity = backup.identity();
     known = backup.known();
@@ -164,10 +158,10 @@ public final class SimDataDirectory {
   }
 
   /**
-   * Removes all data. The next process here believes that it is the first, and that the cluster
-   * begins with the members in its list, which may differ from the earlier one.
+   * Deletes all data. The next process starts as if for the first time and bootstraps from its
+   * member list, which may differ from the original one.
    *
-   * @return whether it is
+   * @return whether the member list differs
    */
   boolean wipe() {
     initial = plan.began(machine);
@@ -181,14 +175,14 @@ public final class SimDataDirectory {
     return wrong;
   }
 
-  /** Whether it is an old copy, or empty although it was not once. */
+  /** Returns whether the directory is an outdated copy or has been wiped. */
   boolean isIncomplete() {
     return incomplete;
   }
 
   /**
-   * Sets all data aside; the next process here is a replacement. That {@code LostPast} may break
-   * off anywhere and be repeated is tested in the log, on real files.
+   * Sets all data aside, so that the next process is a replacement. The log module tests on real
+   * files that {@code LostPast} can be interrupted at any point and repeated.
    */
   void setAside() {
     successions++;

@@ -11,10 +11,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries messages between machines: at a finite rate, late, out of order, twice or not at all.
+ * Delivers messages between machines, with rate limits, delays, reordering, duplication and loss.
  *
- * <p>A message of the consensus core may arrive twice; a request passed on arrives at most once, as
- * {@link dev.balsa.node.Transport} promises.
+ * <p>A consensus message may arrive twice. A forwarded request arrives at most once, as {@link
+ * dev.balsa.node.Transport} guarantees.
  */
 public final class SimNetwork {
   /** One direction between two machines. */
@@ -25,10 +25,10 @@ public final class SimNetwork {
     /** The member that sent the last message. */
     long fromMember;
 
-    /** The member at the other end when the connection was made. */
+    /** The receiving member at the time the connection was established. */
     long toMember;
 
-    /** The process there. */
+    /** The receiving process. */
     @Nullable Incarnation toProcess;
 
     boolean blocked;
@@ -39,7 +39,7 @@ public final class SimNetwork {
     long lastArrivalNanos;
     long payloadBytes;
 
-    /** Null if the rate is unlimited. */
+    /** The send queue, or null if the rate is unlimited. */
     @Nullable RateLimitedLink queue;
 
     Link(long from, long to) {
@@ -82,18 +82,17 @@ public final class SimNetwork {
     }
   }
 
-  /** The one between the machines of two members. */
   private Link link(long from, long to) {
     return links[(int) MemberId.number(from)][(int) MemberId.number(to)];
   }
 
-  /** Whether a member has a connection to another. */
+  /** Returns whether one member is connected to another. */
   boolean isConnected(long from, long to) {
     Link link = link(from, to);
     return link.connected && link.toMember == to;
   }
 
-  /** Whether a process has a connection to another, and would answer on it. */
+  /** Returns whether a process is connected to another and able to respond. */
   boolean isAlive(Incarnation process, Incarnation other) {
     Link link = link(process.machine().id(), other.machine().id());
     return link.connected
@@ -102,7 +101,6 @@ public final class SimNetwork {
         && process.machine().pausedUntilNanos() <= world.nowNanos();
   }
 
-  /** A message leaves a machine. */
   void send(long from, long to, PeerMessage message) {
     Link link = link(from, to);
     if (!link.connected || link.toMember != to) {
@@ -160,7 +158,7 @@ public final class SimNetwork {
     world.at(
         arrival,
         () -> {
-          // Messages to a process with all its data do not reach one that has lost some.
+          // A message addressed to an earlier process must not reach one that has lost data.
           if (!world.machine(to).loss().isLost()
               || Objects.equals(process, world.machine(to).process())) {
             arrive(link, epoch, from, to, message);
@@ -178,7 +176,7 @@ public final class SimNetwork {
       return;
     }
     if (epoch != link.epoch) {
-      // Bytes that were under way when a connection broke: usually gone, but not always.
+      // Data in flight when a connection breaks is usually, but not always, lost.
       if (!(message instanceof PeerMessage.Consensus) || random.below(4) > 0) {
         return;
       }
@@ -187,7 +185,7 @@ public final class SimNetwork {
     receiver.receive(from, message);
   }
 
-  /** Cuts or restores one direction. */
+  /** Blocks or unblocks one direction. */
   public void block(long from, long to, boolean blocked) {
     Link link = link(from, to);
     if (link.blocked == blocked) {
@@ -209,7 +207,7 @@ public final class SimNetwork {
     }
   }
 
-  /** Everything passes again. */
+  /** Removes all partitions and clogs. */
   public void healAll() {
     for (int from = 1; from < links.length; from++) {
       for (int to = 1; to < links.length; to++) {
@@ -219,7 +217,7 @@ public final class SimNetwork {
     }
   }
 
-  /** From now on no message is queued, late, lost or duplicated. */
+  /** Disables rate limits and the delay, loss and duplication of messages. */
   public void calm() {
     behaviour = Plan.Network.reliable(behaviour.delayNanos());
     for (int from = 1; from < links.length; from++) {
@@ -232,7 +230,7 @@ public final class SimNetwork {
     }
   }
 
-  /** Holds up all messages of one member until a time. */
+  /** Delays all messages from a member until the given time. */
   public void clog(long from, long untilNanos) {
     world.mark(SimMarks.CLOGGED);
     for (int to = 1; to < links.length; to++) {
@@ -240,18 +238,18 @@ public final class SimNetwork {
     }
   }
 
-  /** Holds up the messages from one member to another until a time. */
+  /** Delays the messages from one member to another until the given time. */
   public void clog(long from, long to, long untilNanos) {
     link(from, to).cloggedUntilNanos = untilNanos;
   }
 
-  /** The connection between two members breaks, and both notice. */
+  /** Resets the connection between two members and notifies both. */
   public void reset(long one, long other) {
     disconnect(one, other);
     reconnectLater(one, other);
   }
 
-  /** A process ended: the others notice sooner or later that it is gone. */
+  /** Called when a process exits; its peers detect the disconnection after a random delay. */
   void ended(long member) {
     for (Link link : linksOf(member)) {
       link.discardQueue();
@@ -265,7 +263,7 @@ public final class SimNetwork {
     }
   }
 
-  /** Connects a new process with all members that it can reach. */
+  /** Connects a new process to all members that it can reach. */
   void began(long member) {
     for (Link link : linksOf(member)) {
       Link back = link(link.to, link.from);
@@ -317,7 +315,7 @@ public final class SimNetwork {
     boolean dialled = handshakes.dial(here, peer);
     boolean dialledBack = stillRun(here, peer) && handshakes.dial(peer, here);
     if (dialledBack && !dialled) {
-      // Perhaps it knows the other one only since then.
+      // Retry, because the reverse handshake may have introduced the peer.
       dialled = handshakes.dial(here, peer);
     }
     if (dialled && dialledBack) {
@@ -352,7 +350,6 @@ public final class SimNetwork {
         });
   }
 
-  /** How connections begin. */
   public Handshakes handshakes() {
     return handshakes;
   }

@@ -13,18 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles join requests to a process, from replacements or from machines with the number of another
- * member.
+ * Handles the join requests that a process receives from replacements and from machines that use
+ * another member's ID.
  */
 public final class SimReplacementHandler implements ReplicaReplacement.Listener {
   private final World world;
   private final Incarnation process;
   private final ReplicaReplacement replacement;
 
-  /** The replacements whose change is open. */
+  /** The replacements with a pending membership change. */
   private final Set<Long> joining = new HashSet<>();
 
-  /** Whether the present request has found its former member gone, and begun no change. */
+  /** Whether the current request found the former member lost but did not start a change. */
   private boolean putOff;
 
   SimReplacementHandler(World world, Incarnation process) {
@@ -34,7 +34,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
         new ReplicaReplacement(world.plan().consensus(), process.machine()::clockNanos, this);
   }
 
-  /** A replacement asks to join the cluster. */
+  /** Called when a replacement requests to join the cluster. */
   void joinRequested(long successor) {
     RaftNode node = process.node();
     boolean mustWait =
@@ -51,15 +51,15 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
     if (putOff && !mustWait) {
       world.guard(() -> {
         throw new BrokenProperty(
-            "a member that lost its data comes back",
-            MemberId.text(successor) + " has to wait, although a change could begin");
+            "a member that lost its data rejoins",
+            MemberId.text(successor) + " was deferred, although a change could have started");
       });
     }
   }
 
   /**
-   * A machine has the number of a member by mistake; only the check whether that member is gone is
-   * run.
+   * Simulates a join request from a machine that uses a member's ID by mistake. Only the check for
+   * whether that member is lost runs.
    */
   public void joinRequestedByMistake(long stranger) {
     replacement.leaves(process.node().status(), stranger);
@@ -86,7 +86,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
     joining.add(successor);
     world.trace(
         machine().member(),
-        "gives " + MemberId.text(successor) + " the place of " + MemberId.text(former));
+        "admits " + MemberId.text(successor) + " as the replacement of " + MemberId.text(former));
   }
 
   @Override
@@ -98,7 +98,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
       world.mark(SimMarks.NOT_READMITTED);
     } else {
       world.guard(() -> {
-        throw new BrokenProperty("requests fail as promised", "a readmission: " + failure);
+        throw new BrokenProperty("requests fail only with documented errors", "a readmission failed with " + failure);
       });
     }
   }

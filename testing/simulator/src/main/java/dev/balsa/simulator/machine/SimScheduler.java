@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Leaves the agents of a node to its {@link Incarnation}, which turns them one at a time. */
+/** Hands the agents of a node to its {@link Incarnation}, which runs them one at a time. */
 final class SimScheduler implements Scheduler {
   private final World world;
   private final Machine machine;
@@ -32,17 +32,17 @@ final class SimScheduler implements Scheduler {
     this.clock = clock;
   }
 
-  /** The agent with a duty, once the node was made. */
+  /** Returns the agent with the given duty; the node must have been created. */
   Agent agent(Duty duty) {
     return Objects.requireNonNull(agents.get(duty));
   }
 
-  /** The core, once the node was made. */
+  /** Returns the core; the node must have been created. */
   QuiescentCore core() {
     return Objects.requireNonNull(quiescentCore);
   }
 
-  /** Why the node failed, or null. */
+  /** Returns the cause of the node's failure, or null. */
   @Nullable Throwable failure() {
     return lifecycle == null ? null : lifecycle.failure();
   }
@@ -76,7 +76,7 @@ final class SimScheduler implements Scheduler {
     return core().idlePolicy();
   }
 
-  /** An agent that has mail is found by {@link Agent#hasMail}, so no thread need be woken. */
+  /** A runner without a thread; the simulator polls {@link Agent#hasMail} instead. */
   private enum ByHand implements AgentRunner {
     INSTANCE;
 
@@ -86,7 +86,7 @@ final class SimScheduler implements Scheduler {
     @Override
     public void wake() {}
 
-    /** One thread turns all agents, and it is the one that closes the node. */
+    /** Always true, because one thread runs all agents and closes the node. */
     @Override
     public boolean isCurrent() {
       return true;

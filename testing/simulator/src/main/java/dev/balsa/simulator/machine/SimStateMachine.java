@@ -30,17 +30,17 @@ final class SimStateMachine {
     }
   }
 
-  /** Whether it is nothing. */
+  /** Returns whether this is a witness, which keeps no state. */
   boolean witnesses() {
     return machine instanceof Witness;
   }
 
-  /** Of all of it. */
+  /** Returns the combined hash of the store and the sessions. */
   long hash() {
     return store.stateHash() * 31 + sessions.stateHash();
   }
 
-  /** The disk holds a snapshot. */
+  /** Called when a snapshot is durable. */
   void snapshot(SnapshotMeta meta, long commitIndex) {
     if (witnesses() && meta.index() > snapshotIndex && meta.index() <= commitIndex) {
       snapshotIndex = meta.index();
@@ -48,7 +48,7 @@ final class SimStateMachine {
     }
   }
 
-  /** The core of the process took a turn. */
+  /** Called after each turn of the core. */
   void turned(List<Effect> effects) {
     if (!witnesses()) {
       return;

@@ -7,7 +7,7 @@ import dev.balsa.node.admission.Admission;
 
 /** The transport of a simulated node. */
 public final class SimTransport implements Transport {
-  /** Accepts the node's messages. */
+  /** The sink for the node's outgoing messages. */
   interface Outgoing {
     void send(long to, PeerMessage message);
   }
@@ -27,17 +27,16 @@ public final class SimTransport implements Transport {
     this.replacementHandler = new SimReplacementHandler(world, process);
   }
 
-  /** The rules that decide which peers may connect to this process. */
+  /** Returns the rules that decide which peers may connect to this process. */
   Admission admission() {
     return admission;
   }
 
-  /** The newest configuration that it has. */
+  /** Returns the latest configuration. */
   Configuration newest() {
     return newest;
   }
 
-  /** Handles join requests to this process. */
   public SimReplacementHandler replacementHandler() {
     return replacementHandler;
   }

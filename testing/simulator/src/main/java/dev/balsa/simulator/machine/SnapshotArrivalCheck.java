@@ -4,30 +4,27 @@ import dev.balsa.node.NodeEvent;
 import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.marks.SimMarks;
 
-/** Looks at snapshots that have come from other members, some of it taken from an older one. */
+/** Checks snapshots received from other members, which may reuse chunks of an older snapshot. */
 final class SnapshotArrivalCheck {
   private SnapshotArrivalCheck() {}
 
-  /**
-   * Checks a snapshot that has arrived at a machine: it must be whole, also if it has copied
-   * chunks.
-   */
+  /** Checks that a received snapshot is intact, even if it reuses local chunks. */
   static void seen(World world, Machine machine, NodeEvent.SnapshotArrived arrival) {
     if (arrival.reusedBytes() > 0) {
       world.mark(SimMarks.SNAPSHOT_REUSED);
     }
     if (!arrival.whole() && world.atlas().isGood(machine.member())) {
       throw new BrokenProperty(
-          "a snapshot that arrives is whole",
+          "a received snapshot is intact",
           "member "
               + machine.member()
-              + " got "
+              + " received "
               + arrival.sentBytes()
-              + " bytes of the snapshot of entry "
+              + " bytes of the snapshot at entry "
               + arrival.meta().index()
-              + ", took "
+              + " and reused "
               + arrival.reusedBytes()
-              + " from its own, and the result differs from the sent snapshot");
+              + " local bytes, but the result differs from the original");
     }
   }
 }

@@ -14,27 +14,26 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * State machines that once answer differently from the others: such a member must be found, named
- * and, if a majority agrees, stopped, and no other member.
+ * Makes state machines diverge. A divergent member must be detected, reported and, if a majority
+ * agrees, stopped. No other member may be stopped.
  */
 public final class StateCorruption {
   /*
-   * Only the answer to a command is different, and only where others have applied the command
-   * before and no client waits for it: so the answers to clients can be checked as always. The
-   * state is corrupted in memory, until the process ends or a snapshot replaces it; a corrupted
-   * member takes no snapshot. Each corruption is different, so that two corrupted members never
-   * agree.
+   * Only the result of a command differs, and only when another member has already applied the
+   * command and no client is waiting for it, so client results can be checked as usual. The
+   * corruption is in memory and lasts until the process exits or restores a snapshot; a corrupted
+   * member takes no snapshots. Each corruption is unique, so two corrupted members never agree.
    */
 
   /**
-   * Election timeouts after the last fault within which the corruption must be found, with as many
-   * writes as needed.
+   * The number of election timeouts after the last fault within which continuous writes must expose
+   * the corruption.
    */
   private static final int FOUND_TIMEOUTS_MAX = 60;
 
   private static final int WRITES_AT_ONCE = 8;
 
-  /** Corruptions that the final report names, at most. */
+  /** The maximum number of corruptions listed in a violation. */
   private static final int TOLD_MAX = 8;
 
   private record Bend(long member, long index) {}
@@ -52,17 +51,17 @@ public final class StateCorruption {
     this.world = world;
   }
 
-  /** Some command that a member is not the first to apply is applied otherwise there. */
+  /** Makes a member diverge on a command that another member has already applied. */
   public void bend(Machine machine) {
     due.add(machine.id());
   }
 
-  /** The next command is applied otherwise by a member. */
+  /** Makes a member diverge on the next command. */
   public void bendAtOnce(Machine machine) {
     dueAtOnce.add(machine.id());
   }
 
-  /** Whether this entry is applied otherwise; asked once for each. */
+  /** Returns whether the member diverges on this entry; called once per entry. */
   boolean strikes(Machine machine, Entry entry) {
     boolean strikes =
         dueAtOnce.remove(machine.id())
@@ -74,17 +73,17 @@ public final class StateCorruption {
       due.remove(machine.id());
       bends.add(new Bend(machine.id(), entry.index()));
       world.mark(SimMarks.BENT_STATE);
-      world.trace(machine.id(), "applies entry " + entry.index() + " otherwise than others");
+      world.trace(machine.id(), "diverges at entry " + entry.index() );
     }
     return strikes;
   }
 
-  /** A member has applied an entry. */
+  /** Called when a member applies an entry. */
   void applied(Entry entry) {
     appliedIndex = Math.max(appliedIndex, entry.index());
   }
 
-  /** A member reports that states differ. */
+  /** Called when a member reports a divergence. */
   void said(Incarnation by, Divergence divergence) {
     said.add(new Saying(by, divergence));
     if (divergence.agreed() == null) {
@@ -94,8 +93,8 @@ public final class StateCorruption {
         .noneMatch(bend ->
             divergence.hashes().containsKey(bend.member()) && names(divergence, bend.index()))) {
       throw new BrokenProperty(
-          "a reported difference of states names its place",
-          "member " + by.machine().id() + " says " + divergence + ", and there were " + bends);
+          "a divergence report has the correct index",
+          "member " + by.machine().id() + " reports " + divergence + ", but the injected corruptions are " + bends);
     }
   }
 
@@ -103,24 +102,24 @@ public final class StateCorruption {
     return divergence.equalIndex() < index && index <= divergence.index();
   }
 
-  /** A node stopped because its state is not that of a majority. */
+  /** Called when a node stops because its state differs from that of a majority. */
   void stopped(Incarnation process, DivergedException found) {
     world.mark(SimMarks.DIVERGENCE_FOUND);
     long corruptedIndex = process.corruptedIndex();
     if (corruptedIndex == 0 || !names(found.divergence(), corruptedIndex)) {
       throw new BrokenProperty(
-          "only a member with a different state stops",
+          "only a divergent member stops",
           "member "
               + process.machine().id()
               + (corruptedIndex == 0
-                  ? " is in the right state"
-                  : " differs from entry " + corruptedIndex)
-              + ", and stops: "
+                  ? " has the correct state"
+                  : " diverged at entry " + corruptedIndex)
+              + " and stopped: "
               + found.getMessage());
     }
   }
 
-  /** Ends the corruption of states; after enough writes every corrupted member must be found. */
+  /** Stops injecting corruption, and writes until every corrupted member is detected. */
   public void uncover(List<Machine> healed, Runnable write) {
     due.clear();
     dueAtOnce.clear();
@@ -136,12 +135,12 @@ public final class StateCorruption {
     while (!bent.values().stream().allMatch(process -> isUncovered(process, healed))) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
-            "a state that differs is found",
-            "no member found it among "
+            "a divergent state is detected",
+            "no divergence was detected among "
                 + bent.keySet().stream().map(Machine::id).toList()
                 + " after "
                 + bends.subList(Math.max(0, bends.size() - TOLD_MAX), bends.size())
-                + "; the last that was said is "
+                + "; last report: "
                 + (said.isEmpty() ? "nothing" : said.getLast().divergence()));
       }
       for (int i = 0; i < WRITES_AT_ONCE; i++) {
@@ -151,13 +150,13 @@ public final class StateCorruption {
     }
     while (!bent.isEmpty() && !healed.stream().allMatch(Machine::isUp)) {
       if (world.nowNanos() >= deadline + FOUND_TIMEOUTS_MAX * electionNanos) {
-        throw new BrokenProperty("a member with another state starts again", "it did not");
+        throw new BrokenProperty("a divergent member restarts", "timed out");
       }
       world.runUntil(world.nowNanos() + electionNanos / 2);
     }
   }
 
-  /** It has stopped if a majority is right; if not, a member has reported the difference. */
+  /** Returns whether the process has stopped or, if no majority is correct, has been reported. */
   private boolean isUncovered(Incarnation process, List<Machine> healed) {
     if (process.machine().process() != process || process.corruptedIndex() == 0) {
       return true;
@@ -167,7 +166,7 @@ public final class StateCorruption {
         && healed.stream().allMatch(other -> saidOf(process.machine(), other));
   }
 
-  /** Whether a running member has reported that two states differ; all corrupted ones do. */
+  /** Returns whether a running member has reported that the states of the two machines differ. */
   private boolean saidOf(Machine one, Machine other) {
     return one == other
         || said.stream()

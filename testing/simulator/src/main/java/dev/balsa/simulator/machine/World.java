@@ -27,10 +27,13 @@ import org.jspecify.annotations.Nullable;
  * one thread in the order of the schedule, so the same plan always gives the same run.
  */
 public final class World {
-  /** More events than this at one moment mean an endless loop. */
+  /** The maximum number of events at one instant; more indicate an infinite loop. */
   private static final int EVENTS_AT_ONCE_MAX = 200_000;
 
-  /** Silences long reports of failures on purpose. Kept here, because loggers are held weakly. */
+  /**
+   * The loggers that are disabled to suppress expected failures. The references are kept because
+   * loggers are held weakly.
+   */
   private static final List<Logger> QUIET =
       List.of(Logger.getLogger("dev.balsa.node"), Logger.getLogger("dev.balsa.log"));
 
@@ -57,27 +60,29 @@ public final class World {
   private long events;
   private int eventsAtOnce;
 
-  /** Follows the members, to check their results and to inject faults at critical moments. */
+  /**
+   * Observes the members in order to check their results and inject faults at critical moments.
+   */
   public interface Observer {
-    /** Reports that a process is about to take its first turn. */
+    /** Called before the first turn of a process. */
     void started(Incarnation process);
 
-    /** Reports that a process has stopped or crashed. */
+    /** Called when a process stops or crashes. */
     void stopped(Incarnation process);
 
-    /** Reports that some member knows that the log is committed up to an index. */
+    /** Called when any member commits the log up to the given index. */
     void committed(long index);
 
-    /** Reports that a member has applied an entry to its store. */
+    /** Called when a member applies an entry to its store. */
     void applied(Entry entry, Bytes result, StoreView view);
 
-    /** Reports that a machine has started a write that truncates its log. */
+    /** Called when a machine starts a write that truncates its log. */
     void truncating(Machine machine);
 
-    /** Reports that a machine has started to sync a snapshot. */
+    /** Called when a machine starts to sync a snapshot. */
     void syncingSnapshot(Machine machine);
 
-    /** Reports that the disk of a machine is full. */
+    /** Called when a machine's disk is full. */
     void diskFull(Machine machine);
 
     /** Returns whether a client is waiting for a response from a machine. */
@@ -112,7 +117,7 @@ public final class World {
     }
   }
 
-  /** Lets things happen until a time. */
+  /** Runs all events up to the given time. */
   public void runUntil(long nanos) {
     while (!schedule.isEmpty() && schedule.nextNanos() <= nanos) {
       step();
@@ -120,12 +125,12 @@ public final class World {
     nowNanos = Math.max(nowNanos, nanos);
   }
 
-  /** When the next thing happens, or {@link Long#MAX_VALUE} if nothing will. */
+  /** Returns the time of the next event, or {@link Long#MAX_VALUE} if there is none. */
   public long nextNanos() {
     return schedule.isEmpty() ? Long.MAX_VALUE : schedule.nextNanos();
   }
 
-  /** Lets the next thing happen. */
+  /** Runs the next event. */
   public void step() {
     long next = schedule.nextNanos();
     Runnable action = schedule.take();
@@ -138,36 +143,38 @@ public final class World {
     }
     if (eventsAtOnce > EVENTS_AT_ONCE_MAX) {
       throw new BrokenProperty(
-          "time goes on", "something is turned again and again at " + nowNanos);
+          "time advances", "infinite event loop at " + nowNanos);
     }
   }
 
-  /** Calls back with each process before its first turn. */
+  /** Sets a listener that is called with each process before its first turn. */
   public void onStart(Consumer<Incarnation> listener) {
     startListener = listener;
   }
 
   /**
-   * Has each process apply commands to another state machine than its store.
+   * Sets a custom state machine for each process.
    *
-   * @param newProgram makes it around the store, which it must keep up to date
+   * @param newProgram wraps the store in a state machine, which must keep the store up to date
    */
   public void program(Function<Store, StateMachine> newProgram) {
     program = newProgram;
   }
 
-  /** Makes the state machine of a process around its store. */
+  /** Returns the function that wraps a process's store in its state machine. */
   public Function<Store, StateMachine> program() {
     return program;
   }
 
-  /** A process is about to take its first turn. */
+  /** Called before the first turn of a process. */
   public void starts(Incarnation process) {
     observer.started(process);
     startListener.accept(process);
   }
 
-  /** Remembers the first property that does not hold, where an exception would not come through. */
+  /**
+   * Runs a check and records the first violation, for callers that would swallow the exception.
+   */
   public void guard(Runnable check) {
     try {
       check.run();
@@ -178,22 +185,22 @@ public final class World {
     }
   }
 
-  /** Has something happen at a time. */
+  /** Schedules an action at the given time. */
   public void at(long nanos, Runnable action) {
     schedule.at(Math.max(nanos, nowNanos), action);
   }
 
-  /** A rare event happened. */
+  /** Counts a rare event. */
   public void mark(String what) {
     marks.add(what);
   }
 
-  /** How often rare events happened so far. */
+  /** Returns the counts of rare events so far. */
   public MarkCounts marks() {
     return marks;
   }
 
-  /** Prints an event, if the run has a reader. */
+  /** Traces an event, if tracing is enabled. */
   public void trace(long member, String line) {
     if (trace != null) {
       trace.accept(
@@ -204,7 +211,7 @@ public final class World {
     }
   }
 
-  /** Prints a turn of a member's core, if the run has a reader. */
+  /** Traces a turn of a member's core, if tracing is enabled. */
   public void trace(long member, List<Event> events, List<Effect> effects) {
     if (trace != null) {
       events.forEach(event -> trace(member, "  " + Trace.line(event)));
@@ -212,7 +219,7 @@ public final class World {
     }
   }
 
-  /** Whether clients are silent for a while. */
+  /** Returns whether clients are currently paused. */
   public boolean isLull() {
     return QuiescentCore.isLull(plan, nowNanos);
   }
@@ -263,7 +270,7 @@ public final class World {
     return machines;
   }
 
-  /** The machine of a leader, if one leads, or thinks so. */
+  /** Returns a machine in the leader role, which may be a stale leader, or null. */
   public @Nullable Machine leading() {
     for (Machine machine : machines) {
       if (machine.leads()) {
@@ -273,13 +280,13 @@ public final class World {
     return null;
   }
 
-  /** The process of a leader, as {@link #leading}. */
+  /** Returns the process of {@link #leading}, or null. */
   public @Nullable Incarnation leader() {
     Machine machine = leading();
     return machine == null ? null : machine.process();
   }
 
-  /** The machine on which a member runs, or ran before it lost its data. */
+  /** Returns the machine on which a member runs, or ran before it lost its data. */
   public Machine machine(long member) {
     return machines.get((int) MemberId.number(member) - 1);
   }
@@ -292,7 +299,7 @@ public final class World {
     return diskBehaviour;
   }
 
-  /** From now on disks are as fast as they usually are. */
+  /** Disables random slow syncs on all disks. */
   public void calmDisks() {
     diskBehaviour = new Plan.Disk(diskBehaviour.syncNanos(), 0, 0, diskBehaviour.journaled());
   }

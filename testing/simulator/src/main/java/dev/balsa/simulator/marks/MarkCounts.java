@@ -4,11 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How often each rare event happened. */
+/** Counts the occurrences of each rare event. */
 public final class MarkCounts {
   private final Map<String, long[]> counts = new HashMap<>();
 
-  /** It happened once more. */
   public void add(String mark) {
     counts.computeIfAbsent(mark, any -> new long[1])[0]++;
   }
@@ -19,13 +18,12 @@ public final class MarkCounts {
         (mark, count) -> counts.computeIfAbsent(mark, any -> new long[1])[0] += count[0]);
   }
 
-  /** How often an event happened. */
   public long count(String mark) {
     long[] count = counts.get(mark);
     return count == null ? 0 : count[0];
   }
 
-  /** All that happened at least once, in alphabetical order. */
+  /** Returns the nonzero counts in alphabetical order. */
   public Map<String, Long> all() {
     Map<String, Long> all = new TreeMap<>();
     counts.forEach((mark, count) -> all.put(mark, count[0]));

@@ -4,113 +4,112 @@ import dev.balsa.node.RequestException;
 import java.util.List;
 import java.util.Optional;
 
-/** The rare events that the simulator itself sees, beside those that the core notes. */
+/** The rare events that the simulator observes, in addition to those that the core records. */
 public final class SimMarks {
-  public static final String KILLED_WHILE_WRITING = "process killed while its disk worked";
-  public static final String KILLED_WHILE_STARTING = "process killed while it recovered";
+  public static final String KILLED_WHILE_WRITING = "process killed during disk I/O";
+  public static final String KILLED_WHILE_STARTING = "process killed during recovery";
   public static final String LEADER_KILLED = "leader killed";
-  public static final String POWER_CUT = "power cut";
-  public static final String POWER_CUT_TORE = "power cut tore a write";
-  public static final String POWER_CUT_OF_ALL = "power cut of all machines";
-  public static final String RECOVERED_MORE = "recovered more than was certain";
+  public static final String POWER_CUT = "power failure";
+  public static final String POWER_CUT_TORE = "power failure tore a write";
+  public static final String POWER_CUT_OF_ALL = "power failure on all machines";
+  public static final String RECOVERED_MORE = "recovered unsynced entries";
   public static final String RECOVERED_LONG = "recovered a log of more than one segment";
-  public static final String JOURNAL_REDONE = "journal wrote again what a log had synced";
-  public static final String JOURNAL_SHORTENED = "journal begins after what the logs have synced";
-  public static final String READ_AT_COMPACTION = "read at the revision of a compaction";
-  public static final String KEY_LEASE_EXPIRED = "lease of keys expired";
-  public static final String USER_PERMITTED = "write of a user permitted";
-  public static final String USER_DENIED = "write of a user denied";
-  public static final String WATCH_AHEAD = "watch resumed at a member that is behind it";
+  public static final String JOURNAL_REDONE = "journal replayed writes";
+  public static final String JOURNAL_SHORTENED = "journal truncated at a checkpoint";
+  public static final String READ_AT_COMPACTION = "read at the compaction revision";
+  public static final String KEY_LEASE_EXPIRED = "key lease expired";
+  public static final String USER_PERMITTED = "user write permitted";
+  public static final String USER_DENIED = "user write denied";
+  public static final String WATCH_AHEAD = "watch resumed on a lagging member";
   public static final String WATCH_RESUMED = "watch resumed from the history";
-  public static final String WATCH_COMPACTED = "watch ended by a compaction";
-  public static final String STOPPED = "node stopped on purpose";
-  public static final String DISK_FAILED = "node gave up, its disk failed";
-  public static final String DISK_FULL = "disk full, the node waits for room";
-  public static final String DISK_HAS_ROOM = "disk has room again";
+  public static final String WATCH_COMPACTED = "watch canceled by a compaction";
+  public static final String STOPPED = "node stopped gracefully";
+  public static final String DISK_FAILED = "node stopped after a disk failure";
+  public static final String DISK_FULL = "disk full, node waiting for space";
+  public static final String DISK_HAS_ROOM = "disk space available again";
   public static final String STARTED_FULL = "started on a full disk";
-  public static final String BENT_STATE = "state machine did something else than others";
-  public static final String DIVERGENCE_UNDECIDED = "states differ, no majority is known to agree";
+  public static final String BENT_STATE = "state machine corrupted";
+  public static final String DIVERGENCE_UNDECIDED = "states diverged without a known majority";
   public static final String DIVERGENCE_FOUND =
-      "node stopped, its state differs from that of a majority";
-  public static final String START_FAILED = "start failed, the disk did not work";
+      "node stopped after diverging from the majority";
+  public static final String START_FAILED = "start failed on a disk error";
   public static final String DISK_HUNG = "disk hung";
-  public static final String SUCCESSOR_DIES = "a leader died while the one before it came back";
+  public static final String SUCCESSOR_DIES = "leader killed while its predecessor reconnected";
   public static final String LEADER_PAUSED = "leader paused";
-  public static final String PARTITIONED = "members fell apart";
-  public static final String ONE_WAY = "one direction cut";
-  public static final String CLOGGED = "messages held up";
-  public static final String CONNECTION_BROKEN = "connection broken and noticed";
+  public static final String PARTITIONED = "network partitioned";
+  public static final String ONE_WAY = "one-way partition";
+  public static final String CLOGGED = "messages clogged";
+  public static final String CONNECTION_BROKEN = "broken connection detected";
   public static final String OLD_CONNECTION = "message arrived over an old connection";
   public static final String MESSAGE_LOST = "message lost";
-  public static final String MESSAGE_DOUBLED = "message doubled";
+  public static final String MESSAGE_DOUBLED = "message duplicated";
   public static final String MESSAGE_OVERTAKEN = "message overtaken by a later one";
   public static final String HEARTBEAT_OVERTOOK = "heartbeat overtook entries on a full link";
-  public static final String MESSAGE_LATE = "message held up for long";
-  public static final String CORE_VISITED = "core turned by the thread that brought it mail";
-  public static final String WRITE_OVERTAKEN = "core took turns while its disk worked";
-  public static final String PROPOSAL_UNKNOWN = "proposal ended unknown";
-  static final String PROPOSAL_LOST = "proposal lost to another leader's entry";
-  static final String PROPOSAL_WITHOUT_LEADER = "proposal found no leader in time";
-  static final String PROPOSAL_OVERLOADED = "proposal refused, overloaded";
-  static final String PROPOSAL_WITHOUT_SPACE = "proposal refused, disks are full";
+  public static final String MESSAGE_LATE = "message delayed";
+  public static final String CORE_VISITED = "core ran inline on the enqueuing thread";
+  public static final String WRITE_OVERTAKEN = "core ran during disk I/O";
+  public static final String PROPOSAL_UNKNOWN = "proposal outcome unknown";
+  static final String PROPOSAL_LOST = "proposal overwritten by another leader";
+  static final String PROPOSAL_WITHOUT_LEADER = "proposal timed out without a leader";
+  static final String PROPOSAL_OVERLOADED = "proposal rejected, overloaded";
+  static final String PROPOSAL_WITHOUT_SPACE = "proposal rejected, disks full";
   public static final String READ_NOT_DONE = "read not done";
   public static final String EXPIRED_BEFORE_PROPOSAL =
       "request timed out before anything was proposed";
   public static final String EXPIRED_AFTER_PROPOSAL = "request timed out after its proposal";
   public static final String EXPIRED_AFTER_APPLIED =
-      "request timed out while its answer was written";
-  public static final String WORK_DROPPED = "work dropped, its client was answered";
-  public static final String NO_ROOM_FOR_ANSWER = "no room for a long answer";
-  public static final String HANDED_OVER = "leadership handed over";
-  public static final String NOT_HANDED_OVER = "leadership not handed over";
-  public static final String MEMBERS_CHANGED = "change of the members came to its end";
-  public static final String MEMBERS_NOT_CHANGED = "change of the members not done";
-  public static final String MEMBERS_UNKNOWN = "change of the members ended unknown";
-  public static final String MEMBER_REMOVED = "node stopped, the cluster has removed it";
-  public static final String STALENESS_TOLD = "stale read says how stale";
-  public static final String STALENESS_UNKNOWN = "stale read cannot say how stale";
-  public static final String UNKNOWN_APPLIED = "proposal of unknown outcome applied after all";
+      "request timed out while its response was written";
+  public static final String WORK_DROPPED = "work dropped for a completed request";
+  public static final String NO_ROOM_FOR_ANSWER = "no capacity for a large response";
+  public static final String HANDED_OVER = "leadership transferred";
+  public static final String NOT_HANDED_OVER = "leadership not transferred";
+  public static final String MEMBERS_CHANGED = "membership change completed";
+  public static final String MEMBERS_NOT_CHANGED = "membership change not done";
+  public static final String MEMBERS_UNKNOWN = "membership change outcome unknown";
+  public static final String MEMBER_REMOVED = "node stopped after its removal";
+  public static final String STALENESS_TOLD = "stale read with known staleness";
+  public static final String STALENESS_UNKNOWN = "stale read with unknown staleness";
+  public static final String UNKNOWN_APPLIED = "proposal with unknown outcome applied";
   public static final String SESSION_REPEATED =
-      "command of a session came again, answered from the first";
-  public static final String SESSION_GIVEN_UP = "command of a session came after it was given up";
-  public static final String SESSION_EXPIRED = "command found its session expired";
-  public static final String SESSION_OUT_OF_ORDER = "command of a session came before its turn";
-  public static final String SESSION_UNKNOWN = "command of a session ended unknown";
+      "duplicate session command returned the cached result";
+  public static final String SESSION_GIVEN_UP = "session command arrived after it was abandoned";
+  public static final String SESSION_EXPIRED = "command arrived after its session expired";
+  public static final String SESSION_OUT_OF_ORDER = "session command arrived out of order";
+  public static final String SESSION_UNKNOWN = "session command outcome unknown";
   public static final String SESSIONS_RESTORED = "open sessions restored from a snapshot";
 
   public static final String SNAPSHOT_REUSED =
-      "chunks of a snapshot taken from an older one, not sent";
+      "snapshot chunks reused from an older snapshot";
 
   public static final String WITNESS_LEADS = "witness leads";
-  static final String WITNESS_ASKED = "write refused by a witness";
-  public static final String WITNESS_GOT_SNAPSHOT = "witness got a snapshot of what its log holds";
-  public static final String FELL_ASLEEP = "group fell asleep at a member";
-  public static final String WOKE = "member woke by itself, or because a connection broke";
-  public static final String WOKE_BY_MESSAGE = "member woke by a message";
-  public static final String WOKE_BY_REQUEST = "member woke by a request";
-  public static final String WOKE_WITHOUT_LEADER = "sleeping group elected another leader";
+  static final String WITNESS_ASKED = "write rejected by a witness";
+  public static final String WITNESS_GOT_SNAPSHOT = "witness received a snapshot of committed entries";
+  public static final String FELL_ASLEEP = "group quiesced on a member";
+  public static final String WOKE = "member woken by a timer or a disconnection";
+  public static final String WOKE_BY_MESSAGE = "member woken by a message";
+  public static final String WOKE_BY_REQUEST = "member woken by a request";
+  public static final String WOKE_WITHOUT_LEADER = "quiesced group elected a new leader";
   public static final String WIPED = "data directory wiped";
-  public static final String ENTRIES_LOST = "node stopped, it lacks entries that it acknowledged";
-  public static final String WRONG_LIST = "wiped directory started with another list of members";
-  public static final String OTHER_BEGINNING = "member refused, its first start had another list";
-  public static final String PLACE_MADE = "known peer forgotten, all places were taken";
-  public static final String COPY_REFUSED = "copy of a directory refused, the original lives";
-  public static final String SET_ASIDE = "lost past set aside, a successor begins";
-  public static final String KNOCKED = "successor heard knocking";
-  public static final String PROVISIONAL = "successor let in provisionally";
+  public static final String ENTRIES_LOST = "node stopped after losing acknowledged entries";
+  public static final String WRONG_LIST = "wiped directory started with a different member list";
+  public static final String OTHER_BEGINNING = "member rejected for a different initial member list";
+  public static final String PLACE_MADE = "known peer evicted from a full table";
+  public static final String COPY_REFUSED = "cloned directory rejected while the original runs";
+  public static final String SET_ASIDE = "data set aside for a replacement";
+  public static final String KNOCKED = "replacement requested to join";
+  public static final String PROVISIONAL = "replacement admitted provisionally";
   public static final String JOIN_REQUESTED_EARLY =
-      "successor joinRequested, the former one was heard lately";
-  public static final String READMITTED = "successor has the place of its former self";
-  public static final String NOT_READMITTED = "successor not let in yet";
-  public static final String DAMAGE_FOUND_RUNNING = "damage found by a running node";
-  public static final String OLD_DIRECTORY_REFUSED = "old directory put back, refused by a peer";
-  public static final String DAMAGE_UNREAD = "damage never read";
-  public static final String FLIP_NOTICED = "flipped bits noticed";
-  public static final String ZEROS_NOTICED = "zeroed page noticed";
-  public static final String PHANTOM_NOTICED = "lost write noticed";
-  public static final String MISDIRECTED_NOTICED = "misdirected write noticed";
+      "replacement requested to join while its predecessor was active";
+  public static final String READMITTED = "replacement admitted";
+  public static final String NOT_READMITTED = "replacement not yet admitted";
+  public static final String DAMAGE_FOUND_RUNNING = "corruption detected by a running node";
+  public static final String OLD_DIRECTORY_REFUSED = "outdated directory rejected by a peer";
+  public static final String DAMAGE_UNREAD = "corruption never read";
+  public static final String FLIP_NOTICED = "flipped bits detected";
+  public static final String ZEROS_NOTICED = "zeroed page detected";
+  public static final String PHANTOM_NOTICED = "lost write detected";
+  public static final String MISDIRECTED_NOTICED = "misdirected write detected";
 
-  /** All marks. */
   public static final List<String> ALL =
       List.of(
           KILLED_WHILE_WRITING,
@@ -210,7 +209,7 @@ public final class SimMarks {
 
   private SimMarks() {}
 
-  /** The mark for a write that a node refuses. */
+  /** Returns the mark for a write that was rejected for the given reason, if there is one. */
   public static Optional<String> ofRefusedWrite(RequestException.NotDone.Reason reason) {
     return switch (reason) {
       case LOST -> Optional.of(PROPOSAL_LOST);

@@ -1,4 +1,4 @@
-/** The rare events that runs count, to show that the seeds reach them. */
+/** Rare events, which are counted to show that the seeds cover them. */
 @NullMarked
 package dev.balsa.simulator.marks;
 

@@ -8,19 +8,19 @@ import dev.balsa.node.SnapshotLimits;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** Plans of small clusters in which nothing goes wrong by itself. */
+/** Plans for small clusters without randomly injected faults. */
 public final class CalmPlan {
-  /** The longest command in {@link #of}. */
+  /** The maximum command size in {@link #of}. */
   public static final int COMMAND_BYTES_MAX = 2048;
 
   private static final int ELECTION_MILLIS = 150;
   private static final int SMALL_SEGMENT_BYTES = 2 << 20;
   private static final long MILLI = 1_000_000;
 
-  /** A network that does all it can. */
+  /** A reliable network. */
   public static final Plan.Network CALM = Plan.Network.reliable(MILLI);
 
-  /** A network that doubles, delays, reorders and loses. */
+  /** A network that duplicates, delays, reorders and drops messages. */
   public static final Plan.Network NOISY =
       new Plan.Network(5 * MILLI, 0.2, 300 * MILLI, 0.05, 0.5, false, true, 0);
 
@@ -51,8 +51,8 @@ public final class CalmPlan {
   }
 
   /**
-   * With every setting as members are shipped, but for the size of files, which a simulated disk
-   * keeps in memory.
+   * Returns a plan with the default settings, except for smaller files, because a simulated disk
+   * keeps them in memory.
    */
   public static Plan asShipped(long seed, int members) {
     return of(
@@ -67,8 +67,8 @@ public final class CalmPlan {
   }
 
   /**
-   * Members as they are shipped, but with commands of at most 16 KiB, little memory, and a snapshot
-   * after every 4 KiB, so that short runs need snapshots, too.
+   * Returns a plan with the default settings, except for a 16 KiB command limit, small buffers and
+   * a snapshot every 4 KiB, so that even short runs use snapshots.
    */
   public static Plan withSnapshots(long seed, int members) {
     int commandBytesMax = 16 << 10;

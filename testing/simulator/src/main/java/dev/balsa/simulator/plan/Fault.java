@@ -3,68 +3,68 @@ package dev.balsa.simulator.plan;
 import java.util.List;
 import java.util.Set;
 
-/** The faults of a run; a seed chooses some of them and their frequency. */
+/** The kinds of faults. Each seed selects a subset and their frequencies. */
 public enum Fault {
-  /** A process is killed; its machine goes on. */
+  /** A process is killed; its machine keeps running. */
   KILL(false),
-  /** The process of the leader is killed. */
+  /** The leader's process is killed. */
   KILL_LEADER(false),
   /** A machine loses power. */
   POWER(false),
-  /** All machines lose power at once. */
+  /** All machines lose power simultaneously. */
   POWER_OF_ALL(false),
-  /** A node is stopped on purpose. */
+  /** A node is stopped gracefully. */
   STOP(false),
-  /** A process does not run for a while. */
+  /** A process is paused. */
   PAUSE(false),
-  /** The leader's process does not run for a while. */
+  /** The leader's process is paused. */
   PAUSE_LEADER(true),
-  /** The members fall apart into groups that cannot hear each other. */
+  /** The members are partitioned into groups that cannot communicate. */
   PARTITION(true),
-  /** Messages to the leader are lost, or those from it, or both. */
+  /** Messages to the leader, from the leader, or in both directions are dropped. */
   ISOLATE(true),
-  /** Some directions between some members carry nothing. */
+  /** Random links are blocked in one or both directions. */
   PARTIAL(true),
-  /** Connections break and are made again. */
+  /** Connections are reset and reestablished. */
   RESET(true),
-  /** Messages of one member are held up and arrive all at once. */
+  /** The messages of one member are delayed and then arrive in a burst. */
   CLOG(true),
-  /** A disk is slow for a while. */
+  /** A disk is temporarily slow. */
   SLOW_DISK(false),
-  /** A disk does nothing for a while. */
+  /** A disk is temporarily stalled. */
   HUNG_DISK(false),
   /** A read, write or sync fails. */
   DISK_ERROR(false),
-  /** A disk is full for a while. */
+  /** A disk is temporarily full. */
   FULL_DISK(false),
-  /** A clock runs at another rate. */
+  /** A clock changes its rate. */
   CLOCK(false),
-  /** A state machine is slow for a while. */
+  /** A state machine is temporarily slow. */
   SLOW_APPLY(false),
   /** Bits flip in synced data. */
   FLIPPED_BITS(true),
   /** A page of synced data reads as zeros. */
   ZEROED_PAGE(true),
-  /** A write that a disk reported as done never was. */
+  /** An acknowledged disk write is lost. */
   PHANTOM_WRITE(true),
-  /** A write landed in another place than it was for. */
+  /** A write goes to the wrong position. */
   MISDIRECTED_WRITE(true),
-  /** An older copy of a data directory replaces the newest one. */
+  /** A data directory is replaced with an older copy. */
   OLD_DIRECTORY(true),
-  /** A state machine does something else than those of the others, once. */
+  /** A state machine diverges from the others on one command. */
   BENT_STATE(true),
-  /** A data directory is emptied; only in runs in which members rejoin by themselves. */
+  /** A data directory is wiped; used only in runs with automatic rejoining. */
   WIPED(true),
-  /** A machine that was given the number of a member by mistake wants to be let in. */
+  /** A machine that was given a member's ID by mistake requests to join. */
   STRANGER(true),
-  /** A copy of a data directory is started beside the original. */
+  /** A clone of a data directory is started while the original is running. */
   COPY(true);
 
-  /** The faults that damage or remove synced data. */
+  /** The faults that corrupt or remove synced data. */
   public static final List<Fault> DAMAGES =
       List.of(FLIPPED_BITS, ZEROED_PAGE, PHANTOM_WRITE, MISDIRECTED_WRITE, OLD_DIRECTORY);
 
-  /** Those that are drawn apart from the others. */
+  /** The faults that are selected separately from the others. */
   static final Set<Fault> RARE = Set.of(BENT_STATE, WIPED, STRANGER, COPY);
 
   private final boolean needsPeers;
@@ -73,7 +73,7 @@ public enum Fault {
     this.needsPeers = needsPeers;
   }
 
-  /** Whether it makes no sense, or cannot be survived, without other members. */
+  /** Returns whether this fault is meaningless or fatal in a single-member cluster. */
   boolean needsPeers() {
     return needsPeers;
   }

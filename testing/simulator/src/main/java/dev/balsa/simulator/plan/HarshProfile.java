@@ -5,15 +5,15 @@ import dev.balsa.simulator.disk.SeededRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The harsh conditions of some seeds: old messages arrive among new ones, disks are slow, and
- * members keep so little in memory that they read the entries that they send from disk. Alone each
- * of these does little; together they bring late answers to a leader that has gone on meanwhile.
+ * The harsh conditions that some seeds use: old messages arrive among new ones, disks are slow, and
+ * caches are so small that members read the entries to send from disk. In combination, these
+ * deliver late responses to a leader whose state has since changed.
  */
 final class HarshProfile {
   private static final long MICRO = 1_000;
   private static final long MILLI = 1_000_000;
 
-  /** Of the seeds with faults, one in this many has a harsh profile. */
+  /** One in this many seeds with faults has a harsh profile. */
   private static final int ONE_IN = 4;
 
   private static final int APPEND_BYTES_LEAST = 1024;
@@ -24,13 +24,13 @@ final class HarshProfile {
     this.random = random;
   }
 
-  /** The weather of a seed, or null if it is not rough. */
+  /** Returns the harsh profile of a seed, or null if it has none. */
   static @Nullable HarshProfile of(long seed) {
     SeededRandom random = new SeededRandom(seed).fork("rough");
     return random.below(ONE_IN) == 0 ? new HarshProfile(random) : null;
   }
 
-  /** The same bounds, with batches and memory as small as they can be. */
+  /** Returns the given settings with minimal batch and cache sizes. */
   Settings settings(Settings drawn) {
     return new Settings(
         drawn.electionTimeoutMillis(),
@@ -43,7 +43,7 @@ final class HarshProfile {
         drawn.readsMax());
   }
 
-  /** Messages that are late, doubled and lost. */
+  /** Returns a network that delays, duplicates and drops messages. */
   Plan.Network network(int electionMillis) {
     long electionNanos = electionMillis * MILLI;
     return new Plan.Network(
@@ -57,7 +57,7 @@ final class HarshProfile {
         0);
   }
 
-  /** Syncs that take long. */
+  /** Returns a disk with slow syncs. */
   Plan.Disk disk(int electionMillis) {
     long electionNanos = electionMillis * MILLI;
     return new Plan.Disk(

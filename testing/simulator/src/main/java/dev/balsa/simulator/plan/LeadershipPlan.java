@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The part of a plan about leadership, and about reads that depend on it.
+ * The part of a plan that covers leadership and the reads that depend on it.
  *
- * @param priorities one for each member, from member 1
- * @param transferNanos mean time between two transfers; 0 for none
- * @param leaseDriftPermille as {@link Settings#leaseDriftPermille()}
- * @param leaseReads share of leases among the clients' linearizable reads
- * @param staleReadNanos mean time between two reads that may be stale; 0 for none
- * @param witness the member that keeps no state, if the other settings allow it; 0 for none
- * @param quietTimeouts idle election timeouts after which the group sleeps; 0 for never
+ * @param priorities the priority of each member, starting with member 1
+ * @param transferNanos the mean time between leadership transfers; 0 for none
+ * @param leaseDriftPermille see {@link Settings#leaseDriftPermille()}
+ * @param leaseReads the fraction of linearizable reads that use a lease
+ * @param staleReadNanos the mean time between stale reads; 0 for none
+ * @param witness the member that is a witness, if the other settings allow it; 0 for none
+ * @param quietTimeouts the number of idle election timeouts before the group quiesces; 0 for never
  */
 public record LeadershipPlan(
     List<Integer> priorities,
@@ -25,12 +25,12 @@ public record LeadershipPlan(
     long staleReadNanos,
     long witness,
     int quietTimeouts) {
-  /** No priorities, no transfers, no leases. */
+  /** A plan without priorities, transfers or leases. */
   public static final LeadershipPlan PLAIN = new LeadershipPlan(List.of(), 0, 0, 0, 0, 0, 0);
 
   private static final long MILLI = 1_000_000;
 
-  /** Of the seeds without leases, one in this many has groups that sleep. */
+  /** One in this many seeds without leases enables quiescence. */
   private static final int SLEEP_ONE_IN = 5;
 
   static LeadershipPlan of(SeededRandom random, int members, int electionMillis) {
@@ -59,25 +59,25 @@ public record LeadershipPlan(
         sleeps ? own.between(2, 12) : 0);
   }
 
-  /** The settings of one member. */
+  /** Returns the settings of one member. */
   Settings settings(Settings all, long member) {
     int priority = priorities.isEmpty() ? Settings.PRIORITY_MAX : priorities.get((int) member - 1);
     return all.withPriority(priority).withLeases(leaseDriftPermille);
   }
 
-  /** The error of a clock's rate, in millionths: with leases the most that they allow. */
+  /** Returns the clock rate error in millionths; with leases, the maximum that they tolerate. */
   public long clockSkew(long wanted) {
     return leaseDriftPermille == 0 || wanted == 0 ? wanted : leaseDriftPermille * 1_000L;
   }
 
   /**
-   * A random clock rate.
+   * Returns a random clock rate.
    *
-   * @param wanted the largest error, in millionths
+   * @param wanted the maximum error, in millionths
    */
   public long clockRate(long wanted, SeededRandom random) {
     long skew = clockSkew(wanted);
-    // A lease that is trusted for too long shows only between clocks that are off as far as may be.
+    // A lease that is held too long is detectable only at the maximum clock drift.
     if (leaseDriftPermille > 0 && random.below(2) == 0) {
       return SimClock.RIGHT + (random.below(2) == 0 ? skew : -skew);
     }

@@ -5,28 +5,27 @@ import dev.balsa.simulator.disk.SeededRandom;
 import java.util.List;
 
 /**
- * The part of a plan about changes of the members.
+ * The part of a plan that covers membership changes.
  *
- * @param machines the number of machines; those that are no member at first wait to be added; 0 for
- *     just the members
- * @param changeNanos mean time between two changes of the members; 0 for none
- * @param rejoins whether members that have lost their data rejoin by themselves
+ * @param machines the number of machines, including spares that wait to be added; 0 for no spares
+ * @param changeNanos the mean time between membership changes; 0 for none
+ * @param rejoins whether members that have lost their data rejoin automatically
  */
 public record MembershipPlan(int machines, long changeNanos, boolean rejoins) {
-  /** The members do not change. */
+  /** A plan without membership changes. */
   public static final MembershipPlan NONE = new MembershipPlan(0, 0, false);
 
   private static final long MILLI = 1_000_000;
 
-  /** One seed in this many has membership changes. */
+  /** One in this many seeds has membership changes. */
   private static final int ONE_IN = 3;
 
   private static final int SPARES_MAX = 3;
 
-  /** Of these, one in this many has members that lose their data. */
+  /** One in this many seeds with membership changes has automatic rejoining. */
   private static final int REJOIN_ONE_IN = 2;
 
-  /** Of fewer members none can be spared. */
+  /** The minimum cluster size that tolerates the loss of a member. */
   private static final int REJOIN_LEAST = 3;
 
   static MembershipPlan of(SeededRandom random, Configuration configuration, int electionMillis) {
@@ -42,7 +41,7 @@ public record MembershipPlan(int machines, long changeNanos, boolean rejoins) {
         Math.min(machines, Configuration.VOTERS_MAX), times * electionMillis * MILLI, rejoins);
   }
 
-  /** Whether the members ever change. */
+  /** Returns whether the plan has membership changes. */
   public boolean any() {
     return machines > 0;
   }

@@ -11,24 +11,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The decisions of a seed about a run before it starts: the size of the cluster, its settings, the
- * behaviour of network, disks and clients, and the frequency of faults.
+ * The parameters of a run, derived from its seed: the cluster size and settings, the behavior of
+ * the network, disks and clients, and the fault frequencies.
  *
- * @param seed the source of all these decisions, and of all chance during the run
- * @param configuration the members it begins with, from 1
- * @param consensus times and bounds of the core, some of them drawn small enough to be met
- * @param limits times and bounds of the node
- * @param snapshots when snapshots are taken and how they travel
- * @param log bounds of the log
- * @param network how messages travel
- * @param disk how long disks take
- * @param workload the requests of clients
- * @param faults the kinds of faults, each with its mean distance in nanoseconds
- * @param leadership preferred leaders, and the reads that depend on leadership
- * @param membership how the members change
- * @param clockSkew how far the clocks' rates may be off, in millionths
- * @param turnDelayNanos the longest a thread usually waits for its turn
- * @param safetyNanos how long faults happen, before the cluster has to recover
+ * @param seed the source of these parameters and of all randomness during the run
+ * @param configuration the initial members, numbered from 1
+ * @param consensus the core's timeouts and limits, some small enough to be reached
+ * @param limits the node's timeouts and limits
+ * @param snapshots the snapshot thresholds and transfer limits
+ * @param log the log settings
+ * @param network the network behavior
+ * @param disk the disk latency
+ * @param workload the client workload
+ * @param faults the enabled faults, each with its mean interval in nanoseconds
+ * @param leadership the leader priorities, transfers and read modes
+ * @param membership the membership changes
+ * @param clockSkew the maximum clock rate error, in millionths
+ * @param turnDelayNanos the maximum scheduling delay of a thread
+ * @param safetyNanos the duration of fault injection, after which the cluster must recover
  */
 public record Plan(
     long seed,
@@ -49,15 +49,15 @@ public record Plan(
   private static final long MILLI = 1_000_000;
 
   /**
-   * How messages travel.
+   * The network behavior.
    *
-   * @param delayNanos the usual time on the way; up to twice that
-   * @param late the share that is held up much longer
-   * @param lateNanos how much longer at most
-   * @param lost the share that is lost
-   * @param doubled the share that arrives twice
-   * @param ordered whether a connection keeps the order of its messages
-   * @param noticing whether members notice that a connection is broken
+   * @param delayNanos the base latency; the actual latency is up to twice this
+   * @param late the fraction of messages with an additional delay
+   * @param lateNanos the maximum additional delay
+   * @param lost the fraction of messages that are dropped
+   * @param doubled the fraction of messages that are duplicated
+   * @param ordered whether a connection preserves message order
+   * @param noticing whether members detect broken connections
    * @param bytesPerSecond the rate of each link in each direction, or 0 for no limit
    */
   public record Network(
@@ -81,25 +81,25 @@ public record Plan(
   }
 
   /**
-   * How long disks take.
+   * The disk latency.
    *
-   * @param syncNanos the usual time of a sync; up to twice that
-   * @param slow the share of slow syncs
-   * @param slowNanos how slow at most
-   * @param journaled whether logs share a journal, as in a host of many groups
+   * @param syncNanos the typical duration of a sync
+   * @param slow the fraction of slow syncs
+   * @param slowNanos the maximum additional delay of a slow sync
+   * @param journaled whether logs share a journal, as in a multi-group host
    */
   public record Disk(long syncNanos, double slow, long slowNanos, boolean journaled) {}
 
   /**
-   * The requests of clients.
+   * The client workload.
    *
    * @param clients the number of clients
-   * @param keys the number of keys that they share
-   * @param pauseNanos mean time between an answer and the next request
-   * @param reads share of reads
-   * @param sets share of compare-and-set
-   * @param deletes share of deletes
-   * @param valueBytesMax the longest value
+   * @param keys the number of shared keys
+   * @param pauseNanos the mean time between a response and the next request
+   * @param reads the fraction of reads
+   * @param sets the fraction of writes that are compare-and-set operations
+   * @param deletes the fraction of writes that are deletes
+   * @param valueBytesMax the maximum value size
    * @param port the client port
    */
   public record Workload(
@@ -115,15 +115,15 @@ public record Plan(
   /**
    * The client port of every member.
    *
-   * @param workers threads for long work; 0 if everything is done at once
-   * @param workNanos the mean time such work takes
-   * @param timeoutNanos after which a request is answered in any case
-   * @param longBytes from here on a command or an answer is long
-   * @param answersBytesMax for long answers that wait for a worker, together
+   * @param workers the number of threads for large requests and responses; 0 to process them inline
+   * @param workNanos the mean processing time on a worker
+   * @param timeoutNanos the request timeout
+   * @param longBytes the size from which a command or response counts as large
+   * @param answersBytesMax the maximum total size of the large responses that wait for a worker
    */
   public record Port(
       int workers, long workNanos, long timeoutNanos, int longBytes, int answersBytesMax) {
-    /** A port that does everything at once. */
+    /** A port that processes everything immediately. */
     static final Port IDLE = new Port(0, 0, 0, 0, 0);
 
     public boolean isIdle() {
@@ -131,24 +131,25 @@ public record Plan(
     }
   }
 
-  /** Draws the plan of a seed. */
+  /** Returns the plan for the given seed. */
   public static Plan of(long seed) {
     return PlanDraw.of(seed);
   }
 
-  /** The number of machines: the first members, then those that may be added. */
+  /** Returns the number of machines, including spares. */
   public int machines() {
     return Math.max(configuration.voters().size(), membership.machines());
   }
 
-  /** The members that a machine's process knows when it starts for the first time. */
+  /** Returns the configuration with which a machine starts for the first time. */
   public Configuration began(long machine) {
     return configuration.isMember(machine) ? configuration : Configuration.NONE;
   }
 
   /**
-   * Whether a member keeps no state. Not in runs with membership changes, where it could be the
-   * only one left, and not with corrupted states, because its own cannot be compared.
+   * Returns whether a machine is a witness. Witnesses are disabled with membership changes, which
+   * could leave only the witness, and with state corruption, because a witness has no state to
+   * compare.
    */
   public boolean isWitness(long machine) {
     return leadership.witness() == machine
@@ -157,11 +158,11 @@ public record Plan(
   }
 
   /**
-   * How a node is set up.
+   * Returns the settings of a node.
    *
-   * @param member the member that runs there now
-   * @param initial the members that its cluster began with, as far as it knows
-   * @param nodeSeed where its chance comes from
+   * @param member the ID of the member currently on the machine
+   * @param initial the initial configuration, as recorded by that member
+   * @param nodeSeed the seed of the node's random generator
    */
   public NodeSettings settings(long machine, long member, Configuration initial, long nodeSeed) {
     Settings core = leadership.settings(consensus, machine);
@@ -176,48 +177,53 @@ public record Plan(
         Scrubbing.limits(this));
   }
 
-  /** Whether disks may be damaged. */
+  /** Returns whether disks may be corrupted. */
   public boolean damages() {
     return Fault.DAMAGES.stream().anyMatch(faults::containsKey);
   }
 
-  /** Whether logs share a journal; then damaged bytes in one file may be whole in another. */
+  /**
+   * Returns whether logs share a journal. Runs with corruption do not, because the journal could
+   * mask it.
+   */
   public boolean journals() {
     return disk.journaled() && !damages();
   }
 
-  /** The election timeout, in nanoseconds. */
+  /** Returns the election timeout in nanoseconds. */
   public long electionNanos() {
     return consensus.electionTimeoutMillis() * MILLI;
   }
 
-  /** The mean distance of a kind of fault that is chosen, in nanoseconds. */
+  /** Returns the mean interval of a fault, or {@link Long#MAX_VALUE} if it is disabled. */
   public long meanNanos(Fault fault) {
     return faults.getOrDefault(fault, Long.MAX_VALUE);
   }
 
-  /** The same plan without some kinds of faults, and shorter. */
+  /** Returns a copy without the given faults and with the given duration. */
   public Plan reduced(List<Fault> without, long newSafetyNanos) {
     Map<Fault, Long> left = new TreeMap<>(faults);
     without.forEach(left::remove);
     return with(network, disk, workload, left, newSafetyNanos);
   }
 
-  /** The same plan with one kind of fault rarer by a factor. */
+  /** Returns a copy in which a fault is less frequent by the given factor. */
   public Plan rarer(Fault fault, int times) {
     Map<Fault, Long> rarer = new TreeMap<>(faults);
     rarer.computeIfPresent(fault, (same, meanNanos) -> meanNanos * times);
     return with(network, disk, workload, rarer, safetyNanos);
   }
 
-  /** The same plan with some kinds of faults more frequent by a factor, if it has them at all. */
+  /**
+   * Returns a copy in which the given faults, if enabled, are more frequent by the given factor.
+   */
   public Plan oftener(List<Fault> some, int times) {
     Map<Fault, Long> more = new TreeMap<>(faults);
     some.forEach(fault -> more.computeIfPresent(fault, (same, meanNanos) -> meanNanos / times));
     return with(network, disk, workload, more, safetyNanos);
   }
 
-  /** The same plan with half as many clients. */
+  /** Returns a copy with half as many clients. */
   public Plan fewerClients() {
     Workload fewer =
         new Workload(
@@ -232,7 +238,7 @@ public record Plan(
     return with(network, disk, fewer, faults, safetyNanos);
   }
 
-  /** The same plan with client ports that do everything at once. */
+  /** Returns a copy with client ports that process everything immediately. */
   public Plan idlePorts() {
     Workload same =
         new Workload(
@@ -247,7 +253,7 @@ public record Plan(
     return with(network, disk, same, faults, safetyNanos);
   }
 
-  /** The same plan with a network and disks that do all they can. */
+  /** Returns a copy with a reliable network, without slow syncs, or both. */
   public Plan smooth(boolean smoothNetwork, boolean smoothDisk) {
     Network best = Network.reliable(network.delayNanos());
     return with(
@@ -258,7 +264,7 @@ public record Plan(
         safetyNanos);
   }
 
-  /** The same plan with clocks that are right and threads that never wait for their turn. */
+  /** Returns a copy without clock skew or scheduling delays. */
   public Plan steady() {
     return new Plan(
         seed,
@@ -278,7 +284,7 @@ public record Plan(
         safetyNanos);
   }
 
-  /** The same plan with members that change otherwise. */
+  /** Returns a copy with the given membership plan. */
   public Plan withMoves(MembershipPlan newMoves) {
     return new Plan(
         seed,
@@ -298,7 +304,7 @@ public record Plan(
         safetyNanos);
   }
 
-  /** The same plan with the standard timeouts. */
+  /** Returns a copy with the default timeouts. */
   public Plan withShippedTimeouts() {
     Settings shipped =
         new Settings(
@@ -328,7 +334,7 @@ public record Plan(
         safetyNanos);
   }
 
-  /** The same with other disks. */
+  /** Returns a copy with the given disk latency. */
   public Plan withDisk(Disk newDisk) {
     return with(network, newDisk, workload, faults, safetyNanos);
   }

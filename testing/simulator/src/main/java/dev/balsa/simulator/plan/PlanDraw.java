@@ -11,31 +11,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Draws the plans of seeds. */
+/** Derives a plan from a seed. */
 final class PlanDraw {
   private static final long MICRO = 1_000;
 
-  /** One seed in this many has logs that share a journal. */
+  /** One in this many seeds uses a shared journal. */
   private static final int JOURNAL_ONE_IN = 3;
 
-  /** One seed in this many has busy client ports. */
+  /** One in this many seeds has busy client ports. */
   private static final int BUSY_PORT_ONE_IN = 3;
 
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000_000_000;
 
-  /** One seed in this many has no faults. */
+  /** One in this many seeds has no faults. */
   private static final int FAULT_FREE_ONE_IN = 20;
 
-  /** Of the seeds that allow it, one in this many has damaged disks. */
+  /** One in this many eligible seeds has disk corruption. */
   private static final int DAMAGE_ONE_IN = 3;
 
-  /** One seed in this many has links with a finite rate. */
+  /** One in this many seeds has rate-limited links. */
   private static final int SLOW_LINKS_ONE_IN = 4;
 
   private PlanDraw() {}
 
-  /** Draws the plan of a seed. */
   static Plan of(long seed) {
     SeededRandom random = new SeededRandom(seed).fork("plan");
     boolean faultFree = random.below(FAULT_FREE_ONE_IN) == 0;
@@ -129,7 +128,7 @@ final class PlanDraw {
             random.pick(List.of(0L, 512L, 8L << 10, 256L << 10)));
   }
 
-  /** Chunks of snapshots as small as the states here, and some without a fingerprint. */
+  /** Chooses chunks that suit the small simulated states, and sometimes limits fingerprints. */
   private static LogSettings chunks(SeededRandom random, LogSettings settings) {
     return settings
         .withSnapshotChunkBytes((int) random.spread(512, 16 * 1024))
@@ -155,7 +154,7 @@ final class PlanDraw {
         0);
   }
 
-  /** From 16 to 256 KiB per election timeout, so that a follower that catches up fills the link. */
+  /** Chooses 16 to 256 KiB per election timeout, so that a lagging follower saturates the link. */
   private static long linkRate(long seed, int electionMillis) {
     SeededRandom random = new SeededRandom(seed).fork("link rate");
     return random.below(SLOW_LINKS_ONE_IN) == 0
@@ -177,7 +176,7 @@ final class PlanDraw {
         journaled);
   }
 
-  /** Work takes about as long as clients wait, so that either may be over first. */
+  /** Chooses processing times close to the request timeout, so that either may elapse first. */
   private static Plan.Port port(SeededRandom random, int electionMillis) {
     if (random.below(BUSY_PORT_ONE_IN) > 0) {
       return Plan.Port.IDLE;
@@ -222,7 +221,7 @@ final class PlanDraw {
       }
     }
     if (!membership.any()) {
-      // These assume fixed members.
+      // These faults assume fixed membership.
       damages(random.fork("damage"), configuration, faults);
       chooseStateCorruption(random.fork("bends"), configuration, faults);
     } else if (membership.rejoins()) {
@@ -231,7 +230,7 @@ final class PlanDraw {
     return faults;
   }
 
-  /** Often, because a member that lost its data rejoins. */
+  /** Adds data loss faults, which can be frequent because affected members rejoin. */
   private static void lossesOfThePast(SeededRandom random, Map<Fault, Long> faults) {
     faults.put(Fault.WIPED, random.spread(5 * SECOND, 60 * SECOND));
     faults.put(Fault.STRANGER, random.spread(5 * SECOND, 60 * SECOND));
@@ -246,8 +245,8 @@ final class PlanDraw {
   }
 
   /**
-   * Seldom, because a member that finds damage stays down, and a smaller cluster meets fewer
-   * events.
+   * Adds corruption faults to few seeds, because a member that detects corruption stays down and a
+   * smaller cluster covers fewer events.
    */
   private static void damages(
       SeededRandom random, Configuration configuration, Map<Fault, Long> faults) {
@@ -264,8 +263,8 @@ final class PlanDraw {
   }
 
   /**
-   * Chooses how often states are corrupted. Without a majority of correct states, a cluster could
-   * only report the difference.
+   * Chooses the frequency of state corruption. It requires three voters, because without a correct
+   * majority a cluster can only report the divergence.
    */
   private static void chooseStateCorruption(
       SeededRandom random, Configuration configuration, Map<Fault, Long> faults) {

@@ -3,7 +3,7 @@ package dev.balsa.simulator.plan;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.simulator.disk.SeededRandom;
 
-/** How often the members of a run read their disks again. */
+/** Chooses how often members scrub their disks. */
 public final class Scrubbing {
   private static final int KIB = 1 << 10;
   private static final int ROUND_TIMEOUTS_MIN = 10;
@@ -11,7 +11,7 @@ public final class Scrubbing {
 
   private Scrubbing() {}
 
-  /** The settings for a plan. */
+  /** Returns the scrub limits for a plan. */
   public static ScrubLimits limits(Plan plan) {
     SeededRandom random = new SeededRandom(plan.seed()).fork("scrub");
     long bytesPerSecond = random.spread(64L * KIB, 4096L * KIB);

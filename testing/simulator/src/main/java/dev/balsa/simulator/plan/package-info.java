@@ -1,4 +1,6 @@
-/** What a seed decides before a run starts: the cluster, its settings, and its faults. */
+/**
+ * The parameters that a seed determines before a run: the cluster, its settings and its faults.
+ */
 @NullMarked
 package dev.balsa.simulator.plan;
 

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An administrator gives and takes the rights of one user, and the user writes through any member
- * meanwhile. A write must succeed exactly if the entries before it in the log permit it.
+ * An administrator grants and revokes the permissions of one user while that user writes through
+ * random members. A write must succeed if and only if the preceding log entries permit it.
  */
 final class AuthClients {
   private static final String USER = "ann";
@@ -84,7 +84,7 @@ final class AuthClients {
     }
   }
 
-  /** Checks the step of one entry. */
+  /** Checks the result of one applied entry. */
   void applied(Command command, Response response) {
     boolean done = !(response instanceof ErrorResponse);
     if (command.request() instanceof AuthRequest change && done) {
@@ -97,7 +97,7 @@ final class AuthClients {
       world.mark(done ? SimMarks.USER_PERMITTED : SimMarks.USER_DENIED);
       if (done != (isUser && hasRole && writable.contains(put.key()))) {
         throw new BrokenProperty(
-            "a user writes exactly with the rights at that entry", command + " got " + response);
+            "a write is authorized by the permissions at its entry", command + " returned " + response);
       }
     }
   }

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A full copy of the pairs under {@link #PREFIX} for every revision that changed them. It reads
- * only present pairs, so it shares no mistake with the store's history.
+ * only current pairs, so it is independent of the store's history implementation.
  */
 final class ExpectedRevisions {
   static final String PREFIX = "e/";
 
-  /** A change of one key, with null for an absent pair. */
+  /** A change to one key; null represents an absent pair. */
   record Event(long revision, Bytes key, @Nullable KeyValue before, @Nullable KeyValue after) {}
 
   private static final KeyRange ALL = under("");
@@ -39,14 +39,14 @@ final class ExpectedRevisions {
     return KeyRange.of(key(name), KeyRange.prefixEnd(key(name)));
   }
 
-  /** Takes the step of one entry. */
+  /** Records the changes made by one applied entry. */
   void add(StoreView before, StoreView after) {
     if (after.revision() == before.revision()) {
       return;
     }
     Map<Bytes, KeyValue> state = states.lastEntry().getValue();
     long revision = before.revision();
-    // A tick can end several leases, each in a revision of its own.
+    // A tick can expire several leases, each in a separate revision.
     for (Lease lease : before.leases().all()) {
       if (after.leases().get(lease.id()) == null) {
         state = new TreeMap<>(state);
@@ -59,7 +59,7 @@ final class ExpectedRevisions {
     after.scan(ALL, pair -> present.put(pair.key(), pair) == null);
     if (revision > before.revision() && (revision != after.revision() || !present.equals(state))) {
       throw new BrokenProperty(
-          "a lease takes exactly its keys with it, in one revision",
+          "a lease deletes exactly its keys, in one revision",
           "revision %d has %s instead of %s".formatted(after.revision(), present, state));
     }
     if (!present.equals(state)) {
@@ -67,12 +67,12 @@ final class ExpectedRevisions {
     }
   }
 
-  /** The pairs of a range at a revision, in order. */
+  /** Returns the pairs in a range at a revision, in key order. */
   List<KeyValue> pairs(KeyRange keys, long revision) {
     return at(revision).values().stream().filter(pair -> keys.contains(pair.key())).toList();
   }
 
-  /** The changes of a range from one revision to another, both included, by revision and key. */
+  /** Returns the changes to a range between two inclusive revisions, by revision and then key. */
   List<Event> events(KeyRange keys, long first, long last) {
     List<Event> events = new ArrayList<>();
     states

@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Clients that grant, renew and revoke a few leases, and move keys among them. A lease must live
- * for its whole time after each renewal, by the fastest clock of the cluster.
+ * Clients that grant, renew and revoke a few leases, and move keys among them. A lease must last
+ * for its full TTL after each renewal, measured by the fastest clock in the cluster.
  */
 final class LeaseClients {
   private static final int LEASES = 3;
@@ -39,10 +39,10 @@ final class LeaseClients {
   private final StoreCalls calls;
   private final SeededRandom random;
 
-  /** By lease, when its last grant or renewal was first applied, in true time. */
+  /** For each lease, the true time at which its last grant or renewal was first applied. */
   private final Map<Long, Long> renewedNanos = new HashMap<>();
 
-  /** How far log time could still have jumped after the last entry. */
+  /** The amount by which log time could still advance safely after the last entry. */
   private long slackNanos = SLACK_NANOS;
 
   private long appliedNanos;
@@ -74,7 +74,7 @@ final class LeaseClients {
         });
   }
 
-  /** Checks the step of one entry. */
+  /** Checks the result of one applied entry. */
   void applied(Request request, Response response, StoreView before, StoreView after) {
     checkLogTime(after.logTimeMillis() - before.logTimeMillis());
     if (response instanceof LeaseGrantResponse grant) {
@@ -90,15 +90,15 @@ final class LeaseClients {
     }
   }
 
-  /** A renewal could have come before any entry, so this fails long before a lease suffers. */
+  /** Assumes a renewal before every entry, so it fails long before a lease expires early. */
   private void checkLogTime(long stepMillis) {
     long passedNanos = (world.nowNanos() - appliedNanos) * fastestRate() / SimClock.RIGHT;
     appliedNanos = world.nowNanos();
     slackNanos = Math.min(SLACK_NANOS, slackNanos + passedNanos) - stepMillis * MILLI;
-    // Clocks and ticks are rounded.
+    // Allow for the rounding of clocks and ticks.
     if (slackNanos < -MILLI) {
       throw new BrokenProperty(
-          "log time gains no more than leases allow for", -slackNanos / MILLI + " ms too much");
+          "log time advances no faster than leases tolerate", -slackNanos / MILLI + " ms over the limit");
     }
   }
 
@@ -112,8 +112,8 @@ final class LeaseClients {
     long livedNanos = world.nowNanos() - Objects.requireNonNull(renewedNanos.get(lease.id()));
     if (livedNanos * rate / SimClock.RIGHT < lease.ttlSeconds() * SECOND) {
       throw new BrokenProperty(
-          "no lease ends early",
-          "%s ended %d ms after its renewal; the fastest clock had the rate %d"
+          "no lease expires early",
+          "%s expired %d ms after its renewal; the fastest clock rate was %d"
               .formatted(lease, livedNanos / MILLI, rate));
     }
   }
@@ -124,7 +124,7 @@ final class LeaseClients {
     while (!latest.get().leases().isEmpty()) {
       if (world.nowNanos() >= deadlineNanos) {
         throw new BrokenProperty(
-            "a lease that is not renewed ends", latest.get().leases().all() + " did not");
+            "a lease that is not renewed expires", latest.get().leases().all() + " did not expire");
       }
       world.runUntil(world.nowNanos() + SECOND / 2);
     }

@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the requests of the clients in this package to random members. */
+/** Sends the requests of the clients in this package to random members. */
 final class StoreCalls {
   private final World world;
   private final SeededRandom random;
@@ -24,7 +24,7 @@ final class StoreCalls {
     this.random = random;
   }
 
-  /** Runs an action again and again, with random pauses, until clients fall silent. */
+  /** Runs an action repeatedly, with random pauses, until the clients stop. */
   void repeat(long meanMillis, Runnable action) {
     world.at(
         world.nowNanos() + random.pause(meanMillis * 1_000_000),
@@ -36,7 +36,7 @@ final class StoreCalls {
         });
   }
 
-  /** The process on a random machine, or null if none with a store runs there. */
+  /** Returns the process on a random machine, or null if it is down or a witness. */
   @Nullable Incarnation process() {
     Incarnation process = random.pick(world.machines()).process();
     return process == null || process.witnesses() ? null : process;
@@ -46,7 +46,7 @@ final class StoreCalls {
     propose(process(), request, Caller.TRUSTED);
   }
 
-  /** Proposes once. The checks see the answer when the entry is applied. */
+  /** Proposes a request without retrying. The result is checked when the entry is applied. */
   void propose(@Nullable Incarnation process, Request request, Caller caller) {
     if (silent || process == null || process.machine().process() != process) {
       return;

@@ -20,9 +20,9 @@ import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.Plan;
 
 /**
- * In one seed of six, clients use the rest of etcd's API beside those of the registers:
- * transactions, old revisions, compaction, watches, leases and users. Each process then runs the
- * shipped {@link LeaderDuties} by its own clock.
+ * Clients that use the rest of etcd's API in one of six seeds: transactions, historical reads,
+ * compaction, watches, leases and users. In those seeds, each process runs the production {@link
+ * LeaderDuties} on its local clock.
  */
 public final class StoreClients {
   private static final int PLAYS_ONE_IN = 6;
@@ -47,18 +47,18 @@ public final class StoreClients {
     this.transactions = new TxnClients(world, calls, expected, random.fork("transactions"));
   }
 
-  /** Ticks would keep a group from sleeping. */
+  /** Excludes plans with quiescence, because ticks would keep the group active. */
   private static boolean playsIn(Plan plan) {
     return new SeededRandom(plan.seed()).fork("store clients").below(PLAYS_ONE_IN) == 0
         && !QuiescentCore.mayCome(plan);
   }
 
-  /** The history that writes leave, in bytes. A long one makes snapshots large and runs slow. */
+  /** Returns the history size limit. A long history makes snapshots large and runs slow. */
   public static long historyBytesMax(Plan plan) {
     return playsIn(plan) ? 32 << 10 : 1 << 10;
   }
 
-  /** Begins to ask, if this is a seed for it. */
+  /** Starts sending requests, if these clients are enabled for the seed. */
   public void begin() {
     plays = playsIn(world.plan());
     if (plays) {
@@ -71,7 +71,7 @@ public final class StoreClients {
     }
   }
 
-  /** A process is about to take its first turn. */
+  /** Called before the first turn of a process. */
   public void starts(Incarnation process) {
     if (plays) {
       AutoCompaction compaction =
@@ -89,10 +89,10 @@ public final class StoreClients {
       for (ControlRequest request :
           duties.poll(process.store().view(), process.leads(), machine.clockNanos())) {
         if (random.below(50) == 0) {
-          // An overloaded node refuses the request.
+          // Simulate a rejection by an overloaded node.
           continue;
         }
-        // The thread can be held up between its decision and its proposal, even beyond a term.
+        // The thread can be delayed between its decision and its proposal, even into a later term.
         long lateMillis = random.below(20) == 0 ? random.spread(10, 5_000) : 0;
         world.at(
             world.nowNanos() + lateMillis * MILLI,
@@ -102,7 +102,7 @@ public final class StoreClients {
     world.at(world.nowNanos() + LeaderDuties.POLL_MILLIS * MILLI, () -> poll(process, duties));
   }
 
-  /** A member has applied an entry; the first one to do so shows the checks the next state. */
+  /** Called when a member applies an entry; only the first application is checked. */
   public void applied(Entry entry, Bytes result, StoreView view) {
     if (!plays || view.appliedIndex() <= latest.appliedIndex()) {
       return;
@@ -118,12 +118,12 @@ public final class StoreClients {
     latest = view;
   }
 
-  /** In a healthy cluster: renews no lease any more, and waits until all have ended. */
+  /** Stops renewing leases and waits until all have expired. The cluster must be healthy. */
   public void waitUntilLeasesEnd() {
     leases.waitUntilEnded(() -> latest);
   }
 
-  /** Asks nothing new. */
+  /** Stops sending new requests. */
   public void fallSilent() {
     calls.fallSilent();
   }

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Clients that move amounts between accounts by transactions, read old revisions, and compact. They
- * read from any member, however far behind it is.
+ * Clients that transfer amounts between accounts in transactions, read old revisions, and compact.
+ * They read from any member, including lagging ones.
  */
 final class TxnClients {
   private static final int ACCOUNTS = 4;
@@ -81,11 +81,11 @@ final class TxnClients {
     calls.propose(new TxnRequest(unchanged, writes, List.of()));
   }
 
-  /** Checks the newest state. */
+  /** Checks that the balances in the latest state sum to zero. */
   void check(StoreView view) {
     List<KeyValue> accounts = expected.pairs(ALL_ACCOUNTS, view.revision());
     if (accounts.stream().mapToLong(TxnClients::balance).sum() != 0) {
-      throw new BrokenProperty("transactions keep the sum of the accounts", accounts.toString());
+      throw new BrokenProperty("transactions preserve the total balance", accounts.toString());
     }
   }
 
@@ -121,7 +121,7 @@ final class TxnClients {
     Response right = rightAnswer(view, request);
     if (!answer.equals(right)) {
       throw new BrokenProperty(
-          "an old revision reads as it was",
+          "a historical read returns the original data",
           "revision %d reads as %s instead of %s".formatted(revision, answer, right));
     }
   }

@@ -26,9 +26,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that watches a range through the shipped {@link WatchHub}, reads slowly at times, and
- * resumes at another member as etcd's clients do. It checks etcd's promises: events are ordered,
- * unique, reliable, atomic, resumable and bookmarkable, and have the right previous pair.
+ * A client that watches a range through the production {@link WatchHub}, sometimes reads slowly,
+ * and resumes on another member as etcd's clients do. It checks etcd's guarantees: events are
+ * ordered, unique, reliable, atomic, resumable and bookmarkable, and have the correct previous
+ * pair.
  */
 final class WatchClient implements WatchSink {
   private final World world;
@@ -38,10 +39,10 @@ final class WatchClient implements WatchSink {
   private final KeyRange keys;
   private @Nullable Connection connection;
 
-  /** The first revision that this client has not got; 0 until a member has named one. */
+  /** The first revision not yet received, or 0 until a member has reported one. */
   private long next;
 
-  /** The messages that the connection still takes. */
+  /** The number of messages that the connection can still accept. */
   private int room;
 
   private record Connection(
@@ -76,7 +77,7 @@ final class WatchClient implements WatchSink {
     }
     long nowMillis = open.process.machine().clockNanos() / 1_000_000;
     List<StoreView> views = open.views.drain();
-    // A full queue leaves views out, as a snapshot does.
+    // A full queue skips views, as a snapshot does.
     int leftOut = random.below(Math.max(1, views.size()));
     views.stream().skip(leftOut).forEach(view -> open.hub.advance(view, nowMillis));
     if (random.below(4) == 0) {
@@ -86,7 +87,7 @@ final class WatchClient implements WatchSink {
       open.hub.turn();
     }
     if (connection != null && isReady() && !open.hub.hasWork()) {
-      expectNothingUpTo(open.hub.view().revision(), "a watcher that reads gets every event");
+      expectNothingUpTo(open.hub.view().revision(), "a ready watcher receives every event");
     }
   }
 
@@ -137,17 +138,17 @@ final class WatchClient implements WatchSink {
       case WatchResponse.Created created -> next = next == 0 ? created.revision() + 1 : next;
       case WatchResponse.Events events -> received(events, compactRevision);
       case WatchResponse.Progress progress -> {
-        require(progress.revision() >= next - 1, "a progress notice never leads back", progress);
-        expectNothingUpTo(progress.revision(), "a progress notice follows all its events");
+        require(progress.revision() >= next - 1, "progress notifications are monotonic", progress);
+        expectNothingUpTo(progress.revision(), "a progress notification follows all its events");
         next = progress.revision() + 1;
       }
       case WatchResponse.Compacted compacted -> {
-        require(next < compactRevision, "a watch resumes from every kept revision", compacted);
+        require(next < compactRevision, "a watch resumes from any retained revision", compacted);
         world.mark(SimMarks.WATCH_COMPACTED);
         next = compacted.compactRevision();
         disconnect();
       }
-      default -> require(false, "only compaction ends a watch", response);
+      default -> require(false, "only compaction cancels a watch", response);
     }
   }
 
@@ -167,7 +168,7 @@ final class WatchClient implements WatchSink {
             : new Event(event.revision(), event.key(), null, event.after()));
     require(
         got.equals(right),
-        "events are whole revisions without a gap, with their previous pairs",
+        "events cover complete revisions without gaps, with their previous pairs",
         List.of(got, "instead of", right));
     next = last + 1;
   }

@@ -1,6 +1,6 @@
 /**
- * Clients of the store's history, watches, leases and users, each with the checks of the promises
- * that it relies on.
+ * Clients of the store's history, watches, leases and users, with checks of the guarantees that
+ * they rely on.
  */
 @NullMarked
 package dev.balsa.simulator.store;

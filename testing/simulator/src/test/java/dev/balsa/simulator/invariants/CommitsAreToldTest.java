@@ -63,7 +63,7 @@ class CommitsAreToldTest {
     commit();
     turn(0);
     turn(MILLI - 1);
-    breaks("followers are told of commits within a millisecond", () -> turn(MILLI));
+    breaks("commits are announced within a millisecond", () -> turn(MILLI));
   }
 
   @Test
@@ -79,7 +79,7 @@ class CommitsAreToldTest {
     rule.asking(leader, new Event.Propose(7, List.of(Bytes.EMPTY), 2));
     turn(0, new Effect.Proposed(7, 1, 1, 1));
     commit();
-    breaks("a member with a waiting client is told of the commit at once", () -> turn(0));
+    breaks("a commit is announced immediately if a client is waiting", () -> turn(0));
     turn(0, send(1, 1));
   }
 
@@ -120,7 +120,7 @@ class CommitsAreToldTest {
     turn(MILLI);
     hears(true, 1, 1);
     turn(MILLI);
-    breaks("followers are told of commits within a millisecond", () -> turn(2 * MILLI));
+    breaks("commits are announced within a millisecond", () -> turn(2 * MILLI));
   }
 
   /** Seed 1200004277: entries read from disk left in the turn in which a refusal made them void. */
@@ -138,6 +138,6 @@ class CommitsAreToldTest {
     turn(0, send(1, 1, new Entry(2, 1, EntryKind.NO_OP, Bytes.EMPTY)));
     leader.commitIndex = 2;
     turn(0);
-    breaks("followers are told of commits within a millisecond", () -> turn(MILLI));
+    breaks("commits are announced within a millisecond", () -> turn(MILLI));
   }
 }

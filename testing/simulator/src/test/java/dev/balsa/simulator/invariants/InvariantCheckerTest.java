@@ -162,7 +162,7 @@ class InvariantCheckerTest {
 
   @Test
   void goingBackIsNoticed() {
-    String property = "term, vote and commit only go forward";
+    String property = "term, vote and commit index are monotonic";
     stores(1, write(1, new HardState(3, 2)));
     breaks(property, () -> hands(1, write(2, new HardState(2, 2))));
     breaks(property, () -> hands(1, write(2, new HardState(3, 1))));
@@ -181,21 +181,21 @@ class InvariantCheckerTest {
     checker.sent(new Message.RequestVoteResponse(1, 2, 3, true));
     checker.sent(new Message.RequestVoteResponse(1, 3, 3, false));
     breaks(
-        "one vote in a term", () -> checker.sent(new Message.RequestVoteResponse(1, 3, 3, true)));
+        "one vote per term", () -> checker.sent(new Message.RequestVoteResponse(1, 3, 3, true)));
   }
 
   @Test
   void aVoteToldBeforeItIsDurableIsNoticed() {
     hands(1, write(1, new HardState(3, 2)));
     breaks(
-        "one vote in a term", () -> checker.sent(new Message.RequestVoteResponse(1, 2, 3, true)));
+        "one vote per term", () -> checker.sent(new Message.RequestVoteResponse(1, 2, 3, true)));
     hands(2, write(1, new HardState(3, 2)));
-    breaks("one vote in a term", () -> checker.sent(new Message.RequestVote(2, 1, 3, 0, 0)));
+    breaks("one vote per term", () -> checker.sent(new Message.RequestVote(2, 1, 3, 0, 0)));
   }
 
   @Test
   void aRestartMayFindAnyFirstPartOfTheWritesInFlightAndNothingElse() {
-    String property = "nothing synced is forgotten";
+    String property = "synced data survives a restart";
     stores(1, write(1, new HardState(1, 1), entry(1, 1), entry(2, 1)));
     hands(1, write(2, new HardState(2, 0), entry(2, 2), entry(3, 2)));
     breaks(property, () -> checker.started(1, new HardState(1, 1), List.of(entry(1, 1))));
@@ -243,7 +243,7 @@ class InvariantCheckerTest {
     stores(1, write(1, null, entry(1, 1)));
     stores(2, write(1, null, entry(1, 1)));
     hands(3, write(1, null, entry(1, 1)));
-    breaks("applied entries are durable here", () -> commits(3, 1));
+    breaks("applied entries are locally durable", () -> commits(3, 1));
   }
 
   @Test
@@ -264,7 +264,7 @@ class InvariantCheckerTest {
     commits(1, 1);
     commits(2, 1);
     checker.applied(1, entry(1, 1), 7);
-    breaks("equal logs make equal states", () -> checker.applied(2, entry(1, 1), 8));
+    breaks("equal logs produce equal states", () -> checker.applied(2, entry(1, 1), 8));
   }
 
   @Test
@@ -272,7 +272,7 @@ class InvariantCheckerTest {
     hands(1, write(1, null, entry(1, 1)));
     Effect.Persist second = write(2, null, entry(2, 1));
     hands(1, second);
-    breaks("writes are carried out in order", () -> checker.persisted(1, second));
+    breaks("writes complete in order", () -> checker.persisted(1, second));
   }
 
   @Test
@@ -281,7 +281,7 @@ class InvariantCheckerTest {
     commits(1, 1);
     checker.damaged(1);
     checker.damaged(2);
-    breaks("a good copy of committed entries stays", () -> checker.damaged(3));
+    breaks("an intact copy of committed entries remains", () -> checker.damaged(3));
   }
 
   @Test
@@ -290,12 +290,12 @@ class InvariantCheckerTest {
     stores(2, write(1, null, entry(1, 1)));
     checker.damaged(1);
     checker.damaged(2);
-    breaks("a good copy of committed entries stays", () -> commits(1, 1));
+    breaks("an intact copy of committed entries remains", () -> commits(1, 1));
   }
 
   @Test
   void whoFoundDamageAndGoesOnIsNoticed() {
-    String property = "a damaged member stays silent";
+    String property = "a corrupt member does not participate";
     leads(1, 1);
     allStore(write(1, new HardState(1, 1), entry(1, 1)));
     checker.damaged(2);
@@ -308,7 +308,7 @@ class InvariantCheckerTest {
 
   @Test
   void whoForgotMayBeginAgainButPromiseNothing() {
-    String property = "an id whose data were lost neither votes nor acknowledges again";
+    String property = "a member that lost data never votes or acknowledges again";
     leads(1, 1);
     allStore(write(1, new HardState(1, 1), entry(1, 1)));
     checker.ended(2);

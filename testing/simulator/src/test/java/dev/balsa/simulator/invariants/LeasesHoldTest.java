@@ -53,19 +53,19 @@ class LeasesHoldTest {
 
   @Test
   void aLeaseNeedsAMajorityThatHasHeardTheLeaderLately() {
-    breaks("the holder of a lease cannot be replaced", this::grants);
+    breaks("a leaseholder cannot be replaced", this::grants);
     followsAndPromises();
     clock = 999;
     grants();
     clock = 1_000;
-    breaks("the holder of a lease cannot be replaced", this::grants);
+    breaks("a leaseholder cannot be replaced", this::grants);
   }
 
   @Test
   void whoHasHandedOverGrantsNothingAnyMore() {
     followsAndPromises();
     turns(1, new Effect.Noted(Mark.LEASE_READ), new Effect.Send(new Message.TimeoutNow(1, 2, 1)));
-    breaks("a leader that hands over has no lease", this::grants);
+    breaks("a transferring leader has no lease", this::grants);
   }
 
   @Test

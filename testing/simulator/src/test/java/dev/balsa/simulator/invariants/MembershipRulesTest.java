@@ -138,21 +138,21 @@ class MembershipRulesTest {
     Entry learner =
         entry(2, new Configuration(BEGAN.voters(), List.of(), List.of(4L), List.of(), List.of()));
     store(1, learner);
-    breaks("members are changed in one step after the other", () -> store(1, entry(3, BEGAN)));
+    breaks("one membership change at a time", () -> store(1, entry(3, BEGAN)));
   }
 
   @Test
   void aChangeBeforeAnEntryOfTheTermIsCommittedIsNoticed() {
     elect(1, 2, 1, 1);
     breaks(
-        "members are changed in one step after the other",
+        "one membership change at a time",
         () -> store(1, entry(2, staging(BEGAN.voters(), List.of(1L, 2L, 3L, 4L)))));
   }
 
   @Test
   void votersThatAreReplacedInOneStepAreNoticed() {
     lead();
-    String property = "configurations that follow each other share their majorities";
+    String property = "consecutive configurations have overlapping majorities";
     breaks(property, () -> store(1, entry(2, new Configuration(List.of(1L, 4L, 5L)))));
     start();
     lead();
@@ -168,7 +168,7 @@ class MembershipRulesTest {
     Configuration two = new Configuration(List.of(1L, 2L));
     checker.knows(3, BEGAN);
     checker.knows(4, Configuration.NONE);
-    String property = "the members are those that the log names";
+    String property = "the configuration matches the log";
     breaks(property, () -> checker.knows(3, two));
     lead();
     store(1, entry(2, joint(List.of(1L, 2L), BEGAN.voters())));
@@ -289,7 +289,7 @@ class MembershipRulesTest {
 
   @Test
   void whoIsToldThatItWasRemovedWas() {
-    String property = "only removed members are told that they were removed";
+    String property = "only removed members are notified of removal";
     removeThird();
     turn(3, new Effect.Removed(3));
     breaks(property, () -> turn(2, new Effect.Removed(3)));
@@ -301,7 +301,7 @@ class MembershipRulesTest {
     lead();
     turn(2, new Effect.Removed(2));
     breaks(
-        "only removed members are told that they were removed", () -> commit(1, noOp(2, 1), 1, 2));
+        "only removed members are notified of removal", () -> commit(1, noOp(2, 1), 1, 2));
   }
 
   @Test
@@ -309,7 +309,7 @@ class MembershipRulesTest {
     removeThird();
     turn(3, becomes(RoleName.PRE_CANDIDATE, 0));
     checker.sent(new Message.PreVoteResponse(2, 3, 1, 0, true, 0, 0));
-    breaks("a removed member disturbs no other", () -> turn(3, becomes(RoleName.CANDIDATE, 1)));
+    breaks("a removed member does not disrupt the cluster", () -> turn(3, becomes(RoleName.CANDIDATE, 1)));
   }
 
   @Test
@@ -331,7 +331,7 @@ class MembershipRulesTest {
     Configuration stable = new Configuration(List.of(1L, 2L));
     checker.snapshot(1, new SnapshotMeta(1, 1, BEGAN));
     breaks(
-        "a snapshot names the members as of its entry",
+        "a snapshot has the configuration of its last entry",
         () -> checker.snapshot(1, new SnapshotMeta(2, 1, stable)));
     checker.snapshot(1, new SnapshotMeta(3, 1, stable));
   }

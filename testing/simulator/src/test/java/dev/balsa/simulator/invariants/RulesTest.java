@@ -138,7 +138,7 @@ class RulesTest {
   @Test
   void aLeaderWithoutAnEmptyEntryIsNoticed() {
     Entry command = new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("a"));
-    breaks("a leader begins with an empty entry", () -> elect(1, command));
+    breaks("a leader starts with a no-op entry", () -> elect(1, command));
   }
 
   @Test
@@ -146,7 +146,7 @@ class RulesTest {
     store(1, noOp(1, 1));
     elect(2, noOp(2, 2));
     Message tells = new Message.AppendEntries(1, 2, 2, 0, 0, List.of(), 1, 1);
-    breaks("a leader counts copies of its own term's entries only", () -> checker.sent(tells));
+    breaks("a leader counts replicas only for its own term", () -> checker.sent(tells));
     for (long follower = 2; follower <= 3; follower++) {
       store(follower, noOp(1, 1));
       store(follower, noOp(2, 2));
@@ -181,7 +181,7 @@ class RulesTest {
     store(2, noOp(1, 1));
     store(3, noOp(1, 1));
     hears(1, success(1));
-    breaks("a leader counts copies of its own term's entries only", this::leadsAgainAndTells);
+    breaks("a leader counts replicas only for its own term", this::leadsAgainAndTells);
   }
 
   @Test
@@ -194,7 +194,7 @@ class RulesTest {
     store(3, noOp(1, 1));
     Message tells = new Message.AppendEntries(1, 3, 1, 1, 1, List.of(), 1, 1);
     Message answer = new Message.AppendEntriesResponse(3, 1, 1, 1, true, 1, 1, 0, 0);
-    breaks("a follower commits what it is told", () -> hears(3, tells, follows, send(answer)));
+    breaks("a follower adopts the leader's commit index", () -> hears(3, tells, follows, send(answer)));
   }
 
   @Test
@@ -203,7 +203,7 @@ class RulesTest {
     turn(1, send(append(4, 0)));
     hears(1, refusal(4, 1), send(append(1, 0)));
     hears(1, refusal(1, 0));
-    breaks("a leader goes back by terms, not by entries", () -> turn(1, send(append(1, 0))));
+    breaks("a leader backtracks by term, not by entry", () -> turn(1, send(append(1, 0))));
   }
 
   @Test
@@ -222,13 +222,13 @@ class RulesTest {
     elect(1, noOp(1, 1), noOp(2, 1));
     hears(1, success(1), send(append(0, 0, noOp(1, 1))), send(append(1, 0, noOp(2, 1))));
     breaks(
-        "a leader does not go back below acknowledged entries",
+        "a leader does not backtrack below acknowledged entries",
         () -> turn(1, send(append(0, 0, noOp(1, 1)))));
   }
 
   @Test
   void silenceIsNoticedUnlessItIsMeant() {
-    String property = "a server answers every request";
+    String property = "a server responds to every request";
     Message.RequestVote asks = new Message.RequestVote(2, 1, 0, 0, 0);
     hears(1, asks, send(new Message.RequestVoteResponse(1, 2, 0, false)));
     hears(1, asks, new Effect.Noted(Mark.VOTE_IGNORED));
@@ -247,7 +247,7 @@ class RulesTest {
     Effect campaigns = becomes(RoleName.PRE_CANDIDATE, 1);
     checker.turned(1, 2_000, List.of(), List.of(campaigns));
     breaks(
-        "a candidate gives way only to a leader or a vote",
+        "a candidate yields only to a leader or a vote",
         () -> turn(1, becomes(RoleName.FOLLOWER, 1)));
   }
 
@@ -259,7 +259,7 @@ class RulesTest {
     Effect campaigns = becomes(RoleName.PRE_CANDIDATE, 1);
     checker.turned(2, 5_000, List.of(new Event.Received(append(5, 0))), List.of(follows, answer));
     breaks(
-        "no server campaigns against a leader it hears",
+        "no server campaigns against an active leader",
         () -> checker.turned(2, 5_999, List.of(), List.of(campaigns)));
     checker.started(2, HardState.INITIAL, List.of());
     assertThatCode(() -> checker.turned(2, 5_999, List.of(), List.of(campaigns)))
@@ -276,7 +276,7 @@ class RulesTest {
     turn(1, new Effect.ReadReady(7, 0));
     checker.turned(1, 0, List.of(new Event.Read(8), echo(1, 2)), List.of());
     breaks(
-        "a read sees all that was committed before it", () -> turn(1, new Effect.ReadReady(8, 0)));
+        "a read observes all earlier commits", () -> turn(1, new Effect.ReadReady(8, 0)));
   }
 
   @Test
@@ -344,7 +344,7 @@ class RulesTest {
     checker.turned(1, 5_000, List.of(echo(1, 1)), List.of());
     checker.readmits(1, 3, 5_000);
     checker.readmits(1, 2, 15_000);
-    breaks("a living member keeps its place", () -> checker.readmits(1, 2, 14_999));
+    breaks("an active member is not replaced", () -> checker.readmits(1, 2, 14_999));
   }
 
   @Test
@@ -352,7 +352,7 @@ class RulesTest {
     elect(1, noOp(1, 1));
     turn(1, new Effect.Noted(Mark.TRANSFER_BEGUN));
     breaks(
-        "leadership is handed over within an election timeout",
+        "a transfer finishes within an election timeout",
         () -> checker.turned(1, 1_000, List.of(), List.of()));
     checker.forgot(1, Recovered.NOTHING, List.of());
     assertThatCode(() -> checker.turned(1, 1_000, List.of(), List.of())).doesNotThrowAnyException();

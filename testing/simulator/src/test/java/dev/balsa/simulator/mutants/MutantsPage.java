@@ -87,7 +87,7 @@ final class MutantsPage {
         to recover. A mutant must be caught within %,d seeds, and one marked * within %,d,
         because it needs a rare order of events. The properties are explained in the
         `package-info` of `dev.balsa.simulator.invariants`, each with its section of the paper;
-        "a node only stops if its disk fails" means that one of the checks that Balsa always makes
+        "a node stops only if its disk fails" means that one of the checks that Balsa always makes
         has stopped a node. The same seeds pass without a mistake:
         `-Dtest=MutantSeedsTest -Dbalsa.effort=long` plays them.
         """,

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /** State machines that do not do the same everywhere. */
 class DivergenceStoriesTest {
-  private static final String FOUND = "node stopped, its state differs from that of a majority";
-  private static final String UNDECIDED = "states differ, no majority is known to agree";
+  private static final String FOUND = "node stopped after diverging from the majority";
+  private static final String UNDECIDED = "states diverged without a known majority";
 
   /** So many that each member has compared its state with that of the leader. */
   private static void writes(Scenario s) {

@@ -36,7 +36,7 @@ class ElectionStoriesTest {
           List<Long> left = s.others(old);
           left.forEach(s::failSync);
           s.kill(old);
-          s.await("both disks to fail", () -> s.times("node gave up, its disk failed") == 2);
+          s.await("both disks to fail", () -> s.times("node stopped after a disk failure") == 2);
           assertThat(left).noneMatch(s::leads);
           left.forEach(s::start);
           assertThat(left).contains(s.leader());
