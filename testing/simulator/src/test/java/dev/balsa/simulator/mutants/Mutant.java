@@ -8,54 +8,51 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A deliberate mistake in one source file.
+ * A deliberate bug in one source file.
  *
- * @param id its number in the lists of known mistakes
- * @param what the mistake, in a few words
- * @param file the source file, from the root of the checkout
+ * @param id the ID in the lists of known bugs
+ * @param what a short description
+ * @param file the source file, relative to the repository root
  * @param edits the changes
- * @param seedsMax a check must catch it within this many seeds
+ * @param seedsMax the number of seeds within which the bug must be detected
  */
 public record Mutant(String id, String what, String file, List<Edit> edits, int seedsMax) {
   /**
-   * One change.
+   * One text replacement.
    *
    * @param search the text to replace, which must occur exactly once
    * @param replace the new text
    */
   record Edit(String search, String replace) {}
 
-  /** The bound for most mistakes. */
+  /** The seed limit for most mutants. */
   static final int SEEDS_USUAL = 200;
 
-  /** The bound for those that need a rare order of events. */
+  /** The seed limit for mutants that require a rare order of events. */
   static final int SEEDS_HARD = 2000;
 
   private static final Path ROOT = Sources.root();
 
-  /** One that must be caught soon. */
   static Mutant usual(String id, String what, String file, String search, String replace) {
     return new Mutant(id, what, file, List.of(new Edit(search, replace)), SEEDS_USUAL);
   }
 
-  /** One that needs a rare order of events. */
   static Mutant hard(String id, String what, String file, String search, String replace) {
     return new Mutant(id, what, file, List.of(new Edit(search, replace)), SEEDS_HARD);
   }
 
-  /** The same mutant with one more change, for a rule that is checked in two places. */
+  /** Returns a copy with an additional edit, for a rule that is enforced in two places. */
   Mutant and(String search, String replace) {
     List<Edit> both = new ArrayList<>(edits);
     both.add(new Edit(search, replace));
     return new Mutant(id, what, file, both, seedsMax);
   }
 
-  /** Whether it needs a rare order of events. */
   boolean isHard() {
     return seedsMax > SEEDS_USUAL;
   }
 
-  /** The change as a text for people. */
+  /** Returns the edits as a readable diff. */
   String change() {
     StringBuilder text = new StringBuilder(this + "\n" + file + "\n");
     for (Edit edit : edits) {
@@ -65,16 +62,15 @@ public record Mutant(String id, String what, String file, List<Edit> edits, int 
     return text.toString();
   }
 
-  /** The name of the class that the file holds. */
   String className() {
     return file.substring(file.indexOf("dev/balsa/"), file.length() - ".java".length())
         .replace('/', '.');
   }
 
   /**
-   * The source with the mistake in it.
+   * Returns the mutated source.
    *
-   * @throws IllegalStateException if the place is not there any more, or not only once
+   * @throws IllegalStateException if a search text does not occur exactly once
    */
   String source() throws IOException {
     String text = Files.readString(ROOT.resolve(file));
@@ -86,7 +82,7 @@ public record Mutant(String id, String what, String file, List<Edit> edits, int 
                 + id
                 + " no longer applies: "
                 + file
-                + " must hold exactly once: "
+                + " must contain exactly once: "
                 + edit.search());
       }
       text = text.substring(0, at) + edit.replace() + text.substring(at + edit.search().length());

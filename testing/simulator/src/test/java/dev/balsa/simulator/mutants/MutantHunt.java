@@ -6,17 +6,17 @@ import java.util.Locale;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Looks for the first seed that finds a planted mistake. */
+/** Searches for the first seed that detects a mutant. */
 final class MutantHunt {
-  /** Every hunt begins here, so that everyone finds the same. */
+  /** The first seed of every search, which makes results reproducible. */
   static final long FIRST_SEED = 1;
 
   /**
-   * How a hunt ended.
+   * The result of a search.
    *
-   * @param seeds how many were tried
-   * @param property what the last of them broke, or null if none broke anything
-   * @param cpuSeconds how long that took a processor
+   * @param seeds the number of seeds that were run
+   * @param property the property that the last seed violated, or null if none failed
+   * @param cpuSeconds the CPU time used
    */
   record Caught(Mutant mutant, int seeds, @Nullable String property, double cpuSeconds) {
     @Override

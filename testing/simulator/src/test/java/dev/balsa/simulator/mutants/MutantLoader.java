@@ -18,7 +18,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** All of Balsa once more, with one class replaced by one that holds a mistake. */
+/** A class loader that reloads all Balsa classes and replaces one with its mutant. */
 public final class MutantLoader extends ClassLoader {
   private final Map<String, byte[]> mutated;
 

@@ -8,17 +8,15 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one seed; loaded once for each mutant, so it speaks to the outside in plain types only. */
+/** Runs one seed. This class is reloaded for each mutant, so its interface uses only JDK types. */
 public final class MutantSeeds implements LongFunction<@Nullable String> {
-  /** How long things go wrong in each run. */
+  /** The duration of fault injection in each run. */
   static final int SAFETY_SECONDS = 45;
 
-  /**
-   * Damage comes so many times more often, so that it still comes in most runs that may have it.
-   */
+  /** The factor by which corruption is more frequent, so that it still occurs in short runs. */
   private static final int DAMAGE_TIMES = 6;
 
-  /** What a seed decides, shorter than usual. */
+  /** Returns the plan of a seed with a shortened safety phase. */
   static Plan plan(long seed) {
     return Plan.of(seed)
         .reduced(List.of(), SAFETY_SECONDS * 1_000_000_000L)
@@ -28,7 +26,7 @@ public final class MutantSeeds implements LongFunction<@Nullable String> {
             DAMAGE_TIMES);
   }
 
-  /** The property that a seed breaks, or null. */
+  /** Returns the property that a seed violates, or null. */
   @Override
   public @Nullable String apply(long seed) {
     Outcome outcome = new Run(plan(seed), null).run();

@@ -11,15 +11,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The seeds that find planted mistakes, without any: what they find there is not just the weather.
- */
+/** Checks that the seeds used for mutants pass on unmodified code. */
 @QuickTest
 @FaultsTest
 class MutantSeedsTest {
   private static final int SEEDS = Effort.choose(5, 50, Mutant.SEEDS_HARD);
 
-  /** Each batch is a test of its own, so that a long run stays within the timeout of a test. */
+  /** Each batch is a separate test, so that a long run stays within the test timeout. */
   private static final int BATCH_SIZE = Math.min(SEEDS, 200);
 
   private static final int THREADS = 2;

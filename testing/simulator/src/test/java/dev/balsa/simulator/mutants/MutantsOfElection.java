@@ -5,7 +5,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in elections: in the right to vote, in the number of votes, and in their count. */
+/** Bugs in elections: voting rules, quorum sizes and vote counting. */
 final class MutantsOfElection {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
 
@@ -24,13 +24,13 @@ final class MutantsOfElection {
               "votedFor = candidate;"),
           usual(
               "M02",
-              "vote answered before sync",
+              "vote sent before it is synced",
               CORE + "Voting.java",
               "state.effects().attest(answer);",
               "state.effects().send(answer);"),
           usual(
               "M03",
-              "own term and vote not persisted before asking",
+              "votes requested before the candidate's term and vote are persisted",
               CORE + "Candidate.java",
               """
               .attest(
@@ -42,7 +42,7 @@ final class MutantsOfElection {
               """),
           usual(
               "M04",
-              "candidate that gives way in its own term forgets its vote",
+              "candidate that steps down within a term clears its vote",
               CORE + "State.java",
               "leader = newLeader;",
               """
@@ -67,19 +67,19 @@ final class MutantsOfElection {
               "lastLogTerm == ownTerm;"),
           usual(
               "M07",
-              "vote refused to an equal log",
+              "vote denied to a candidate with an equal log",
               CORE + "State.java",
               "lastLogIndex >= log.lastIndex());",
               "lastLogIndex > log.lastIndex());"),
           usual(
               "M08",
-              "half of the voters taken for a majority",
+              "half of the voters counted as a majority",
               CORE + "Configuration.java",
               "voters / 2 + 1;",
               "Math.max(1, voters / 2);"),
           usual(
               "M09",
-              "votes of an older term counted",
+              "votes from an older term counted",
               CORE + "Raft.java",
               "!(message instanceof Message.PreVoteResponse)) {",
               "!(message instanceof Message.PreVoteResponse)"
@@ -100,7 +100,7 @@ final class MutantsOfElection {
               """),
           usual(
               "M11",
-              "higher term in an answer ignored",
+              "higher term in a response ignored",
               CORE + "Raft.java",
               "if (message.term() > state.term()) {",
               """
@@ -144,13 +144,13 @@ final class MutantsOfElection {
               """),
           hard(
               "R2b",
-              "restart forgets the vote",
+              "vote lost on restart",
               CORE + "State.java",
               "this.votedFor = recovered.hardState().votedFor();",
               "this.votedFor = HardState.NONE;"),
           usual(
               "R3",
-              "deposed leader goes on in the new term",
+              "deposed leader remains leader in the new term",
               CORE + "Raft.java",
               "become(new Follower(state, role.electionDeadlineNanos()));",
               """
@@ -176,13 +176,13 @@ final class MutantsOfElection {
               """),
           usual(
               "R9",
-              "majority of the peers without itself",
+              "majority computed from the peers only",
               CORE + "Configuration.java",
               "return voters / 2 + 1;",
               "return (voters - 1) / 2 + 1;"),
           usual(
               "R10a",
-              "vote granted does not put off the own campaign",
+              "granting a vote does not reset the election timer",
               CORE + "Follower.java",
               """
               if (Voting.answer(state, request)) {
@@ -192,7 +192,7 @@ final class MutantsOfElection {
               "Voting.answer(state, request);"),
           usual(
               "R10b",
-              "leader whose entries do not fit does not put off a campaign",
+              "mismatched AppendEntries does not reset the election timer",
               CORE + "Follower.java",
               """
                   rearm();
@@ -212,7 +212,7 @@ final class MutantsOfElection {
               """),
           usual(
               "R11",
-              "candidate whose time is over becomes a follower",
+              "candidate becomes a follower on timeout",
               CORE + "Candidate.java",
               "return campaign(state);",
               "return new Follower(state, freshDeadlineNanos());"));

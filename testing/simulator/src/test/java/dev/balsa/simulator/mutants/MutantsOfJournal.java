@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in the journal that the logs of many groups share. */
+/** Bugs in the journal that the logs of multiple groups share. */
 final class MutantsOfJournal {
   private static final String GROUPS = "engine/groups/src/main/java/dev/balsa/groups/";
 
@@ -14,7 +14,7 @@ final class MutantsOfJournal {
       List.of(
           usual(
               "J1",
-              "the journal acknowledges unsynced writes",
+              "journal acknowledges unsynced writes",
               GROUPS + "journal/Journal.java",
               """
               entries);
@@ -23,13 +23,13 @@ final class MutantsOfJournal {
               "entries);"),
           usual(
               "J2",
-              "the journal forgets writes that no other file holds durably",
+              "journal discards writes that are not durable elsewhere",
               GROUPS + "journal/Checkpoint.java",
               "file.settle();",
               ""),
           usual(
               "J3",
-              "nothing is redone",
+              "journal is not replayed",
               GROUPS + "journal/JournalReplay.java",
               "file.write(record.position(), record.buffer());",
               ""),
@@ -45,7 +45,7 @@ final class MutantsOfJournal {
               ""),
           usual(
               "J5",
-              "the journal begins after writes that came while the files were synced",
+              "checkpoint discards writes that arrived during the sync",
               GROUPS + "journal/Checkpoint.java",
               "LogId start = target;",
               "LogId start = new LogId(log.lastIndex(), Journal.TERM);"));

@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in leadership transfers, and in reads that rely on the leader and its lease. */
+/** Bugs in leadership transfers and lease reads. */
 final class MutantsOfLeadership {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
@@ -15,7 +15,7 @@ final class MutantsOfLeadership {
       List.of(
           usual(
               "M44a",
-              "lease kept while and after leadership is handed over",
+              "lease kept during and after a leadership transfer",
               CORE + "Lease.java",
               """
               !givenUp
@@ -25,49 +25,49 @@ final class MutantsOfLeadership {
               "!state.log()"),
           usual(
               "M44b",
-              "lease counted from the arrival of the echo",
+              "lease measured from the arrival of the response",
               CORE + "Lease.java",
               "follower.promised(beginsNanos[(int) (answer.round() % ROUNDS)] + trustedNanos);",
               "follower.promised(state.nowNanos() + trustedNanos);"),
           usual(
               "L1",
-              "lease trusted as if all clocks ran alike",
+              "lease ignores clock drift",
               CORE + "Lease.java",
               "answer.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);",
               "answer.promiseMillis() * NANOS_PER_MILLI + 0 * drift;"),
           usual(
               "L2",
-              "lease trusted as if only the leader's clock were off",
+              "lease allows only for the leader's clock drift",
               CORE + "Lease.java",
               "answer.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);",
               "answer.promiseMillis() * NANOS_PER_MILLI / 1000 * (1000 - drift);"),
           usual(
               "L3",
-              "lease held without the promises of a majority",
+              "lease held without promises from a majority",
               CORE + "Lease.java",
               "!mayHold() || followers.quorumPromisedNanos() <= 0",
               "!mayHold()"),
           usual(
               "L4",
-              "freshness counted from the answer",
+              "staleness measured from the response",
               NODE + "driver/Applier.java",
               "staleness.confirmed(query.askedNanos());",
               "staleness.confirmed(clock.nanos());"),
           usual(
               "L5",
-              "promise to a leader forgotten at a restart",
+              "promise to a leader lost on restart",
               CORE + "VoteWithholding.java",
               "this.untilNanos = state.nowNanos() + state.timeouts().electionNanos();",
               "this.untilNanos = state.nowNanos();"),
           usual(
               "T1",
-              "every election said to be wanted by the leader",
+              "every election flagged as a leadership transfer",
               CORE + "Candidate.java",
               "return preVote ? elect(state, false, votersDiskNanos) :",
               "return preVote ? elect(state, true, votersDiskNanos) :"),
           usual(
               "T2",
-              "proposals taken in while leadership is handed over",
+              "proposals accepted during a leadership transfer",
               CORE + "Transfer.java",
               """
               state.refuse(proposal, Refusal.HANDING_OVER);
@@ -80,7 +80,7 @@ final class MutantsOfLeadership {
               """),
           usual(
               "T3",
-              "a transfer that fails never ends",
+              "failed transfer never times out",
               CORE + "Transfer.java",
               "state.nowNanos() - deadlineNanos >= 0",
               "state.term() < 0"));

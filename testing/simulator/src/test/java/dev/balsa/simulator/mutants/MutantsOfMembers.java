@@ -5,7 +5,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in changes of the members. */
+/** Bugs in membership changes. */
 final class MutantsOfMembers {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
@@ -16,13 +16,13 @@ final class MutantsOfMembers {
       List.of(
           hard(
               "M30a",
-              "snapshot names the members that the cluster began with",
+              "snapshot contains the initial configuration",
               NODE + "driver/Applier.java",
               "configuration = entry.configuration();",
               "entry.configuration();"),
           hard(
               "M30b",
-              "members that a snapshot names not taken over",
+              "configuration in a snapshot ignored",
               CORE + "ConfigurationHistory.java",
               """
               known.clear();
@@ -35,13 +35,13 @@ final class MutantsOfMembers {
               """),
           hard(
               "M34",
-              "configuration in force when it is committed",
+              "configuration takes effect only when committed",
               CORE + "State.java",
               "return log.configurations().latest();",
               "return log.configurations().asOf(commitIndex).configuration();"),
           hard(
                   "M35",
-                  "configuration that is cut off stays in force",
+                  "truncated configuration remains active",
                   CORE + "RaftLog.java",
                   "configurations.truncate(fromIndex);\n",
                   "")
@@ -53,13 +53,13 @@ final class MutantsOfMembers {
                   """),
           usual(
               "M36",
-              "second change while one is going on",
+              "second change accepted while one is in progress",
               CORE + "Reconfiguration.java",
               "if (!isCommitted() || now.isJoint()) {",
               "if (state.term() == 0) {"),
           hard(
                   "M37",
-                  "change before an entry of the own term is committed",
+                  "change accepted before an entry of the leader's term commits",
                   CORE + "Reconfiguration.java",
                   "if (!leader.hasCommittedInTerm()) {",
                   "if (state.term() == 0) {")
@@ -68,14 +68,14 @@ final class MutantsOfMembers {
                   "|| leader.writeHangs()"),
           usual(
               "M38a",
-              "majority of old and new voters together elects",
+              "election uses one majority of the combined old and new voters",
               CORE + "Configuration.java",
               "return isMajority(voters, agrees) && (outgoing.isEmpty() || isMajority(outgoing,"
                   + " agrees));",
               "return isMajority(electorate(), agrees);"),
           usual(
               "M38b",
-              "majority of old and new voters together commits",
+              "commit uses one majority of the combined old and new voters",
               CORE + "ProgressTracker.java",
               """
               voters = half(configuration.voters());
@@ -84,7 +84,7 @@ final class MutantsOfMembers {
               "voters = half(configuration.electorate());"),
           usual(
               "M39",
-              "leader without a vote counts itself",
+              "non-voting leader counts itself",
               CORE + "ProgressTracker.java",
               "return values[half.length - Configuration.majorityOf(half.length)];",
               """
@@ -96,7 +96,7 @@ final class MutantsOfMembers {
               """),
           usual(
               "M40",
-              "learner counted",
+              "learner counted in the quorum",
               CORE + "ProgressTracker.java",
               "voters = half(configuration.voters());",
               "voters = half(configuration.members());"),
@@ -108,7 +108,7 @@ final class MutantsOfMembers {
               "return !isRemoved() && configurations.latest().isMember(id);"),
           usual(
                   "C2",
-                  "new leader does not go on with a change it finds",
+                  "new leader does not continue a change in progress",
                   CORE + "Reconfiguration.java",
                   "if (now.isStable()) {",
                   "if (now.isStable() || !isMine) {")
@@ -120,19 +120,19 @@ final class MutantsOfMembers {
                   "isMine = true;\n    long index = leader.append(first);"),
           usual(
               "C3",
-              "leader without a vote leads on",
+              "non-voting leader does not step down",
               CORE + "Reconfiguration.java",
               "return !now.isJoint() && !now.votes(state.id()) && isCommitted();",
               "return now.isNone();"),
           usual(
               "C4",
-              "removed member not told that it is",
+              "removed member not notified",
               CORE + "Membership.java",
               "return absent ? committed.index() : 0;",
               "return 0;"),
           usual(
               "C5",
-              "member that waits to be added is told that it was removed",
+              "member waiting to be added is notified of removal",
               CORE + "Membership.java",
               """
               && !committed.configuration().isMember(id)
@@ -141,13 +141,13 @@ final class MutantsOfMembers {
               "&& !committed.configuration().isMember(id)) {"),
           usual(
               "C6",
-              "newcomers vote before they have caught up",
+              "new members vote before they have caught up",
               CORE + "Reconfiguration.java",
               "now.isJoint() ? now.voters() : votersOfNextStep(now);",
               "now.isJoint() ? now.voters() : now.next();"),
           usual(
               "C7",
-              "only the new half of a joint configuration decides",
+              "only the new half of a joint configuration counted",
               CORE + "ProgressTracker.java",
               "outgoing = half(configuration.outgoing());",
               ""));

@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in the node around the core: applying, answering clients, giving back. */
+/** Bugs in the driver: applying entries, responding to clients and releasing quota. */
 final class MutantsOfNode {
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
 
@@ -14,13 +14,13 @@ final class MutantsOfNode {
       List.of(
           usual(
               "M26",
-              "applies beyond the commit index",
+              "entries applied beyond the commit index",
               NODE + "driver/Applier.java",
               "log.read(from, commitIndex, settings.limits().applyBytesMax());",
               "log.read(from, Long.MAX_VALUE, settings.limits().applyBytesMax());"),
           usual(
               "M27",
-              "entries found in the log at a restart are applied twice",
+              "recovered entries applied twice",
               NODE + "driver/Applier.java",
               "        result = stateMachine.apply(entry);",
               """
@@ -31,13 +31,13 @@ final class MutantsOfNode {
               """),
           usual(
               "M28",
-              "index counts as applied before its data is",
+              "read waits for the commit index instead of the applied index",
               NODE + "driver/Applier.java",
               "if (ready.readIndex() <= appliedIndex.get()) {",
               "if (ready.readIndex() <= commitIndex) {"),
           usual(
               "R12",
-              "first of several writes that is applied answers them all",
+              "first applied write of a batch completes all of them",
               NODE + "requests/PendingProposals.java",
               """
               int at = (int) (index & (ring.length() - 1));
@@ -49,7 +49,7 @@ final class MutantsOfNode {
               """),
           usual(
               "R13",
-              "no answer to clients whose command is lost with its leader",
+              "no response to a command lost with its leader",
               NODE + "requests/OpenRequests.java",
               """
               if (!requests.isEmpty()) {
@@ -61,7 +61,7 @@ final class MutantsOfNode {
               """),
           usual(
               "R18",
-              "quota of failed requests is never given back",
+              "quota of failed requests never released",
               NODE + "turns/Request.java",
               """
               release();
@@ -70,19 +70,19 @@ final class MutantsOfNode {
               "    completeExceptionally(cause);"),
           usual(
               "R20",
-              "reads answered from whatever was applied last",
+              "reads served without waiting for the read index",
               NODE + "driver/Applier.java",
               "if (ready.readIndex() <= appliedIndex.get()) {",
               "if (ready.readIndex() >= 0) {"),
           usual(
               "N1",
-              "commands still wait for a write of a leader that was deposed",
+              "commands keep waiting for a write of a deposed leader",
               NODE + "driver/ConsensusLoop.java",
               "turned.role() == RoleName.LEADER\n            && ",
               "(writes && turned.role() != RoleName.LEADER)\n            || "),
           usual(
               "N2",
-              "commands that wait for a write have no deadline",
+              "commands waiting for a write have no deadline",
               NODE + "requests/OpenRequests.java",
               "if (nowNanos >= expiryNanos) {",
               "if (nowNanos >= expiryNanos && !writes) {"));

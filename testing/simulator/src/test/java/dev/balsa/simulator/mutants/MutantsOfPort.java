@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in what a client port does for a request, and says of it. */
+/** Bugs in the request lifecycle of a client port and in the outcomes that it reports. */
 final class MutantsOfPort {
   private static final String LIFECYCLE =
       "engine/node/src/main/java/dev/balsa/node/RequestLifecycle.java";
@@ -15,19 +15,19 @@ final class MutantsOfPort {
       List.of(
           usual(
               "P1",
-              "expired work writes all the same",
+              "expired request is still proposed",
               LIFECYCLE,
               "    return stage.compareAndSet(Stage.WAITING, Stage.PROPOSED);",
               "    return stage.compareAndSet(Stage.WAITING, Stage.PROPOSED) || true;"),
           usual(
               "P2",
-              "refusal comes after the write",
+              "applied write reported as not done",
               LIFECYCLE,
               "case APPLIED -> Outcome.DONE;",
               "case APPLIED -> Outcome.NOT_DONE;"),
           usual(
               "P3",
-              "time over after the proposal reported as not done",
+              "timeout after the proposal reported as not done",
               LIFECYCLE,
               "case PROPOSED -> Outcome.UNKNOWN;",
               "case PROPOSED -> Outcome.NOT_DONE;"),
@@ -39,7 +39,7 @@ final class MutantsOfPort {
               "cause instanceof RequestException)"),
           usual(
               "P5",
-              "write reported as done before it is",
+              "write reported as done before it is applied",
               LIFECYCLE,
               "case PROPOSED -> Outcome.UNKNOWN;",
               "case PROPOSED -> Outcome.DONE;"));

@@ -5,7 +5,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in the replication of the log. */
+/** Bugs in log replication. */
 final class MutantsOfReplication {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
 
@@ -33,7 +33,7 @@ final class MutantsOfReplication {
               "return reached(Progress::matchIndex, state.log().lastIndex());"),
           usual(
               "M17",
-              "log cut without a conflict",
+              "log truncated without a conflict",
               CORE + "Follower.java",
               """
               while (known < entries.size()
@@ -43,7 +43,7 @@ final class MutantsOfReplication {
               """),
           usual(
               "M18",
-              "conflict not cut",
+              "conflicting entries not truncated",
               CORE + "Follower.java",
               "if (from <= log.lastIndex()) {",
               """
@@ -54,7 +54,7 @@ final class MutantsOfReplication {
               """),
           usual(
               "M19",
-              "term of the entry before not checked",
+              "prevLogTerm not checked",
               CORE + "Follower.java",
               "if (!log.holds(request.prevLogIndex(), request.prevLogTerm())) {",
               "if (request.prevLogIndex() > log.lastIndex()) {"),
@@ -66,19 +66,19 @@ final class MutantsOfReplication {
               "Math.min(request.leaderCommit(), log.lastIndex())"),
           usual(
               "M21",
-              "late answer lowers the match index",
+              "late response lowers the match index",
               CORE + "Progress.java",
               "matchIndex = Math.max(matchIndex, match);",
               "matchIndex = match;"),
           usual(
               "M22a",
-              "late answer raises the match index to all that was sent since",
+              "late response raises the match index to the last entry sent",
               CORE + "Progress.java",
               "matchIndex = Math.max(matchIndex, match);",
               "matchIndex = Math.max(matchIndex, nextIndex - 1);"),
           hard(
               "M22b",
-              "answers of earlier terms counted",
+              "responses from earlier terms counted",
               CORE + "Raft.java",
               "!(message instanceof Message.PreVoteResponse)) {",
               "!(message instanceof Message.PreVoteResponse)"
@@ -91,13 +91,13 @@ final class MutantsOfReplication {
               "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 2);"),
           hard(
               "G1",
-              "a heartbeat that overtakes entries names the last one sent",
+              "heartbeat that overtakes entries refers to the last entry sent",
               "engine/node/src/main/java/dev/balsa/node/transport/SendQueue.java",
               "heartbeat.withoutPosition()",
               "heartbeat"),
           usual(
               "G2",
-              "a silent follower is sent its entries again",
+              "entries resent to an unresponsive follower",
               CORE + "Replication.java",
               "follower.probe(follower.nextIndex());",
               "follower.probe(follower.matchIndex() + 1);"),
@@ -109,7 +109,7 @@ final class MutantsOfReplication {
               "stored;"),
           usual(
               "M24",
-              "entry before that is discarded taken for a conflict",
+              "compacted previous entry treated as a conflict",
               CORE + "RaftLog.java",
               "(index < start.index() || termOf(index) == term)",
               "index >= start.index() && termOf(index) == term"),
@@ -121,7 +121,7 @@ final class MutantsOfReplication {
               "long stored = state.log().durableIndex();"),
           usual(
               "R8",
-              "follower whose log differs ends the round for those after it",
+              "mismatched follower aborts the round for the remaining followers",
               CORE + "Replication.java",
               "replicate(followers.at(i), round, commitDue);",
               """
@@ -132,7 +132,7 @@ final class MutantsOfReplication {
               """),
           usual(
               "R14a",
-              "late refusal lowers the next index below the match index",
+              "late rejection lowers the next index below the match index",
               CORE + "Progress.java",
               "nextIndex = Math.max(matchIndex + 1, index);",
               "nextIndex = index;"),
@@ -144,13 +144,13 @@ final class MutantsOfReplication {
               ""),
           usual(
               "R15",
-              "next index goes back by one for each refusal",
+              "next index decremented by one per rejection",
               CORE + "Progress.java",
               "probe(log.lastIndexUpTo(below, rejection.hintTerm()) + 1);",
               "probe(prevLogIndex);"),
           usual(
               "R16",
-              "leader does not begin with an empty entry",
+              "leader does not append a no-op entry",
               CORE + "Leader.java",
               "log.append(new Entry(firstOwnIndex, state.term(), EntryKind.NO_OP, Bytes.EMPTY));",
               ""),
@@ -170,25 +170,25 @@ final class MutantsOfReplication {
               """),
           usual(
               "K1",
-              "commit waits for entries or a heartbeat, however long that takes",
+              "commit announced only with the next entries or heartbeat",
               CORE + "Replication.java",
               "if (someLackCommit && !commitWaits) {",
               "if (someLackCommit) {"),
           usual(
               "K2",
-              "follower whose client waits for a commit is told no sooner than others",
+              "commit not announced early to a follower with a waiting client",
               CORE + "Progress.java",
               "return sentCommit < awaitedIndex;",
               "return false;"),
           usual(
               "K3",
-              "committed entry leaves the memory before it is durable",
+              "committed entry evicted from memory before it is durable",
               CORE + "RaftLog.java",
               "long last = Math.min(upToIndex, durableIndex);",
               "long last = upToIndex;"),
           hard(
               "ABA",
-              "cut tail counts as durable when its write ends",
+              "truncated tail counted as durable when its write completes",
               CORE + "RaftLog.java",
               "endsInFlight.replace(i, lastIndex);",
               ""));

@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in the rejoining of members that have lost their data. */
+/** Bugs in the rejoining of members that have lost their data. */
 final class MutantsOfReturn {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
   private static final String LOG = "engine/log/src/main/java/dev/balsa/log/";
@@ -17,69 +17,69 @@ final class MutantsOfReturn {
       List.of(
           usual(
               "W1",
-              "member that has lost its data rejoins under its old id, and votes",
+              "member that lost its data rejoins and votes under its old ID",
               LOG + "directory/MemberId.java",
               "return MARK | (random.getAsLong() & (MARK - 1) & ~NUMBER_MAX) | number;",
               "return number;"),
           usual(
               "W2",
-              "all replacements of a member have the same id",
+              "all replacements of a member have the same ID",
               LOG + "directory/MemberId.java",
               "return MARK | (random.getAsLong() & (MARK - 1) & ~NUMBER_MAX) | number;",
               "return MARK | number;"),
           usual(
               "W3",
-              "old member still votes beside its replacement",
+              "old member remains a voter alongside its replacement",
               CORE + "MembershipTarget.java",
               "return new MembershipTarget(with(without(voters, member), by), without(learners,"
                   + " by), left);",
               "return new MembershipTarget(with(voters, by), without(learners, by), left);"),
           usual(
               "W4",
-              "member that is heard taken for gone",
+              "active member considered lost",
               NODE + "driver/Contacts.java",
               "all.put(each.member, millisSince(each.nanos, nowNanos))",
               "all.put(each.member, millisSince(0, nowNanos))"),
           usual(
               "W5",
-              "replacement votes at once, before it has caught up",
+              "replacement votes before it has caught up",
               CORE + "MembershipTarget.java",
               "return old.containsAll(voters)\n        ?",
               "return old.containsAll(voters) || old.size() == voters.size()\n        ?"),
           usual(
               "W6",
-              "place given to the first machine with the number, without waiting",
+              "member replaced without waiting for it to time out",
               NODE + "ReplicaReplacement.java",
               ">= silentMillis;",
               ">= 0;"),
           usual(
               "W7",
-              "those that come back wait for each other, also for one that is lost once more",
+              "replacements wait for each other, even for one that is lost again",
               NODE + "ReplicaReplacement.java",
               "return !members.configuration().isJoint();",
               "return members.configuration().isStable();"),
           usual(
               "W8",
-              "voter makes room in the memory for another member",
+              "voter evicted from the known peers",
               ADMISSION + "KnownPeers.java",
               "        return 2;",
               "        return 0;"),
           usual(
               "W9",
-              "copy of a directory let in that was started as often as the original",
+              "cloned directory with the same boot counter admitted",
               ADMISSION + "KnownPeers.java",
               "boolean another = life != 0 && before.life() != 0 && life != before.life();",
               "boolean another = false;"),
           usual(
               "W10",
-              "former process is not asked whether it lives",
+              "previous process not checked for liveness",
               ADMISSION + "KnownPeers.java",
               "boolean later = former.bootCounter() != 0 && former.bootCounter() <"
                   + " other.bootCounter();",
               "boolean later = false;"),
           usual(
               "W11",
-              "remembered directory id is not compared",
+              "recorded directory ID not compared",
               ADMISSION + "KnownPeers.java",
               "if (before == null) {",
               "if (before == null || before.bootCounter() > 0) {"));

@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in what makes a command be applied once. */
+/** Bugs in client sessions and deduplication. */
 final class MutantsOfSessions {
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
 
@@ -14,31 +14,31 @@ final class MutantsOfSessions {
       List.of(
           usual(
               "X1",
-              "command applied each time it comes",
+              "duplicate command applied again",
               NODE + "sessions/Sessions.java",
               "    if (before != null) {",
               "    if (before != null && before.isEmpty()) {"),
           usual(
               "X2",
-              "sessions left out of a snapshot",
+              "sessions omitted from snapshots",
               NODE + "sessions/Sessions.java",
               "      new SessionSnapshot(nowMillis, sessions).write(out, hash);\n",
               ""),
           usual(
               "X3",
-              "sessions of a snapshot not looked at after a restart",
+              "sessions in a snapshot ignored after a restart",
               NODE + "sessions/Sessions.java",
               "    table = restored;",
               "    table = new SessionTable(restored.nowMillis(), List.of());"),
           usual(
               "X4",
-              "session expired by the clock of the member",
+              "session expiry uses the member's local clock",
               NODE + "sessions/SessionTable.java",
               "deadlines.firstKey() <= nowMillis)",
               "deadlines.firstKey() <= nowMillis + System.nanoTime() / 1_000 % 1_000)"),
           usual(
               "X5",
-              "answer of another number given",
+              "result of a different sequence number returned",
               NODE + "sessions/Sessions.java",
               "    if (before != null) {",
               """
@@ -47,7 +47,7 @@ final class MutantsOfSessions {
               """),
           usual(
               "X6",
-              "command whose client has given it up is applied",
+              "abandoned command applied",
               NODE + "sessions/Sessions.java",
               "command.number() < session.answeredBelow()",
               "command.number() < 0"),
@@ -59,7 +59,7 @@ final class MutantsOfSessions {
               "      attempts++;\n    } else {"),
           usual(
               "X8",
-              "command that is sent again gets a new number",
+              "retried command gets a new sequence number",
               NODE + "sessions/SessionWindow.java",
               "    call.sent(answers);\n",
               """
@@ -71,13 +71,13 @@ final class MutantsOfSessions {
               """),
           usual(
               "X9",
-              "session takes its numbers in any order",
+              "session accepts sequence numbers in any order",
               NODE + "sessions/Sessions.java",
               "command.number() > session.next()",
               "command.number() < 0"),
           usual(
               "X10",
-              "calls left over from an expired session go behind later ones",
+              "calls from an expired session requeued behind later calls",
               NODE + "sessions/ClientSession.java",
               "waiting.addFirst(call);",
               "waiting.addLast(call);"));

@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes of groups that sleep while nothing happens. */
+/** Bugs in the quiescence of idle groups. */
 final class MutantsOfSleep {
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
   private static final String GROUPS = "engine/groups/src/main/java/dev/balsa/groups/";
@@ -15,13 +15,13 @@ final class MutantsOfSleep {
       List.of(
           usual(
               "Q1",
-              "sleeping follower does not wake when its leader's process is gone",
+              "quiesced follower does not wake when its leader exits",
               NODE + "driver/ConsensusLoop.java",
               "events.add(new Event.Disconnected(connection.member()));",
               ""),
           usual(
               "Q2",
-              "message does not wake a sleeping group",
+              "message does not wake a quiesced group",
               GROUPS + "Quiescence.java",
               "if (events.isEmpty() && nowNanos < wakeNanos) {",
               "if (nowNanos < wakeNanos) {"));

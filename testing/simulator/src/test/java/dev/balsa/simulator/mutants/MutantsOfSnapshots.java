@@ -5,7 +5,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes with snapshots: taken, kept, sent, restored, and the log that is discarded for them. */
+/** Bugs in creating, storing, sending and restoring snapshots, and in log compaction. */
 final class MutantsOfSnapshots {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
   private static final String LOG = "engine/log/src/main/java/dev/balsa/log/";
@@ -17,7 +17,7 @@ final class MutantsOfSnapshots {
       List.of(
           usual(
               "M29",
-              "accepts a snapshot older than commit",
+              "snapshot older than the commit index accepted",
               CORE + "Follower.java",
               """
               if (meta.index() <= state.commitIndex()) {
@@ -35,7 +35,7 @@ final class MutantsOfSnapshots {
               """),
           usual(
               "M31a",
-              "log discarded before the snapshot is written",
+              "log compacted before the snapshot is written",
               NODE + "snapshots/Snapshotter.java",
               "writing = begun;",
               """
@@ -48,7 +48,7 @@ final class MutantsOfSnapshots {
               """),
           usual(
               "M31b",
-              "log discarded before the snapshot is synced",
+              "log compacted before the snapshot is synced",
               LOG + "snapshots/SnapshotDraft.java",
               """
               file.sync();
@@ -57,7 +57,7 @@ final class MutantsOfSnapshots {
               "    SnapshotScan scan = scan();"),
           usual(
               "M31c",
-              "log discarded before the name of the snapshot is synced",
+              "log compacted before the snapshot's directory entry is synced",
               LOG + "snapshots/Snapshots.java",
               """
               disk.rename(draftName, SnapshotHeader.fileName(meta));
@@ -85,7 +85,7 @@ final class MutantsOfSnapshots {
               .and("if (replace(meta)) {", "if (replace(meta) && before == null) {"),
           usual(
               "S2",
-              "snapshot not restored at a start",
+              "snapshot not restored at startup",
               NODE + "driver/Applier.java",
               """
               restore(startsFrom);
@@ -94,37 +94,37 @@ final class MutantsOfSnapshots {
               "      startsFrom = null;"),
           usual(
               "S3",
-              "snapshot of the leader not restored",
+              "snapshot from the leader not restored",
               NODE + "driver/Applier.java",
               "case ApplierMail.Restore restore -> restore(restore.meta());",
               "case ApplierMail.Restore restore -> commitIndex = Math.max(commitIndex, 0);"),
           usual(
               "S4",
-              "snapshot begun again in every round",
+              "snapshot transfer restarted in every round",
               CORE + "Progress.java",
               "return !isInstalling() && installRound < round;",
               "return installRound < round;"),
           usual(
               "S5",
-              "snapshot says that it stands for more than was applied",
+              "snapshot index exceeds the applied index",
               NODE + "driver/Applier.java",
               "new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);",
               "new SnapshotMeta(commitIndex, appliedTerm, configuration);"),
           usual(
               "S8",
-              "follower that lacks just the last discarded entry gets nothing",
+              "no snapshot for a follower that lacks only the last compacted entry",
               CORE + "Replication.java",
               "if (follower.nextIndex() <= log.start().index() && follower.mayInstall(round)) {",
               "if (follower.nextIndex() < log.start().index() && follower.mayInstall(round)) {"),
           usual(
               "S9",
-              "term of the last discarded entry forgotten",
+              "term of the last compacted entry lost",
               CORE + "RaftLog.java",
               "return index == start.index() ? start.term() : terms.termOf(index);",
               "return index == start.index() ? 0 : terms.termOf(index);"),
           usual(
               "S10",
-              "start of the log not made durable after a snapshot was installed",
+              "log start not persisted after a snapshot is installed",
               CORE + "RaftLog.java",
               """
               start = newStart;
@@ -133,13 +133,13 @@ final class MutantsOfSnapshots {
               "    start = newStart;"),
           usual(
               "S11",
-              "fingerprint of a chunk tells its length only",
+              "chunk fingerprint covers only the length",
               LOG + "snapshots/Fingerprint.java",
               "digest.update(content.duplicate());",
               "digest.update((byte) content.remaining());"),
           usual(
                   "S12",
-                  "chunk taken from an older snapshot without a look at its fingerprint",
+                  "chunk reused from an older snapshot without checking its fingerprint",
                   LOG + "snapshots/LocalChunkSource.java",
                   "while (slots[slot] != 0 && !table.same(slots[slot] - 1, wanted, number)) {",
                   "while (slots[slot] == 0) {")

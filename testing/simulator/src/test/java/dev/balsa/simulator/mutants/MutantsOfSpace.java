@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes with full disks. */
+/** Bugs in the handling of full disks. */
 final class MutantsOfSpace {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
@@ -15,25 +15,25 @@ final class MutantsOfSpace {
       List.of(
           usual(
               "F1",
-              "entries acknowledged that a full disk refused",
+              "entries acknowledged although the disk was full",
               NODE + "driver/LogWriter.java",
               "        stuck = true;",
               "        settle();"),
           usual(
               "F2",
-              "refused writes never tried again",
+              "writes to a full disk never retried",
               NODE + "driver/LogWriter.java",
               "boolean again = full && clock.nanos() >= againNanos;",
               "boolean again = false;"),
           usual(
               "F3",
-              "follower counts entries as verified that it had no room for",
+              "follower counts entries as verified that it could not store",
               CORE + "Follower.java",
               "request.prevLogIndex() + taken);",
               "request.prevLogIndex() + request.entries().size());"),
           usual(
               "F4",
-              "member ends when its disk is full",
+              "member exits when its disk is full",
               NODE + "driver/LogWriter.java",
               "} catch (DiskFullException noRoom) {",
               "} catch (java.nio.file.NoSuchFileException noRoom) {"));

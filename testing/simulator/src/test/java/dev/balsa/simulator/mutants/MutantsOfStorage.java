@@ -5,7 +5,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in how the log is written to disk and found again. */
+/** Bugs in writing and recovering the log. */
 final class MutantsOfStorage {
   private static final String LOG = "engine/log/src/main/java/dev/balsa/log/";
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
@@ -16,7 +16,7 @@ final class MutantsOfStorage {
       List.of(
           hard(
               "M25",
-              "tail cut in one write and the new one appended in the next",
+              "truncation and append split into two writes",
               NODE + "driver/LogWriter.java",
               "          log.append(write.hardState(), write.start(), write.entries());",
               """
@@ -30,20 +30,20 @@ final class MutantsOfStorage {
               """),
           usual(
               "D1",
-              "data read again are not checked",
+              "scrubbed data not verified",
               LOG + "segments/Scrub.java",
               "checking.isSound() ? null : SegmentImage.of(file);",
               "checking.isSound() ? null : null;"),
           usual(
               "M46",
-              "checksum not looked at",
+              "checksum not verified",
               LOG + "segments/LogRecord.java",
               "if (checksum.of(file, offset + Integer.BYTES,"
                   + " offset + HEAD_BYTES + payloadBytes) != value) {",
               "if (value == 0x7fffffff) {"),
           usual(
               "M47",
-              "damage cut off like a torn end, and the node votes",
+              "corruption truncated like a torn tail, and the node votes",
               LOG + "segments/SegmentScan.java",
               """
               return image.hasUnreached(sectors, frame.offset(), frame.end())
@@ -53,7 +53,7 @@ final class MutantsOfStorage {
               "return new End.Torn(frame.offset(), at);"),
           usual(
               "M48",
-              "failed sync tried again",
+              "failed sync retried",
               LOG + "segments/SegmentWriter.java",
               """
               void sync() throws IOException {
@@ -71,7 +71,7 @@ final class MutantsOfStorage {
               "M49", "directory not synced", LOG + "segments/NewSegment.java", "disk.sync();", ""),
           usual(
               "M50",
-              "record at the wrong place accepted",
+              "record at the wrong position accepted",
               LOG + "segments/EntryReader.java",
               " || record.index() != index) {",
               ") {"),
@@ -92,7 +92,7 @@ final class MutantsOfStorage {
               "return frame.offset() < 0"),
           usual(
               "E4",
-              "line feed in a payload ends it",
+              "payload truncated at a line feed",
               LOG + "segments/LogRecord.java",
               "file.get(offset + HEAD_BYTES, payload);",
               """

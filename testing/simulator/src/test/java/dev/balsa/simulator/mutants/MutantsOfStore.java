@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes in leases, watches, old revisions, transactions and users. */
+/** Bugs in leases, watches, historical reads, transactions and users. */
 final class MutantsOfStore {
   private static final String KV = "engine/kv/src/main/java/dev/balsa/kv/";
 
@@ -14,13 +14,13 @@ final class MutantsOfStore {
       List.of(
           usual(
               "M45",
-              "late tick of a past leader counts once more",
+              "late tick from a former leader counted twice",
               KV + "ControlChanges.java",
               "tick.fromMillis() + tick.elapsedMillis()",
               "before.logTimeMillis() + tick.elapsedMillis()"),
           usual(
               "KV1",
-              "lease pays for time before its renewal",
+              "lease charged for time before its renewal",
               KV + "Lease.java",
               "1000 * ttlSeconds + TickRequest.ELAPSED_MILLIS_MAX",
               "1000 * ttlSeconds"),
@@ -32,13 +32,13 @@ final class MutantsOfStore {
               "/ MILLI, Long.MAX_VALUE)"),
           usual(
               "KV3",
-              "lost tick is never replaced",
+              "lost tick never retried",
               KV + "duties/Ticks.java",
               "nowNanos - proposedNanos >= RETRY_MILLIS * MILLI",
               "false"),
           usual(
               "KV4",
-              "leases that end together share a revision",
+              "leases that expire together share a revision",
               KV + "ControlChanges.java",
               "draft.endRevision();",
               ""),
@@ -50,13 +50,13 @@ final class MutantsOfStore {
               "move(watcher, changes.getFirst().revision() + 1);"),
           usual(
               "KV6",
-              "progress notice before the events (etcd 15220)",
+              "progress notification sent before the events (etcd 15220)",
               KV + "watch/WatchHub.java",
               "watcher.state == State.SYNCED && watcher.next - 1",
               "watcher.next - 1"),
           usual(
               "KV7",
-              "progress notice below the first revision (etcd 20221)",
+              "progress notification below the start revision (etcd 20221)",
               KV + "watch/WatchHub.java",
               " && watcher.next - 1 <= dispatched",
               ""),
@@ -68,7 +68,7 @@ final class MutantsOfStore {
               "if (read <= limits.batchChangesMax() && wanted.test(change))"),
           usual(
               "KV9",
-              "watch refused at the revision of the compaction",
+              "watch rejected at the compaction revision",
               KV + "watch/WatchHub.java",
               "watcher.next < view.compactRevision()",
               "watcher.next <= view.compactRevision()"),
@@ -80,37 +80,37 @@ final class MutantsOfStore {
               "Math.max(watcher.next, dispatched + 1)"),
           usual(
               "KV11",
-              "member that is behind sends events again",
+              "lagging member resends events",
               KV + "watch/Watcher.java",
               "change.revision() >= next && ",
               ""),
           usual(
               "KV12",
-              "old revision shows keys that came later",
+              "historical read includes keys created later",
               KV + "OldRevisions.java",
               "undone = undone.without(change.key());",
               ""),
           usual(
               "KV13",
-              "read refused at the revision of the compaction",
+              "read rejected at the compaction revision",
               KV + "OldRevisions.java",
               "revision < etcdCompactRevision(view)",
               "revision <= etcdCompactRevision(view)"),
           usual(
               "KV14",
-              "one compare that holds is enough",
+              "transaction succeeds if any comparison holds",
               KV + "Changes.java",
               "allMatch(this::holds)",
               "anyMatch(this::holds)"),
           usual(
               "KV15",
-              "token outlives its password",
+              "token remains valid after a password change",
               KV + "auth/AuthChanges.java",
               "state.tokens().withoutUser(user.name())",
               "state.tokens()"),
           usual(
               "KV16",
-              "right to read permits writes",
+              "read permission allows writes",
               KV + "auth/Role.java",
               "merged(this.permissions, Permission.Type.WRITE)",
               "readable"));

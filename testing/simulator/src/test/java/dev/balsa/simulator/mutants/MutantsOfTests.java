@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.util.List;
 
 /**
- * Mistakes that seeds hardly ever find, or cannot find because the code is not part of a
- * simulation. Each has a test of its own, which was seen to fail with the mistake planted.
+ * Bugs that seeds rarely detect, or cannot detect because the code is not simulated. Each has a
+ * dedicated test, which was verified to fail with the bug planted.
  */
 final class MutantsOfTests {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
@@ -19,18 +19,18 @@ final class MutantsOfTests {
   private static final String STRUCTURES = "library/balsa/src/main/java/dev/balsa/";
 
   /**
-   * A mistake and what finds it.
+   * A mutant and the test that detects it.
    *
-   * @param test the file of the test, from the root of the checkout
-   * @param method the method in it that fails
+   * @param test the test file, relative to the repository root
+   * @param method the test method that fails
    */
   record Tested(Mutant mutant, String test, String method) {
-    /** Whether that method is there. */
+    /** Returns whether the test method exists. */
     boolean isThere() throws IOException {
       return Files.readString(Sources.root().resolve(test)).contains("void " + method + "(");
     }
 
-    /** Its row on the page. */
+    /** Returns the table row for the page. */
     String row() {
       String name = test.substring(test.lastIndexOf('/') + 1, test.length() - ".java".length());
       return "| %s | %s | %s | [%s](../%s) `%s` |\n"
@@ -45,7 +45,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U1",
-                  "batch says of others that they were synced when they were only written",
+                  "batch records earlier batches as synced when they were only written",
                   LOG + "segments/SegmentWriter.java",
                   "batch.finished(checksum, sectors, syncedBytes)",
                   "batch.finished(checksum, sectors, writtenBytes)"),
@@ -54,7 +54,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U2",
-                  "torn write that begins where the synced bytes end taken for damage",
+                  "torn write directly after the synced bytes treated as corruption",
                   LOG + "segments/SegmentScan.java",
                   "later.syncedBytes() > offset",
                   "later.syncedBytes() >= offset"),
@@ -63,7 +63,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U3",
-                  "configuration in a tail that a snapshot cut is there again after a restart",
+                  "configuration truncated by a snapshot reappears after a restart",
                   LOG + "segments/Replay.java",
                   "resets || each.index() <= next.index()",
                   "each.index() <= next.index()"),
@@ -72,7 +72,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U4",
-                  "write of the old tail makes entries durable after a snapshot has replaced it",
+                  "write of the old tail marks entries durable after a snapshot replaced it",
                   CORE + "RaftLog.java",
                   "endsInFlight.replace(i, Math.min(endsInFlight.at(i), lastIndex));",
                   ""),
@@ -81,7 +81,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U5",
-                  "answer that is one round older than the lease remembers extends it",
+                  "response one round older than the tracked rounds extends the lease",
                   CORE + "Lease.java",
                   "answer.round() >= ROUNDS",
                   "answer.round() > ROUNDS"),
@@ -90,7 +90,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U6",
-                  "member that has never answered the new leader counts as alive",
+                  "member that never responded to the new leader counts as alive",
                   CORE + "ProgressTracker.java",
                   "&& follower.echoedRound() > 0",
                   ""),
@@ -99,7 +99,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U7",
-                  "commit does not wake the applier if other mail follows it",
+                  "commit does not wake the applier if other events follow it",
                   NODE + "driver/ConsensusLoop.java",
                   "urgent |= !(",
                   "urgent = !("),
@@ -108,7 +108,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U8",
-                  "clock read before the mail, so a read is served on a lease that is over",
+                  "clock read before the events, so a read is served on an expired lease",
                   NODE + "driver/ConsensusLoop.java",
                   """
                   int drained = inbox.drain(mail);
@@ -123,7 +123,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U9",
-                  "removeLast takes an element that has others behind it by now",
+                  "removeLast removes an element that is no longer last",
                   STRUCTURES + "ReplicatedList.java",
                   "if (order == SortOrder.DESCEND) {",
                   "if (order == null) {"),
@@ -132,7 +132,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U10",
-                  "compareAndSet gives up after a conflict that left the expected value in place",
+                  "compareAndSet fails after a conflict that preserved the expected value",
                   STRUCTURES + "requests/KeyHandle.java",
                   """
                   pair = pair(response);
@@ -150,7 +150,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U11",
-                  "certificate of member 10 counts for member 1",
+                  "certificate of member 10 accepted for member 1",
                   NET + "tls/CertificateNames.java",
                   "names.contains(name)",
                   "names.stream().anyMatch(each -> each.startsWith(name))"),
@@ -159,7 +159,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U12",
-                  "next connection begins with the rest of a long message",
+                  "new connection starts with the remainder of a large message",
                   NET + "tcp/Sender.java",
                   """
                   if (fragmented != null) {
@@ -173,7 +173,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U13",
-                  "transaction commits although a key that was missing is there now",
+                  "transaction commits although a key that it read as absent now exists",
                   STRUCTURES + "requests/TransactionRequests.java",
                   "conditions.add(Compare.absent(read.key()));",
                   "conditions.remove(null);"),
@@ -182,7 +182,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U14",
-                  "transaction commits although a key that it has read was written or deleted",
+                  "transaction commits although a key that it read was written or deleted",
                   STRUCTURES + "requests/TransactionRequests.java",
                   "conditions.add(Compare.unchanged(pair.key(), pair.modRevision()));",
                   "conditions.remove(null);"),
@@ -191,7 +191,7 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U15",
-                  "two members share a unique number where their blocks meet",
+                  "two members generate the same ID at a block boundary",
                   STRUCTURES + "IdGenerator.java",
                   "new AtomicLong(end - BLOCK)",
                   "new AtomicLong(end - BLOCK - 1)"),

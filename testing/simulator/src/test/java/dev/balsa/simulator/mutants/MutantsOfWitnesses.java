@@ -4,7 +4,7 @@ import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Mistakes with members that keep no state. */
+/** Bugs in witnesses, the members that keep no state. */
 final class MutantsOfWitnesses {
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
 
@@ -14,7 +14,7 @@ final class MutantsOfWitnesses {
       List.of(
           usual(
               "V1",
-              "witness answers reads from a state that it has not",
+              "witness serves reads although it has no state",
               NODE + "turns/Request.java",
               """
               boolean needsState() {
@@ -26,7 +26,7 @@ final class MutantsOfWitnesses {
               """),
           usual(
               "V2",
-              "state of a witness compared with that of others",
+              "witness state compared with that of other members",
               NODE + "divergence/HashedMachine.java",
               "return machine instanceof Witness\n",
               "return machine instanceof Witness && hashes == null\n"));

@@ -10,30 +10,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The page that shows which mistake is found by what. */
+/** Generates the page that lists each mutant and the check that detects it. */
 final class MutantsPage {
   static final Path FILE = Sources.root().resolve("docs/internals/mutants.md");
 
   private static final String HEAD =
       """
 
-      | mutant | where | what | seeds | property that fired | CPU seconds |
+      | mutant | class | bug | seeds | violated property | CPU seconds |
       |---|---|---|---:|---|---:|
       """;
 
   private static final String TESTED =
       """
 
-      ## Found by tests of their own
+      ## Detected by dedicated tests
 
-      Seeds hardly ever find these, or play no such code. Each was planted once, and the test that
-      is named failed.
+      Seeds rarely detect these bugs or do not run the affected code. Each was planted once, and
+      the listed test failed.
 
-      | mistake | where | what | test |
+      | mutant | class | bug | test |
       |---|---|---|---|
       """;
 
-  /** One row about a mutant. */
   record Row(String id, boolean hard, String where, String what, int seeds, String property) {}
 
   private MutantsPage() {}
@@ -51,7 +50,7 @@ final class MutantsPage {
     }
     page.append(TESTED);
     MutantsOfTests.ALL.forEach(tested -> page.append(tested.row()));
-    page.append("\n## Not planted, and why\n\n| mistake | why |\n|---|---|\n");
+    page.append("\n## Not planted\n\n| bug | reason |\n|---|---|\n");
     Mutants.notPlanted().forEach((id, why) -> page.append(notPlanted(id, why)));
     page.append("\n").append(summary(caught));
     Files.writeString(FILE, page);
@@ -63,33 +62,33 @@ final class MutantsPage {
         """
         # Planted bugs
 
-        A simulator that finds no bug proves nothing, unless it is known to find bugs. So its tests
-        plant some: a *mutant* is Balsa with one small mistake, and the simulator has to catch it.
-        The mistakes are those that real Raft systems shipped with (M), those of an earlier
-        library that this one replaces (R, E), and a few of our own.
+        A simulator that finds no bugs is useful only if it is known to detect them, so its tests
+        plant some. A *mutant* is Balsa with one small bug that the simulator must detect. The bugs
+        come from released Raft systems (M), from the earlier library that Balsa replaces (R, E),
+        and from this project (all other prefixes).
 
-        A mutant is a search and a replacement in one source file, in
-        `testing/simulator/src/test/java/dev/balsa/simulator/mutants/MutantsOf*.java`. The test compiles the
-        changed file in memory and loads all of Balsa once more around it; the product has no
-        switch for any of this. When the searched text is gone, or stands there twice, the test
-        fails, so a mutant cannot quietly stop applying.
+        Each mutant is a text replacement in one source file, defined in
+        `testing/simulator/src/test/java/dev/balsa/simulator/mutants/MutantsOf*.java`. The test
+        compiles the modified file in memory and loads it with a fresh copy of Balsa; the production
+        code has no hooks for this. The test fails unless the search text occurs exactly once, so a
+        mutant cannot silently stop applying.
 
-        To break Balsa and watch it being caught:
+        To run one mutant:
 
             ./mvnw -pl testing/simulator -am test -Dtest=MutantsTest -Dbalsa.mutants=M05
 
-        prints the change, the number of the seed that caught it, and the property that broke.
-        Separate several names with commas. `-Dbalsa.effort=long` instead of a name tries all of
-        them, and with `-Dbalsa.mutants.write=true` it also regenerates this page. The faults tier
-        tries %d that are caught quickly, chosen by a checksum of the sources.
+        This prints the change, the seed that detected it, and the violated property. Separate
+        multiple IDs with commas. To run all mutants, pass `-Dbalsa.effort=long` instead, and add
+        `-Dbalsa.mutants.write=true` to regenerate this page. The faults tier runs %d quickly
+        detected mutants, selected by a checksum of the sources.
 
-        Every hunt begins at seed %d and plays a cluster for %d simulated seconds before it has
-        to recover. A mutant must be caught within %,d seeds, and one marked * within %,d,
-        because it needs a rare order of events. The properties are explained in the
-        `package-info` of `dev.balsa.simulator.invariants`, each with its section of the paper;
-        "a node stops only if its disk fails" means that one of the checks that Balsa always makes
-        has stopped a node. The same seeds pass without a mistake:
-        `-Dtest=MutantSeedsTest -Dbalsa.effort=long` plays them.
+        Each search starts at seed %d, and each run injects faults for %d simulated seconds before
+        the cluster must recover. A mutant must be detected within %,d seeds, or within %,d if it
+        is marked * because it requires a rare order of events. The `package-info` of
+        `dev.balsa.simulator.invariants` maps the properties to sections of the paper.
+        "a node stops only if its disk fails" means that one of Balsa's runtime checks stopped a
+        node. To verify that the same seeds pass on unmodified code, run
+        `-Dtest=MutantSeedsTest -Dbalsa.effort=long`.
         """,
         MutantsTest.USUALLY,
         MutantHunt.FIRST_SEED,
@@ -112,13 +111,12 @@ final class MutantsPage {
         one.cpuSeconds());
   }
 
-  /** Where a mistake is, as the page shows it. */
+  /** Returns a Markdown link to the mutated file. */
   static String where(Mutant mutant) {
     String name = mutant.className();
     return "[" + name.substring(name.lastIndexOf('.') + 1) + "](../" + mutant.file() + ")";
   }
 
-  /** The row about a mistake that is not planted. */
   static String notPlanted(String id, String why) {
     return "| " + id + " | " + why + " |\n";
   }
@@ -129,8 +127,8 @@ final class MutantsPage {
     MutantHunt.Caught worst = sorted.getLast();
     return String.format(
         Locale.ROOT,
-        "%d mutants, all caught: the median needed %d seeds, the worst (%s) %,d; %.0f CPU seconds"
-            + " in all.\n",
+        "All %d mutants were detected. Seeds needed: median %d, maximum (%s) %,d. "
+            + "Total CPU time: %.0f s.\n",
         caught.size(),
         sorted.get(sorted.size() / 2).seeds(),
         worst.mutant().id(),
@@ -138,7 +136,7 @@ final class MutantsPage {
         caught.stream().mapToDouble(MutantHunt.Caught::cpuSeconds).sum());
   }
 
-  /** The rows of the page as it is now. */
+  /** Parses the rows of the current page. */
   static List<Row> rows() throws IOException {
     List<Row> rows = new ArrayList<>();
     for (String line : Files.readAllLines(FILE)) {

@@ -22,15 +22,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Checks that the simulator detects planted bugs. The sources determine which few are tried; {@code
- * -Dbalsa.effort=long} tries all, {@code -Dbalsa.mutants=M01,R3} those two. With all of them,
- * {@code -Dbalsa.mutants.write=true} writes the results to {@code docs/internals/mutants.md}.
+ * Checks that the simulator detects planted bugs. By default it runs a few, selected by a checksum
+ * of the sources. {@code -Dbalsa.effort=long} runs all of them, and {@code -Dbalsa.mutants=M01,R3}
+ * the named ones. With all mutants, {@code -Dbalsa.mutants.write=true} writes the results to {@code
+ * docs/internals/mutants.md}.
  */
 class MutantsTest {
-  /** How many are tried unless told. */
+  /** The number of mutants that run by default. */
   static final int USUALLY = 2;
 
-  /** A mutant that is caught within this many seeds is quick enough for every run of the tests. */
+  /** The maximum number of seeds that a mutant may need to be in the default sample. */
   private static final int QUICK_SEEDS = 10;
 
   private static final int THREADS = 2;
@@ -49,7 +50,7 @@ class MutantsTest {
   }
 
   @Test
-  void everyKnownMistakeIsPlantedOrExplained() {
+  void everyKnownBugIsPlantedOrExplained() {
     List<String> planted = Mutants.all().stream().map(Mutant::id).toList();
     Stream<String> known =
         Stream.of(numbered("M%02d", 50), numbered("R%d", 18), numbered("E%d", 5)).flatMap(s -> s);
@@ -84,7 +85,7 @@ class MutantsTest {
               found.seeds(),
               found.property()));
     }
-    assertThat(rows).as("write it anew, as it says itself").isEqualTo(expected);
+    assertThat(rows).as("the page is outdated; regenerate it with -Dbalsa.mutants.write=true").isEqualTo(expected);
     String page = Files.readString(MutantsPage.FILE);
     for (MutantsOfTests.Tested tested : MutantsOfTests.ALL) {
       assertThat(tested.isThere()).as("%s", tested).isTrue();
@@ -94,10 +95,10 @@ class MutantsTest {
         .forEach((id, why) -> assertThat(page).contains(MutantsPage.notPlanted(id, why)));
   }
 
-  /** Each mutant is a separate test, so that a long run stays within the timeout of a test. */
+  /** Each mutant is a separate test, so that a long run stays within the test timeout. */
   @TestFactory
   @FaultsTest
-  Stream<DynamicTest> plantedMistakesAreFound() throws IOException {
+  Stream<DynamicTest> detectsPlantedBugs() throws IOException {
     List<Mutant> chosen = chosen();
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     List<MutantHunt.Caught> detected = new ArrayList<>();
@@ -121,7 +122,7 @@ class MutantsTest {
           dynamicTest(
               "write the page",
               () -> {
-                assertThat(detected).as("the page shows all mutants").hasSameSizeAs(Mutants.all());
+                assertThat(detected).as("the page requires all mutants").hasSameSizeAs(Mutants.all());
                 MutantsPage.write(detected);
               }));
     }

@@ -1,4 +1,4 @@
-/** Planted bugs that the simulator has to find. */
+/** Planted bugs that the simulator must detect. */
 @NullMarked
 package dev.balsa.simulator.mutants;
 
