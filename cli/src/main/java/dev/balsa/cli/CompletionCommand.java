@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Prints a script with which a shell completes commands and options. */
+/** Prints a shell completion script. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "completion",
@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  source <(balsa completion)               # for this shell",
-      "  balsa completion > ~/.balsa-completion   # source that when a shell starts"
+      "  source <(balsa completion)               # enable in the current shell",
+      "  balsa completion > ~/.balsa-completion   # source this from your profile"
     })
 final class CompletionCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

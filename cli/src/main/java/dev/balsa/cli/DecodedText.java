@@ -4,19 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether the JVM could decode its arguments and its working folder. It decodes them by the
- * locale, and writes U+FFFD where it cannot; such a text must not be stored, nor name a file.
+ * Checks that the JVM could decode its arguments and working directory. The JVM decodes them
+ * according to the locale and substitutes U+FFFD on failure; such text must not be stored or used
+ * as a file name.
  */
 final class DecodedText {
   private static final char REPLACEMENT = '\uFFFD';
 
   private static final String REASON =
-      " cannot be read: it is not valid in the encoding of this environment. Nothing was done."
-          + " Set LC_ALL to a UTF-8 locale that 'locale -a' lists.";
+      " cannot be read: it is not valid in the current locale's encoding. No changes "
+          + "were made. Set LC_ALL to a UTF-8 locale listed by 'locale -a'.";
 
   private DecodedText() {}
 
-  /** Why a command cannot run with these arguments in this folder, or null if it can. */
+  /** Returns an error message if an argument or the directory was not decoded, or null. */
   static @Nullable String refusal(List<String> arguments, String workingFolder) {
     for (String argument : arguments) {
       if (isReplaced(argument)) {
@@ -24,7 +25,7 @@ final class DecodedText {
       }
     }
     return isReplaced(workingFolder)
-        ? "The name of this folder, '" + workingFolder + "'," + REASON
+        ? "The name of the working directory, '" + workingFolder + "'," + REASON
         : null;
   }
 

@@ -25,19 +25,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Says whether this machine and this folder are fit for the lab. */
+/** Checks whether this machine and directory can run the lab. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,
-    description = "Checks whether nodes can run here: Java, folder, disk, ports, optional tools.",
+    description = "Checks whether this machine can run members: Java, directory, disk, ports and "
+        + "optional tools.",
     footer = {
       "",
       "Examples:",
       "  balsa doctor",
       "  balsa doctor --json --size 5",
       "",
-      "The last line is the verdict. Ends with 0 if nodes can run here, else with 2."
+      "The last line is a summary. Exit codes: 0 ready, 2 not ready."
     })
 final class DoctorCommand implements Callable<Integer> {
   private static final int JAVA_NEEDED = 25;
@@ -51,29 +52,28 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "FOLDER",
-      description = "The folder nodes would use (default: the current one).")
+      description = "Working directory for the nodes (default: the current directory).")
   private Path folder = Path.of("");
 
-  @Option(names = "--size", paramLabel = "N", description = "Nodes (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--size", paramLabel = "N", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
   private int size = 3;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
-      description = "Their first port (default: ${DEFAULT-VALUE}).")
+      description = "Base port of the nodes (default: ${DEFAULT-VALUE}).")
   private int basePort = 8000;
 
-  @Option(names = "--json", description = "One JSON object with everything.")
+  @Option(names = "--json", description = "Print the results as one JSON object.")
   private boolean json;
 
-  /** How a check ended; a missing optional thing is no obstacle. */
+  /** The result of a check. A missing optional tool is only a note. */
   private enum Result {
     OK,
     NOTE,
     BAD
   }
 
-  /** One check. */
   private record Check(String name, Result result, String text) {}
 
   @Override
@@ -87,7 +87,7 @@ final class DoctorCommand implements Callable<Integer> {
     checks.add(space());
     checks.add(ports(layout));
     checks.add(tool("tmux", "the lab's six panes: 'balsa lab tmux'", "tmux"));
-    checks.add(tool("chromium", "reports as PDF", "chromium", "chromium-browser", "google-chrome"));
+    checks.add(tool("chromium", "PDF reports", "chromium", "chromium-browser", "google-chrome"));
     List<String> bad =
         checks.stream().filter(c -> c.result() == Result.BAD).map(Check::name).toList();
     String verdict =
@@ -144,20 +144,20 @@ final class DoctorCommand implements Callable<Integer> {
         found >= JAVA_NEEDED ? Result.OK : Result.BAD,
         "found "
             + Runtime.version()
-            + " of "
+            + " from "
             + System.getProperty("java.vendor")
-            + "; needed: "
+            + "; required: "
             + JAVA_NEEDED
             + " or newer");
   }
 
-  /** Which rule made this Java the one that runs. */
+  /** Reports how the running JDK was selected. */
   private static Check chosen() {
     Path home = Path.of(System.getProperty("java.home"));
     for (String variable : List.of("BALSA_JAVA_HOME", "JAVA_HOME")) {
       String named = System.getenv(variable);
       if (named != null && isSame(home, Path.of(named))) {
-        return new Check("chosen", Result.OK, home + ", named by " + variable);
+        return new Check("chosen", Result.OK, home + ", set by " + variable);
       }
     }
     Path onPath = find("java");
@@ -168,9 +168,9 @@ final class DoctorCommand implements Callable<Integer> {
         home
             + (isDefault
                 ? ", the java on the PATH"
-                : ", found by looking in the usual places; the java on the PATH is "
+                : ", found in a standard location; the java on the PATH is "
                     + (onPath == null ? "missing" : onPath)
-                    + " and stays as it is"));
+                    + " and is unchanged"));
   }
 
   private Check directory() {
@@ -187,18 +187,18 @@ final class DoctorCommand implements Callable<Integer> {
           millis > SLOW_SYNC_MILLIS ? Result.NOTE : Result.OK,
           String.format(
               Locale.ROOT,
-              "one write that survives a power cut (fsync) takes %.2f ms%s",
+              "a durable write (fsync) takes %.2f ms%s",
               millis,
-              millis > SLOW_SYNC_MILLIS ? ": slow, every write waits for it" : ""));
+              millis > SLOW_SYNC_MILLIS ? ", which is slow and delays every write" : ""));
     } catch (IOException failed) {
       return new Check(
-          "disk", Result.BAD, "cannot write here: " + failed + "; choose a folder with --dir");
+          "disk", Result.BAD, "cannot write to the directory: " + failed + "; choose another with --dir");
     } finally {
       delete(file);
     }
   }
 
-  /** The median of several. */
+  /** Returns the median duration of several syncs. */
   private static double syncMillis(Path file) throws IOException {
     double[] millis = new double[SYNCS];
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -226,7 +226,7 @@ final class DoctorCommand implements Callable<Integer> {
       return new Check(
           "space",
           free < FREE_BYTES_MIN ? Result.NOTE : Result.OK,
-          free / (1 << 20) + " MiB are free");
+          free / (1 << 20) + " MiB free");
     } catch (IOException failed) {
       return new Check("space", Result.NOTE, "unknown: " + failed.getMessage());
     }
@@ -253,7 +253,7 @@ final class DoctorCommand implements Callable<Integer> {
     return busy.isEmpty()
         ? new Check("ports", Result.OK, all + " are free")
         : new Check(
-            "ports", Result.BAD, String.join(" ", busy) + " Choose others with --base-port.");
+            "ports", Result.BAD, String.join(" ", busy) + " Choose other ports with --base-port.");
   }
 
   private static Check tool(String name, String use, String... commands) {
@@ -263,7 +263,7 @@ final class DoctorCommand implements Callable<Integer> {
         return new Check(name, Result.OK, found + " (optional, for " + use + ")");
       }
     }
-    return new Check(name, Result.NOTE, "not there (optional, for " + use + ")");
+    return new Check(name, Result.NOTE, "not found (optional, for " + use + ")");
   }
 
   private Path existing() throws IOException {
@@ -271,7 +271,7 @@ final class DoctorCommand implements Callable<Integer> {
     while (!Files.isDirectory(path)) {
       Path parent = path.getParent();
       if (parent == null || Files.exists(path)) {
-        throw new IOException(path + " is no folder");
+        throw new IOException(path + " is not a directory");
       }
       path = parent;
     }

@@ -12,12 +12,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Shows the sections that error messages name. */
+/** Prints the FAQ sections that error messages refer to. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "faq",
     mixinStandardHelpOptions = true,
-    description = "Explains error messages; works offline.",
+    description = "Explains an error message. Works offline.",
     footer = {"", "Examples:", "  balsa faq", "  balsa faq a-port-is-in-use"})
 final class FaqCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -25,7 +25,7 @@ final class FaqCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "QUESTION",
-      description = "As named by an error message; without it all are listed.")
+      description = "The topic named in an error message. If omitted, lists all topics.")
   private @Nullable String question;
 
   @Override
@@ -39,7 +39,7 @@ final class FaqCommand implements Callable<Integer> {
     String section = sections.get(question);
     if (section == null) {
       throw new ParameterException(
-          spec.commandLine(), "No question '" + question + "'; 'balsa faq' lists all");
+          spec.commandLine(), "Unknown topic '" + question + "'; run 'balsa faq' to list all topics");
     }
     out.println(section);
     return ExitCode.DONE.number();

@@ -136,7 +136,7 @@ public final class Main implements Callable<Integer> {
     }
     int code = new CommandLine.RunLast().execute(parsed);
     if (code != 0 && parsed.hasSubcommand() && !parsed.originalArgs().getFirst().equals("bench")) {
-      // A command of the lab has printed its own message.
+      // Lab commands print their own error messages.
       pointTo(spec.commandLine().getErr(), Faq.of(ExitCode.of(code)));
     }
     return code;

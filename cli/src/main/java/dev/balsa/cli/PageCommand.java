@@ -29,28 +29,29 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Shows the page that runs the core in a browser, or replays real nodes. */
+/** Serves the page that runs the core in a browser or displays real members. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "page",
     mixinStandardHelpOptions = true,
     description = {
-      "Opens a page on which the real protocol runs, slowly: five simulated nodes to crash, cut off"
-          + " and ask.",
-      "That needs no cluster and no network. The first time, making the page takes some 15 s.",
-      "With a lab's directory it shows the nodes that run there and their files, and with a"
-          + " recording it replays a run. With --endpoints it shows a running cluster. None of"
-          + " these changes anything. To see a cluster's messages, start its members with"
-          + " --enable-events."
+      "Opens a page that runs the real protocol in slow motion on five simulated "
+          + "nodes, which you can crash, partition and send requests to.",
+      "No cluster or network is required. The first run builds the page, which takes "
+          + "about 15 s.",
+      "Given a lab directory, the page shows the running nodes and their files. Given "
+          + "a recording, it replays the run. With --endpoints, it shows a running cluster. "
+          + "All three modes are read-only. To see a cluster's messages, start its members "
+          + "with --enable-events."
     },
     footer = {
       "",
       "Examples:",
-      "  balsa page                        # opens it in the browser; Ctrl-C ends it",
-      "  balsa page balsa-lab              # nodes started by hand or in tmux",
-      "  balsa page balsa-lab/run.ndjson   # a recorded run of the lab",
-      "  balsa page --endpoints 10.0.0.1:2379,10.0.0.2:2379  # only look",
-      "  balsa page --write balsa.html     # one file, to keep or hand out"
+      "  balsa page                        # open in the browser; Ctrl-C to stop",
+      "  balsa page balsa-lab              # nodes started manually or in tmux",
+      "  balsa page balsa-lab/run.ndjson   # replay a recorded lab run",
+      "  balsa page --endpoints 10.0.0.1:2379,10.0.0.2:2379  # read-only",
+      "  balsa page --write balsa.html     # save as a single file"
     })
 final class PageCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -58,7 +59,7 @@ final class PageCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "PATH",
-      description = "The directory of a lab, or a recording such as its run.ndjson.")
+      description = "A lab directory, or a recording such as run.ndjson.")
   private @Nullable Path path;
 
   @Mixin private Endpoints endpoints;
@@ -67,22 +68,22 @@ final class PageCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "PORT",
       defaultValue = "0",
-      description = "Where to serve it, on this machine only (default: any free port).")
+      description = "Port to listen on, on localhost only (default: any free port).")
   private int port;
 
-  @Option(names = "--no-browser", description = "Only say where the page is; open no browser.")
+  @Option(names = "--no-browser", description = "Print the URL without opening a browser.")
   private boolean noBrowser;
 
   @Option(
       names = "--write",
       paramLabel = "FILE",
-      description = "Write the page to a file instead, which must not exist yet.")
+      description = "Write the page to a new file instead of serving it.")
   private @Nullable Path file;
 
   @Option(
       names = "--record",
       paramLabel = "FILE",
-      description = "With --endpoints: record the events in a new file, to show them again.")
+      description = "With --endpoints, record the events to a new file for later replay.")
   private @Nullable Path kept;
 
   @Override
@@ -109,7 +110,7 @@ final class PageCommand implements Callable<Integer> {
 
   private static void refuseExisting(@Nullable Path file) {
     if (file != null && Files.exists(file)) {
-      throw new Failure(ExitCode.USAGE, file + " exists already. Name another file.");
+      throw new Failure(ExitCode.USAGE, file + " already exists. Specify another file.");
     }
   }
 
@@ -117,7 +118,7 @@ final class PageCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     try (PageServer server = new PageServer(page, port, source)) {
       PrintWriter out = spec.commandLine().getOut();
-      out.println("The page is at " + server.address() + " until you press Ctrl-C.");
+      out.println("The page is at " + server.address() + " (press Ctrl-C to stop).");
       out.flush();
       if (!noBrowser) {
         BuiltPage.open(server.address());
@@ -130,7 +131,7 @@ final class PageCommand implements Callable<Integer> {
     if (!Files.isDirectory(directory.resolve(Layout.HIDDEN))) {
       throw new Failure(
           ExitCode.USAGE,
-          directory + " is not the directory of a lab. Start a node first: balsa node --node 1");
+          directory + " is not a lab directory. Start a node first: balsa node --node 1");
     }
     return Observation.readOnly(FolderSettings.read(directory).layout(directory));
   }
@@ -142,11 +143,11 @@ final class PageCommand implements Callable<Integer> {
     Endpoints.refuseDifferentClusters(clusters);
     String silent = String.join("\n", found.silent().values());
     if (found.members().isEmpty()) {
-      throw new Failure(ExitCode.UNAVAILABLE, "No member answers:\n" + silent);
+      throw new Failure(ExitCode.UNAVAILABLE, "No member responds:\n" + silent);
     }
     PrintWriter out = spec.commandLine().getOut();
     if (!silent.isEmpty()) {
-      out.println(silent + "\nMembers that answer later are shown from then on.");
+      out.println(silent + "\nThese members will be shown as soon as they respond.");
     }
     for (ObservedMember member : found.members()) {
       if (member.client() == null) {
@@ -155,7 +156,7 @@ final class PageCommand implements Callable<Integer> {
                 + member.name()
                 + " at "
                 + member.address()
-                + " is not among the endpoints and is shown as the leader reports it.");
+                + " is not among the endpoints; showing its state as reported by the leader.");
       }
     }
     out.println(
@@ -179,7 +180,7 @@ final class PageCommand implements Callable<Integer> {
       throw new Failure(
           ExitCode.USAGE,
           Faq.PAGE,
-          "There is no file " + file + ". './balsa lab --auto' makes a recording.",
+          "File not found: " + file + ". Run './balsa lab --auto' to create a recording.",
           null);
     }
     try {
@@ -188,7 +189,7 @@ final class PageCommand implements Callable<Integer> {
       throw new Failure(
           ExitCode.USAGE,
           Faq.PAGE,
-          file + " is no recording that can be shown: " + refused.getMessage() + ".",
+          file + " is not a valid recording: " + refused.getMessage() + ".",
           refused);
     }
   }

@@ -20,15 +20,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Starts a member in a temporary folder and asks it a little, while the build records which classes
- * that takes.
+ * Starts a member in a temporary directory and sends it a few requests, so that the build can
+ * record which classes are loaded.
  */
 public final class TrainingRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private TrainingRun() {}
 
-  /** Takes no arguments, and listens on free ports of this machine only. */
+  /** Runs the training workload on free loopback ports. Takes no arguments. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Main.commandLine("").execute("--help");
     Main.commandLine("etcd").execute("etcd", "--version");

@@ -16,17 +16,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes a {@link LogBackup}. */
+/** Creates a {@link LogBackup}. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Saves the data of a member, which may run meanwhile.",
-      "Works for 'balsa node', 'balsa etcd' and programs that embed Balsa. It links"
-          + " the newest snapshot (or copies it, to another volume), copies the log, and"
-          + " checks the result."
+      "Backs up a member's data directory. The member can keep running.",
+      "Works with 'balsa node', 'balsa etcd' and applications that embed Balsa. "
+          + "Hard-links the latest snapshot (or copies it to a different volume), copies the "
+          + "log, and verifies the result."
     },
     footer = {
       "",
@@ -34,19 +34,20 @@ import picocli.CommandLine.Spec;
       "  balsa backup monday --data-dir data",
       "  balsa backup /mnt/backups/monday --data-dir data --json",
       "",
-      "Then copy the folder to another machine. Ends with 5 if the member's data are damaged. See docs/server/backup.md."
+      "Copy the backup to another machine afterward. Exit codes: 5 the member's data "
+          + "is corrupt. See docs/server/backup.md."
     })
 public final class BackupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FOLDER", description = "The backup; it must be missing or empty.")
+  @Parameters(paramLabel = "FOLDER", description = "Backup directory; must be empty or not exist.")
   private Path folder;
 
   @Option(
       names = "--data-dir",
       required = true,
       paramLabel = "DIR",
-      description = "The data directory of the member.")
+      description = "Data directory of the member.")
   private Path directory;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -60,7 +61,7 @@ public final class BackupCommand implements Callable<Integer> {
     } catch (DamagedLogException e) {
       throw new Failure(
           ExitCode.DAMAGED,
-          "No backup was made: %s is damaged at byte %s: %s. Back up another member."
+          "Backup failed: %s is corrupt at byte %s: %s. Back up another member."
               .formatted(directory.resolve(e.file()), e.offset(), e.why()));
     }
     PrintWriter out = spec.commandLine().getOut();
@@ -73,7 +74,7 @@ public final class BackupCommand implements Callable<Integer> {
               .end());
     } else {
       out.printf(
-          "Saved and checked %s. It can restore the state after any entry from %s to %s.%n",
+          "Saved and verified %s. It can restore the state at any entry from %s to %s.%n",
           folder, backup.snapshotIndex(), backup.lastIndex());
     }
     return ExitCode.DONE.number();

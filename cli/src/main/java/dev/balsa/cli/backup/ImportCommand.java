@@ -29,17 +29,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes a data directory from the data of etcd. */
+/** Creates a data directory from etcd's data. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "import",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Makes a member of a new cluster from the data of etcd.",
-      "Keeps keys, leases, users and roles. The revision rises and the history is compacted"
-          + " there, as in a restore. Run it for each member, with the same data and the same"
-          + " list of members."
+      "Creates a member of a new cluster from etcd's data.",
+      "Preserves keys, leases, users and roles. As in a restore, the revision is "
+          + "bumped and the history is compacted. Run it for each member, with the same data "
+          + "and the same member list."
     },
     footer = {
       "",
@@ -47,7 +47,8 @@ import picocli.CommandLine.Spec;
       "  balsa import snap.db --data-dir new",
       "  balsa import --from 10.0.0.1:2379 --follow --data-dir new",
       "",
-      "Ends with 5 if the file is damaged, and with 7 if the cluster does not answer. See docs/server/migration.md."
+      "Exit codes: 5 corrupt file, 7 source cluster unreachable. See "
+          + "docs/server/migration.md."
     })
 public final class ImportCommand implements Callable<Integer> {
   /** Reads a store into memory. */
@@ -67,39 +68,40 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--skip-hash-check",
-      description = "FILE is member/snap/db of a stopped etcd, which has no SHA-256.")
+      description = "Skip the SHA-256 check. Required if FILE is the member/snap/db of a stopped etcd.")
   private boolean skipsDigest;
 
   @Option(
       names = "--keep-revisions",
       description =
-          "Keep the history and continue at etcd's revision. Only for the member/snap/db of an"
-              + " etcd that has stopped for good; otherwise watchers can miss writes.")
+          "Keep the history and continue at etcd's revision. Use only with the "
+              + "member/snap/db of a permanently stopped etcd; otherwise watchers can miss "
+              + "writes.")
   private boolean keepsRevisions;
 
   @Option(
       names = "--from",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Instead of a file: the client ports of a running cluster.")
+      description = "Client addresses of a running cluster to import from, instead of a file.")
   private List<String> endpoints = List.of();
 
   @Option(
       names = "--follow",
-      description = "Copy its writes until they stop, then compare both HashKV.")
+      description = "Replicate the source's writes until they stop, then compare HashKV values.")
   private boolean follows;
 
   @Option(
       names = "--idle",
       paramLabel = "SECONDS",
-      description = "The time without a write that ends --follow (default: ${DEFAULT-VALUE}).")
+      description = "Stop following after this many seconds without a write (default: ${DEFAULT-VALUE}).")
   private int idleSeconds = 5;
 
   @Option(
       names = "--user",
       paramLabel = "NAME:PASSWORD",
       defaultValue = "${env:ETCDCTL_USER}",
-      description = "A user of that cluster with the role root (default: ETCDCTL_USER).")
+      description = "User with the root role in the source cluster (default: ETCDCTL_USER).")
   private @Nullable String user;
 
   @Mixin private ClientTlsArguments tls;
@@ -111,15 +113,17 @@ public final class ImportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if ((file == null) == endpoints.isEmpty() || (follows && file != null)) {
       throw new IllegalArgumentException(
-          "name either a snapshot file, or a cluster with --from; --follow needs --from");
+          "specify either a snapshot file or a cluster with --from; --follow requires "
+              + "--from");
     }
     if (keepsRevisions && file == null) {
       throw new IllegalArgumentException(
-          "--keep-revisions needs the file of a stopped etcd; a running one can use more revisions");
+          "--keep-revisions requires the file of a stopped etcd; a running cluster can "
+              + "still advance its revision");
     }
     if (file != null && Files.isDirectory(file)) {
       throw new IllegalArgumentException(
-          "name a file from 'etcdctl snapshot save'; " + file + " is a folder");
+          "expected a file from 'etcdctl snapshot save', but " + file + " is a directory");
     }
     Check.range("--idle", idleSeconds, 1, 3600);
     NewMember member = target.member();
@@ -148,7 +152,7 @@ public final class ImportCommand implements Callable<Integer> {
           view.revision(),
           result.hashKv(),
           view.stateHash());
-      out.printf("They take %s bytes of --quota-backend-bytes.%n", view.sizeBytes());
+      out.printf("The data uses %s bytes of --quota-backend-bytes.%n", view.sizeBytes());
       out.println(NewMemberArguments.next(member));
     }
     return ExitCode.DONE.number();
@@ -170,14 +174,14 @@ public final class ImportCommand implements Callable<Integer> {
       throw failure.isTransient()
           ? new Failure(
               ExitCode.UNAVAILABLE,
-              "Nothing was imported: the cluster does not answer ("
+              "Nothing was imported: the cluster is not responding ("
                   + why
                   + "). Check --from and --cacert.")
           : new Failure(
               ExitCode.FAILED,
-              "Nothing was imported: the cluster refuses ("
+              "Nothing was imported: the cluster rejected the request ("
                   + why
-                  + "). If it has users, name root with --user.");
+                  + "). If authentication is enabled, specify a root user with --user.");
     }
   }
 
@@ -191,8 +195,8 @@ public final class ImportCommand implements Callable<Integer> {
     } catch (OutOfMemoryError e) {
       throw new Failure(
           ExitCode.OUT_OF_MEMORY,
-          ("The data do not fit into a heap of %s MiB, and a member keeps them in memory,"
-                  + " too. Compact the history first, or use more memory.")
+          ("The data does not fit in a heap of %s MiB, and a member also keeps all data "
+              + "in memory. Compact the history first, or increase the heap size.")
               .formatted(Runtime.getRuntime().maxMemory() >> 20));
     }
   }

@@ -15,52 +15,51 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The member whose data directory a command makes, in the words of the command that will start it.
- */
+/** Options that describe the member to create, named as in the command that will start it. */
 @SuppressWarnings("NullAway.Init")
 final class NewMemberArguments {
   @Option(
       names = "--data-dir",
       required = true,
       paramLabel = "DIR",
-      description = "The new data directory; it must be missing or empty.")
+      description = "New data directory; must be empty or not exist.")
   private Path directory;
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "For 'balsa etcd': which member this is (default: default).")
+      description = "For 'balsa etcd': name of this member (default: default).")
   private @Nullable String name;
 
   @Option(
       names = "--initial-cluster",
       paramLabel = "NAME=URL,...",
       description =
-          "For 'balsa etcd': all members with their peer URLs (default: this one alone, at http://localhost:2380).")
+          "For 'balsa etcd': all members with their peer URLs (default: only this "
+              + "member, at http://localhost:2380).")
   private @Nullable String initialCluster;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "For 'balsa node' or a program: which member this is.")
+      description = "For 'balsa node' or an application: ID of this member.")
   private @Nullable Long id;
 
   @Option(
       names = "--members",
       split = ",",
       paramLabel = "ID=HOST:PORT",
-      description = "For 'balsa node' or a program: all members with their addresses.")
+      description = "For 'balsa node' or an application: all members with their peer addresses.")
   private Map<Long, String> members = new LinkedHashMap<>();
 
   @Option(
       names = {"--cluster", "--initial-cluster-token"},
       paramLabel = "NAME",
       description =
-          "The name of the new cluster, which may be the former one (default: ${DEFAULT-VALUE}).")
+          "Name of the new cluster; may be the previous name (default: ${DEFAULT-VALUE}).")
   private String clusterName = Cluster.NAME_STANDARD;
 
-  /** The member. Its directory is still empty. */
+  /** Returns the new member, after checking that its directory is empty. */
   NewMember member() throws IOException {
     NewMember member = NewCluster.member(cluster(), number());
     member.requireEmpty();
@@ -78,7 +77,8 @@ final class NewMemberArguments {
       all.addAll(initialCluster().members());
     } else if (id == null || members.isEmpty() || name != null || initialCluster != null) {
       throw new IllegalArgumentException(
-          "name the member with --name and --initial-cluster, or with --id and --members");
+          "specify the member with either --name and --initial-cluster, or --id and "
+              + "--members");
     }
     members.forEach((each, address) -> all.add(Member.of(each, address)));
     return Cluster.of(all).name(clusterName).directory(directory);
@@ -97,7 +97,7 @@ final class NewMemberArguments {
         Objects.requireNonNullElse(initialCluster, name() + "=http://localhost:2380"));
   }
 
-  /** Tells the operator the next step. */
+  /** Returns a message that describes the operator's next step. */
   static String next(NewMember member) {
     return "Member %s of %s is ready in %s. %s"
         .formatted(
@@ -106,6 +106,7 @@ final class NewMemberArguments {
             member.directory(),
             member.voters().size() == 1
                 ? "Start it with this directory."
-                : "Make the directories of the others from the same data, then start all.");
+                : "Create the other members' directories from the same data, then start "
+                    + "all members.");
   }
 }

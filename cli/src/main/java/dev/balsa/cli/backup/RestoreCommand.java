@@ -21,17 +21,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes a data directory from a backup, or from a snapshot in etcd's format. */
+/** Creates a data directory from a backup or from a snapshot in etcd's format. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Makes a member of a new cluster from a backup.",
-      "Run it for each member, with the same backup and the same list of members. The"
-          + " revision rises beyond all earlier ones and the history is compacted there, so that every"
-          + " watcher lists anew."
+      "Creates a member of a new cluster from a backup.",
+      "Run it for each member, with the same backup and the same member list. The "
+          + "revision is bumped past all earlier revisions and the history is compacted, "
+          + "which forces every watcher to resynchronize."
     },
     footer = {
       "",
@@ -39,15 +39,15 @@ import picocli.CommandLine.Spec;
       "  balsa restore monday --data-dir new",
       "  balsa restore monday --data-dir new --id 1 --members 1=10.0.0.1:2380",
       "",
-      "Ends with 1 if the former cluster is running, and with 5 if the backup is damaged. See"
-          + " docs/server/backup.md."
+      "Exit codes: 1 the original cluster is still running, 5 corrupt backup. See "
+          + "docs/server/backup.md."
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(
       paramLabel = "BACKUP",
-      description = "A folder from 'balsa backup', or a file from 'etcdctl snapshot save'.")
+      description = "A directory from 'balsa backup', or a file from 'etcdctl snapshot save'.")
   private Path source;
 
   @Mixin private NewMemberArguments target;
@@ -56,7 +56,8 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--to-index",
       paramLabel = "INDEX",
       description =
-          "The last entry to restore from a folder (default: all). 'balsa log cat BACKUP' lists them.")
+          "Last entry to restore from a backup directory (default: all). Use 'balsa "
+              + "log cat BACKUP' to list the entries.")
   private @Nullable Long toIndex;
 
   @Option(
@@ -79,7 +80,7 @@ public final class RestoreCommand implements Callable<Integer> {
         target.create(new NewCluster.Backup(backup, last), force);
       } catch (FormerClusterRunningException e) {
         throw new IOException(
-            e.getMessage() + ". To run a copy beside it, add --although-majority-answers", e);
+            e.getMessage() + ". To run a copy alongside it, add --although-majority-answers", e);
       }
       result.number("lastIndex", last);
       restored = "the backup of " + backup.time() + " up to entry " + last;
@@ -91,7 +92,7 @@ public final class RestoreCommand implements Callable<Integer> {
       restored = view.keyCount() + " keys as of revision " + view.revision();
     } else {
       throw new IllegalArgumentException(
-          "--to-index needs a folder from 'balsa backup', and " + source + " is none");
+          "--to-index requires a directory from 'balsa backup', but " + source + " is not a directory");
     }
     spec.commandLine()
         .getOut()

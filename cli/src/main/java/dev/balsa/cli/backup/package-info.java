@@ -1,4 +1,4 @@
-/** The commands that save the data of a cluster, and begin a cluster with data. */
+/** Commands that back up a cluster and create a cluster from existing data. */
 @NullMarked
 package dev.balsa.cli.backup;
 

@@ -8,28 +8,28 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The certificates of a command that asks members. */
+/** TLS options of the client commands. */
 public final class ClientTlsArguments {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      description = "Speak TLS with members whose certificate comes from this authority (PEM).")
+      description = "Use TLS, and verify the members' certificates against this CA (PEM).")
   private @Nullable Path trusted;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "The certificate to show to members that demand one.")
+      description = "Client certificate, for members that require one.")
   private @Nullable Path certificate;
 
-  @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM).")
+  @Option(names = "--key", paramLabel = "FILE", description = "Private key of the client certificate (PEM).")
   private @Nullable Path key;
 
-  /** Reads the files; null for plain text. */
+  /** Loads the TLS context from the files, or returns null for plaintext. */
   public @Nullable SSLContext tls() {
     if (trusted == null) {
       if (certificate != null || key != null) {
-        throw new IllegalArgumentException("--cert and --key need --cacert");
+        throw new IllegalArgumentException("--cert and --key require --cacert");
       }
       return null;
     }

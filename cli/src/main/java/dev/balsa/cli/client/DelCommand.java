@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "del",
     mixinStandardHelpOptions = true,
-    description = "Deletes a key, or all keys with a prefix, and prints their number.",
+    description = "Deletes a key, or all keys with a prefix, and prints the number of keys deleted.",
     footer = {
       "",
       "Examples:",
@@ -30,7 +30,7 @@ public final class DelCommand implements Callable<Integer> {
   @Mixin private Endpoints endpoints;
   @Mixin private KeyArguments keys;
 
-  @Option(names = "--json", description = "Print the number and the revision as JSON.")
+  @Option(names = "--json", description = "Print the count and the revision as JSON.")
   private boolean json;
 
   @Override

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which client ports a command asks, and how long it waits. */
+/** Options that select the endpoints, timeout and credentials of a client command. */
 @SuppressWarnings("NullAway.Init")
 public final class Endpoints {
   private static final String VARIABLE = "BALSA_ENDPOINTS";
@@ -36,10 +36,10 @@ public final class Endpoints {
   private static final Duration CONNECT_TIMEOUT = ClientSettings.DEFAULT.connectTimeout();
 
   static final String NO_RESPONSE =
-      "No member responds. Start one with 'balsa etcd' or 'balsa node --node 1', or name others"
-          + " with --endpoints.";
+      "No member responds. Start one with 'balsa etcd' or 'balsa node --node 1', or "
+          + "specify other addresses with --endpoints.";
 
-  /** Held here because the JDK forgets the level of an unreferenced logger. */
+  /** Held in a field, because a logger loses its level when it is garbage collected. */
   private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
   static {
@@ -59,7 +59,7 @@ public final class Endpoints {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
+      description = "Request timeout (default: ${DEFAULT-VALUE}).")
   private double timeoutSeconds = 10;
 
   @Mixin private ClientTlsArguments security = new ClientTlsArguments();
@@ -68,15 +68,16 @@ public final class Endpoints {
       names = "--user",
       paramLabel = "NAME:PASSWORD",
       defaultValue = "${env:BALSA_USER}",
-      description = "Log in as this user (default: BALSA_USER, which other processes cannot see).")
+      description = "User to authenticate as (default: BALSA_USER, which keeps the password out of "
+          + "the process list).")
   private @Nullable String user;
 
-  /** Whether any were named on the command line. */
+  /** Returns whether endpoints were specified on the command line. */
   public boolean areNamed() {
     return !named.isEmpty();
   }
 
-  /** The addresses. */
+  /** Returns the addresses from the command line, the environment or the defaults. */
   public List<InetSocketAddress> addresses() {
     String variable = System.getenv(VARIABLE);
     if (named.isEmpty() && variable == null) {
@@ -90,11 +91,11 @@ public final class Endpoints {
     return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named);
   }
 
-  /** Reads addresses as {@code HOST:PORT} or as URLs. */
+  /** Parses addresses given as {@code HOST:PORT} or as URLs. */
   public static List<InetSocketAddress> addresses(List<String> texts) {
     List<InetSocketAddress> addresses = new ArrayList<>();
     for (String text : texts) {
-      // Other programs want the whole URL here, and people copy it.
+      // Accept URLs too, because users copy them from other tools.
       Member address = Member.of(1, text.strip().replaceFirst("^http://([^/]+)/?$", "$1"));
       addresses.add(new InetSocketAddress(address.host(), address.port()));
     }
@@ -110,23 +111,21 @@ public final class Endpoints {
     }
   }
 
-  /** A client of them. */
   EtcdClient client() {
     return client(addresses());
   }
 
   /**
-   * A client of one of them with a short timeout, so that a view of the cluster soon shows the
-   * members that hang.
+   * Returns a client for one endpoint with a short timeout, so that unresponsive members are
+   * detected quickly.
    */
   public EtcdClient impatientClient(InetSocketAddress address) {
     return new EtcdClient(address, settings(Duration.ofSeconds(2)));
   }
 
-  /** A client of some of them. */
   EtcdClient client(List<InetSocketAddress> addresses) {
     if (user != null && !user.isEmpty() && !user.contains(":")) {
-      throw new IllegalArgumentException("--user has no password; write NAME:PASSWORD");
+      throw new IllegalArgumentException("invalid --user: missing password; expected NAME:PASSWORD");
     }
     EtcdClient client = new EtcdClient(addresses, settings(timeout()));
     if (user != null && !user.isEmpty()) {
@@ -157,15 +156,15 @@ public final class Endpoints {
   }
 
   /**
-   * Says so if some endpoints belong to one cluster and some to another: clients that use all of
-   * them would write to both.
+   * Fails if the endpoints belong to different clusters, because a client that uses all of them
+   * would write to each cluster.
    *
-   * @param clusters the cluster ids by endpoint, in 16 hexadecimal digits
+   * @param clusters the cluster ID of each endpoint, as 16 hexadecimal digits
    */
   public static void refuseDifferentClusters(Map<String, String> clusters) {
     Map<String, List<String>> endpoints = new LinkedHashMap<>();
     clusters.forEach((endpoint, cluster) -> {
-      // Without an id a member waits to be let into a cluster.
+      // A member that is waiting to join a cluster has no cluster ID yet.
       if (!cluster.matches("0*")) {
         endpoints.computeIfAbsent(cluster, _ -> new ArrayList<>()).add(endpoint);
       }
@@ -173,16 +172,16 @@ public final class Endpoints {
     if (endpoints.size() > 1) {
       throw new Failure(
           ExitCode.FAILED,
-          "These endpoints belong to different clusters, and clients that use them all write to"
-              + " each: "
+          "The endpoints belong to different clusters, so a client that uses all of "
+              + "them would write to each cluster: "
               + endpoints.entrySet().stream()
                   .map(each -> String.join(", ", each.getValue()) + " to " + each.getKey())
                   .collect(Collectors.joining("; "))
-              + ". Keep one cluster, and name only its members with --endpoints.");
+              + ". List only the members of one cluster in --endpoints.");
     }
   }
 
-  /** As one writes it. */
+  /** Formats an address as {@code HOST:PORT}. */
   public static String text(InetSocketAddress address) {
     String host = address.getHostString();
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();

@@ -24,15 +24,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Asks every node to explain its delays. */
+/** Requests a diagnosis from each member. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "explain",
     mixinStandardHelpOptions = true,
     description = {
-      "Explains in plain words why a cluster does not work.",
-      "Asks each node why there is no leader, which members hold commits back, why reads wait, and"
-          + " how far a change of the members is."
+      "Diagnoses why a cluster is not working.",
+      "Each member reports why there is no leader, which members are delaying commits, "
+          + "why reads are blocked, and the progress of any membership change."
     },
     footer = {
       "",
@@ -40,14 +40,14 @@ import picocli.CommandLine.Spec;
       "  balsa explain",
       "  balsa explain --json --endpoints 10.0.0.1:2379,10.0.0.2:2379",
       "",
-      "Ends with 0 if a node answers, else with 7; with 1 if the nodes belong to different"
-          + " clusters."
+      "Exit codes: 0 at least one member responded, 1 the members belong to different "
+          + "clusters, 7 no member responded."
     })
 public final class ExplainCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Endpoints endpoints;
 
-  @Option(names = "--json", description = "One JSON object for each node.")
+  @Option(names = "--json", description = "Print one JSON object per member.")
   private boolean json;
 
   @Override
@@ -67,7 +67,7 @@ public final class ExplainCommand implements Callable<Integer> {
           out.println(
               "Member "
                   + MemberId.text(explanation.getMember())
-                  + ", clients at "
+                  + ", client address "
                   + Endpoints.text(address));
           explanation.getLinesList().forEach(line -> out.println("  " + line));
         }
@@ -79,7 +79,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     .text("endpoint", Endpoints.text(address))
                     .text("error", problem)
                     .end()
-                : "No answer from " + problem);
+                : "No response from " + problem);
       }
     }
     if (clusters.isEmpty()) {

@@ -32,8 +32,9 @@ import picocli.CommandLine.Spec;
       "  balsa get --prefix orders/",
       "  balsa get --serializable --endpoints 127.0.0.1:9002 greeting",
       "",
-      "Prints the value; with --prefix a line for each key: key, tab, value. Values that are not"
-          + " text are encoded, and begin with 'base64:'. Ends with 1 if there is no such key."
+      "Prints the value or, with --prefix, one line per key with the key and value "
+          + "separated by a tab. Binary values are encoded and prefixed with 'base64:'. Exit "
+          + "codes: 1 key not found."
     })
 public final class GetCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -42,10 +43,10 @@ public final class GetCommand implements Callable<Integer> {
 
   @Option(
       names = "--serializable",
-      description = "Read the state of the asked node: at once, perhaps old; says how old.")
+      description = "Read the member's local state, which may be stale, and report how stale it is.")
   private boolean serializable;
 
-  @Option(names = "--json", description = "One JSON object for each key.")
+  @Option(names = "--json", description = "Print one JSON object per key.")
   private boolean json;
 
   @Override
@@ -94,13 +95,13 @@ public final class GetCommand implements Callable<Integer> {
   }
 
   private static String age(Staleness age) {
-    return "May be old: this node had applied up to entry "
+    return "May be stale: this member had applied up to entry "
         + age.appliedIndex()
-        + ", knew of "
+        + ", was "
         + age.commitLag()
-        + " more, and "
+        + " entries behind, and "
         + (age.ageMillis() < 0
-            ? "has never heard from a leader."
-            : "heard from the leader " + age.ageMillis() + " ms before.");
+            ? "has never had contact with a leader."
+            : "last had contact with the leader " + age.ageMillis() + " ms ago.");
   }
 }

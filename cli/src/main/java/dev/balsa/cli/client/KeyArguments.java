@@ -6,13 +6,13 @@ import dev.balsa.kv.requests.KeyRange;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which keys a command is about. */
+/** Options that select a key or a prefix. */
 @SuppressWarnings("NullAway.Init")
 final class KeyArguments {
-  @Option(names = "--prefix", description = "All keys that start with KEY.")
+  @Option(names = "--prefix", description = "Select all keys that start with KEY.")
   private boolean prefix;
 
-  @Parameters(paramLabel = "KEY", description = "The key, or with --prefix the prefix.")
+  @Parameters(paramLabel = "KEY", description = "The key, or the prefix if --prefix is set.")
   private String key;
 
   /** Returns the first key of the range. */
@@ -32,7 +32,6 @@ final class KeyArguments {
     return key;
   }
 
-  /** Whether all keys that start so are meant. */
   boolean isPrefix() {
     return prefix;
   }

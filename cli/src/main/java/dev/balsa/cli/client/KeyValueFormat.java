@@ -6,11 +6,13 @@ import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.kv.KeyValue;
 import java.util.Base64;
 
-/** How keys and values are shown. */
+/** Formats keys and values for output. */
 public final class KeyValueFormat {
   private KeyValueFormat() {}
 
-  /** Text as it is, anything else as {@code base64:} and its base64. */
+  /**
+   * Returns valid UTF-8 unchanged, and any other bytes in Base64 with the prefix {@code base64:}.
+   */
   public static String text(Bytes bytes) {
     String text = bytes.utf8();
     return Bytes.utf8(text).equals(bytes)
@@ -22,7 +24,6 @@ public final class KeyValueFormat {
     return text(Bytes.wrap(bytes.toByteArray()));
   }
 
-  /** A pair as one JSON object. */
   static JsonWriter json(KeyValue pair) {
     return new JsonWriter()
         .text("key", text(pair.getKey()))

@@ -24,35 +24,35 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lists and changes the members. */
+/** Lists the members and changes the membership. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "member",
     mixinStandardHelpOptions = true,
     description = {
       "Lists, adds, promotes, replaces, moves and removes members.",
-      "Start a new member with 'balsa node --join' before you add it; it votes once it has caught"
-          + " up. A command waits until its change is complete."
+      "Start a new member with 'balsa node --join' before adding it; it becomes a "
+          + "voter once it has caught up. Each command waits until its change is complete."
     },
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
       "Examples:",
       "  balsa member list",
-      "  balsa member add 4 10.0.0.4:2380             # a fourth voter",
-      "  balsa member add 4 10.0.0.4:2380 --learner   # gets the log, does not vote",
-      "  balsa member promote 4                       # now it votes",
-      "  balsa member replace 3 5 10.0.0.5:2380       # 5 in the place of 3",
-      "  balsa member remove 3                        # it is told, and stops",
-      "  balsa member move 2 10.0.0.9:2380            # the same member elsewhere",
+      "  balsa member add 4 10.0.0.4:2380             # add a fourth voter",
+      "  balsa member add 4 10.0.0.4:2380 --learner   # add a non-voting member",
+      "  balsa member promote 4                       # make the learner a voter",
+      "  balsa member replace 3 5 10.0.0.5:2380       # replace member 3 with 5",
+      "  balsa member remove 3                        # remove and stop member 3",
+      "  balsa member move 2 10.0.0.9:2380            # change a member's address",
       "",
-      "A change that would lose the majority is refused. Ends with 1 if it was refused, 7 if there"
-          + " is no leader, and 8 if it goes on: 'balsa member list' shows how far it is."
+      "A change that would lose quorum is rejected. Exit codes: 1 rejected, 7 no "
+          + "leader, 8 still in progress (check with 'balsa member list')."
     })
 public final class MemberCommand {
   @Spec private CommandSpec spec;
 
-  /** The options of all these commands. */
+  /** Options shared by all subcommands. */
   static final class Common {
     @Mixin private Endpoints endpoints;
 
@@ -70,7 +70,8 @@ public final class MemberCommand {
       Thread shutdownHook =
           new Thread(
               () -> {
-                err.println("If the change was begun, it goes on: 'balsa member list' shows it.");
+                err.println("If the change has started, it will continue; check with 'balsa member "
+                    + "list'.");
                 err.flush();
               },
               "shutdownHook");
@@ -80,10 +81,11 @@ public final class MemberCommand {
       } catch (ClientException.Unknown unknown) {
         throw new Failure(
             ExitCode.UNKNOWN,
-            "The end of the change is not known yet: "
+            "The outcome of the change is not known yet: "
                 + unknown.getMessage()
-                + ". If it was begun, it goes on: 'balsa member list' shows it, and 'balsa explain' for"
-                + " which members it waits.");
+                + ". If it has started, it will continue. Run 'balsa member list' to see "
+                    + "its progress, and 'balsa explain' to see which members it is waiting "
+                    + "for.");
       } finally {
         remove(shutdownHook);
       }
@@ -111,7 +113,7 @@ public final class MemberCommand {
       try {
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
       } catch (IllegalStateException ending) {
-        // The hook is running, and says all there is to say.
+        // The JVM is shutting down, and the hook prints the message.
       }
     }
   }
@@ -142,10 +144,10 @@ public final class MemberCommand {
       })
   int add(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "Its number, which no member has now.") long id,
-      @Parameters(paramLabel = "HOST:PORT", description = "Where it listens to the others.")
+      @Parameters(paramLabel = "ID", description = "ID of the new member; must not be in use.") long id,
+      @Parameters(paramLabel = "HOST:PORT", description = "Peer address of the new member.")
           String address,
-      @Option(names = "--learner", description = "It gets the log and does not vote.")
+      @Option(names = "--learner", description = "Add as a learner, which replicates the log but does not vote.")
           boolean learner) {
     return common.change(
         spec,
@@ -156,7 +158,7 @@ public final class MemberCommand {
   @Command(
       name = "promote",
       mixinStandardHelpOptions = true,
-      description = "Makes a learner a voter, when it has caught up.",
+      description = "Promotes a learner to a voter once it has caught up.",
       footer = {
         "",
         "Examples:",
@@ -165,7 +167,7 @@ public final class MemberCommand {
       })
   int promote(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "The learner's number.") long id) {
+      @Parameters(paramLabel = "ID", description = "ID of the learner.") long id) {
     return common.change(
         spec, AdminRpc.PROMOTE_MEMBER, PromoteMemberRequest.newBuilder().setId(id).build());
   }
@@ -173,7 +175,7 @@ public final class MemberCommand {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Removes a member, dead or alive. A living one is told so, and stops.",
+      description = "Removes a member. If the member is running, it is notified and stops.",
       footer = {
         "",
         "Examples:",
@@ -182,7 +184,7 @@ public final class MemberCommand {
       })
   int remove(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "The member's number.") long id) {
+      @Parameters(paramLabel = "ID", description = "ID of the member.") long id) {
     return common.change(
         spec, AdminRpc.REMOVE_MEMBER, RemoveMemberRequest.newBuilder().setId(id).build());
   }
@@ -190,7 +192,7 @@ public final class MemberCommand {
   @Command(
       name = "replace",
       mixinStandardHelpOptions = true,
-      description = "Puts a new voter in the place of another one, in one step.",
+      description = "Replaces a voter with a new one in a single step.",
       footer = {
         "",
         "Examples:",
@@ -199,13 +201,13 @@ public final class MemberCommand {
       })
   int replace(
       @Mixin Common common,
-      @Parameters(paramLabel = "OLD", description = "The member that leaves, dead or alive.")
+      @Parameters(paramLabel = "OLD", description = "ID of the member to remove, running or not.")
           long id,
-      @Parameters(paramLabel = "NEW", description = "The new one's number, never used before.")
+      @Parameters(paramLabel = "NEW", description = "ID of the new member; must never have been used.")
           long by,
       @Parameters(
               paramLabel = "HOST:PORT",
-              description = "Where the new one listens to the others.")
+              description = "Peer address of the new member.")
           String address) {
     return common.change(
         spec,
@@ -216,7 +218,7 @@ public final class MemberCommand {
   @Command(
       name = "move",
       mixinStandardHelpOptions = true,
-      description = "Tells the others the new address of a member; it stays the same member.",
+      description = "Updates the peer address of a member. The member keeps its ID.",
       footer = {
         "",
         "Examples:",
@@ -225,8 +227,8 @@ public final class MemberCommand {
       })
   int move(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "The member's number.") long id,
-      @Parameters(paramLabel = "HOST:PORT", description = "Where it listens to the others now.")
+      @Parameters(paramLabel = "ID", description = "ID of the member.") long id,
+      @Parameters(paramLabel = "HOST:PORT", description = "New peer address.")
           String address) {
     return common.change(
         spec,

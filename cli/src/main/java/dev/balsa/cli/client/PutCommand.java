@@ -21,15 +21,14 @@ import picocli.CommandLine.Spec;
     name = "put",
     aliases = "set",
     mixinStandardHelpOptions = true,
-    description = "Writes a key. When it returns, a majority of the nodes have it on disk.",
+    description = "Writes a key. Returns once a majority of the members have stored it on disk.",
     footer = {
       "",
       "Examples:",
       "  balsa put greeting hello",
       "  balsa put --endpoints 127.0.0.1:9001 greeting \"hello again\"",
       "",
-      "Ends with 7 if it did not happen and 8 if the outcome is unknown; see 'balsa faq"
-          + " the-outcome-is-unknown'."
+      "Exit codes: 7 not done, 8 outcome unknown (see 'balsa faq the-outcome-is-unknown')."
     })
 public final class PutCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -38,7 +37,7 @@ public final class PutCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the revision of the write as JSON.")
   private boolean json;
 
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key, at least one character.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "The key; must not be empty.")
   private String key;
 
   @Parameters(index = "1", paramLabel = "VALUE", description = "The value.")

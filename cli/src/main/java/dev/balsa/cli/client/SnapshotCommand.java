@@ -12,30 +12,30 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Has a member take a snapshot. */
+/** Triggers a snapshot on a member. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a member take a snapshot of its state now.",
-      "They are taken by themselves as well; after one, a restart is quicker, and the log before it"
-          + " can be deleted."
+      "Triggers a snapshot of a member's state.",
+      "Members also take snapshots automatically. A snapshot speeds up restarts and "
+          + "allows the preceding log entries to be deleted."
     },
     footer = {
       "",
       "Examples:",
-      "  balsa snapshot                             # the first node that answers",
-      "  balsa snapshot --endpoints 10.0.0.2:2379   # this one",
+      "  balsa snapshot                             # the first member that responds",
+      "  balsa snapshot --endpoints 10.0.0.2:2379   # a specific member",
       "",
-      "It is written while the node goes on; 'balsa status --json' shows snapshotIndex when it is"
-          + " durable."
+      "The snapshot is written in the background. Once it is durable, 'balsa status "
+          + "--json' reports it as snapshotIndex."
     })
 public final class SnapshotCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Endpoints endpoints;
 
-  @Option(names = "--json", description = "Print the last entry in it as JSON.")
+  @Option(names = "--json", description = "Print the snapshot's last index as JSON.")
   private boolean json;
 
   @Override

@@ -28,29 +28,29 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Asks every node how it is. */
+/** Prints the status of each member. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    description = "Asks each node for its name, its leader and its progress.",
+    description = "Shows each member's ID, role, leader and progress.",
     footer = {
       "",
       "Examples:",
       "  balsa status",
       "  balsa status --json --endpoints 10.0.0.1:2379,10.0.0.2:2379",
       "",
-      "Ends with 0 if a node answers that knows a leader, else with 7; with 1 if the nodes belong"
-          + " to different clusters."
+      "Exit codes: 0 a member reports a leader, 1 the members belong to different "
+          + "clusters, 7 no leader or no response."
     })
 public final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Endpoints endpoints;
 
-  @Option(names = "--json", description = "One JSON object for each node.")
+  @Option(names = "--json", description = "Print one JSON object per member.")
   private boolean json;
 
-  /** The answer of one node, or the reason why there is none. */
+  /** The status of one member, or the reason why the request failed. */
   private record Found(String endpoint, @Nullable MemberStatus status, String problem) {}
 
   @Override
@@ -74,7 +74,8 @@ public final class StatusCommand implements Callable<Integer> {
           ExitCode.UNAVAILABLE,
           silent
               ? Endpoints.NO_RESPONSE
-              : "No node knows a leader. A majority of the nodes must run and reach each other.");
+              : "No member reports a leader. A majority of the members must be running "
+                  + "and able to reach each other.");
     }
     Map<String, String> clusters = new LinkedHashMap<>();
     for (Found found : all) {

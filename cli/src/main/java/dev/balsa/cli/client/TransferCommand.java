@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Hands leadership over. */
+/** Transfers leadership. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "transfer",
@@ -22,11 +22,11 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  balsa transfer     # to the voter that has most of the log",
+      "  balsa transfer     # to the most up-to-date voter",
       "  balsa transfer 2",
       "",
-      "If the other one does not take over within an election timeout, the leader goes on. Ends"
-          + " with 1 if it was refused, 7 if there is no leader, and 8 if the outcome is unknown."
+      "If the target does not take over within an election timeout, the current leader "
+          + "continues. Exit codes: 1 rejected, 7 no leader, 8 outcome unknown."
     })
 public final class TransferCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -38,7 +38,7 @@ public final class TransferCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
-      description = "The next leader (default: the voter that has most of the log).")
+      description = "ID of the new leader (default: the most up-to-date voter).")
   private long to;
 
   @Override
@@ -53,7 +53,7 @@ public final class TransferCommand implements Callable<Integer> {
         .println(
             json
                 ? new JsonWriter().number("leader", leader).end()
-                : "Member " + leader + " leads now.");
+                : "Member " + leader + " is now the leader.");
     return ExitCode.DONE.number();
   }
 }

@@ -5,9 +5,9 @@ import dev.balsa.log.listing.LogItem;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which of the entries that were ever appended to a log are still in it. */
+/** Determines which of the entries ever appended to a log have survived truncation. */
 public final class TruncationFilter {
-  /** From this appended entry on, everything before it at or above this index is gone. */
+  /** A truncation: removes the entries at or above {@code index} that precede {@code ordinal}. */
   private record Cut(long ordinal, long index) {}
 
   private final List<Cut> cuts = new ArrayList<>();
@@ -16,7 +16,7 @@ public final class TruncationFilter {
   private long asked;
   private int next;
 
-  /** Notes one more item of the log. */
+  /** Records the next log item during the first pass. */
   public void note(LogItem item) {
     if (item instanceof LogItem.EntryAppended appended) {
       if (appended.cuts()) {
@@ -33,12 +33,12 @@ public final class TruncationFilter {
     }
   }
 
-  /** Where the log begins, after everything that was noted. */
+  /** Returns the start of the log after all recorded items. */
   public LogId start() {
     return start;
   }
 
-  /** Everything was noted: a cut now also tells of the deeper ones behind it. */
+  /** Completes the first pass by propagating deeper truncations to earlier ones. */
   public void finish() {
     for (int i = cuts.size() - 2; i >= 0; i--) {
       long index = Math.min(cuts.get(i).index(), cuts.get(i + 1).index());
@@ -46,7 +46,7 @@ public final class TruncationFilter {
     }
   }
 
-  /** Whether the next appended entry, in the order they were noted, is still in the log. */
+  /** Returns whether the next appended entry, in recording order, is still in the log. */
   public boolean keepsNext(long index) {
     while (next < cuts.size() && cuts.get(next).ordinal() <= asked) {
       next++;

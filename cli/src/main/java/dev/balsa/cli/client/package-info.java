@@ -1,4 +1,4 @@
-/** Commands that ask running members. */
+/** Commands that send requests to running members. */
 @NullMarked
 package dev.balsa.cli.client;
 

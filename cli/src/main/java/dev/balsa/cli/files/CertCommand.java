@@ -24,17 +24,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Makes certificates for trying out. */
+/** Generates TLS certificates for testing. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "cert",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Makes certificates for trying out.",
-      "Writes ca.crt, and a certificate with its key for each member and for clients. The key of"
-          + " the authority is deleted, so no more certificates can be issued or revoked. For a"
-          + " permanent cluster use an authority of your own; docs/server/security.md has a recipe."
+      "Generates TLS certificates for testing.",
+      "Writes ca.crt, and a certificate and key for each member and for clients. The "
+          + "CA key is discarded, so no further certificates can be issued or revoked. In "
+          + "production, use your own CA; see docs/server/security.md."
     },
     footer = {
       "",
@@ -45,12 +45,12 @@ import picocli.CommandLine.Spec;
       "  balsa get --cacert certificates/ca.crt --cert certificates/client.crt \\",
       "      --key certificates/client.key --endpoints 10.0.0.1:2379 greeting",
       "",
-      "Ends with 1 if a file is there already; nothing is overwritten."
+      "Existing files are never overwritten. Exit codes: 1 a file already exists."
     })
 public final class CertCommand implements Callable<Integer> {
   private static final int DAYS_MAX = 3650;
 
-  /** Clocks of machines differ. */
+  /** Backdates the certificates to allow for clock skew. */
   private static final Duration EARLIER = Duration.ofMinutes(10);
 
   @Spec private CommandSpec spec;
@@ -60,27 +60,27 @@ public final class CertCommand implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "ID=HOST:PORT",
-      description = "All members, as 'balsa node' takes them; the ports do not matter.")
+      description = "All members, in the format of 'balsa node'; the ports are ignored.")
   private Map<Long, String> members = new LinkedHashMap<>();
 
   @Option(
       names = "--out",
       required = true,
       paramLabel = "DIR",
-      description = "Where to write; made if it is not there.")
+      description = "Output directory; created if it does not exist.")
   private Path directory;
 
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "The name of the cluster (default: ${DEFAULT-VALUE}).",
+      description = "Cluster name (default: ${DEFAULT-VALUE}).",
       defaultValue = Cluster.NAME_STANDARD)
   private String cluster;
 
   @Option(
       names = "--days",
       paramLabel = "DAYS",
-      description = "How long they are valid (default: ${DEFAULT-VALUE}).",
+      description = "Validity period (default: ${DEFAULT-VALUE}).",
       defaultValue = "30")
   private int days;
 
@@ -90,7 +90,7 @@ public final class CertCommand implements Callable<Integer> {
     Map<String, Set<String>> hosts = new LinkedHashMap<>();
     members.forEach((id, address) ->
         hosts.put(
-            "member-" + id, // A member is asked from its own machine, too.
+            "member-" + id, // Clients may also connect from the member's own host.
             new LinkedHashSet<>(List.of(Member.of(id, address).host(), "localhost", "127.0.0.1"))));
     Files.createDirectories(directory);
     refuseOld("ca.crt");
@@ -117,13 +117,13 @@ public final class CertCommand implements Callable<Integer> {
     authority.issue(cluster + " client", "", List.of()).write(directory, "client");
     PrintWriter out = spec.commandLine().getOut();
     out.println(
-        "Wrote certificates of "
+        "Wrote certificates for "
             + members.size()
             + " members and a client to "
             + directory
             + ", valid for "
             + days
-            + " days. They name:");
+            + " days. Member identities:");
     members.keySet().forEach(id -> out.println("  " + CertificateNames.member(cluster, id)));
     return ExitCode.DONE.number();
   }
@@ -133,8 +133,7 @@ public final class CertCommand implements Callable<Integer> {
       throw new Failure(
           ExitCode.FAILED,
           directory.resolve(name)
-              + " is there already, and a key that is in use must not be lost. Name another"
-              + " folder.");
+              + " already exists and will not be overwritten. Specify another directory.");
     }
   }
 }

@@ -20,36 +20,36 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints a log. */
+/**
+ * Prints a log.
+ *
+ * <p>The files contain every entry ever appended, and an entry with an existing index truncates the
+ * log at that index. The first of two passes therefore collects the truncations. Entries that a
+ * running member appends between the passes are printed unchecked. Entries covered by a snapshot
+ * are omitted even if they are still in the files.
+ */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "cat",
     mixinStandardHelpOptions = true,
-    description = "Prints the client commands in the log of a node, as its .log file shows them.",
+    description = "Prints the client commands in a member's log, in the format of the lab's .log files.",
     footer = {
       "",
       "Examples:",
       "  balsa log cat --node 1",
       "  balsa log cat --all balsa-lab/node1",
       "",
-      "--all prints every entry with its index, term and kind, also those no client sent. Ends with"
-          + " 5 if the log is damaged."
+      "With --all, prints every entry with its index, term and kind, including "
+          + "internal entries. Exit codes: 5 corrupt log."
     })
 final class LogCatCommand implements Callable<Integer> {
-  /*
-   * The files hold everything that was ever appended; an entry at an index that was there already
-   * cut the log at that place. So the entries still in the log are known only at the end: the first
-   * of two passes notes the cuts. A running node may add entries between the passes; they are shown
-   * without such a check. Entries before the start of the log, which a snapshot covers, are not
-   * shown although files may still hold them.
-   */
   @Spec private CommandSpec spec;
   @Mixin private LogFolder folder;
 
-  @Option(names = "--all", description = "Every entry, with index, term and kind.")
+  @Option(names = "--all", description = "Print every entry with its index, term and kind.")
   private boolean all;
 
-  @Option(names = "--json", description = "With --all: one JSON object for each entry.")
+  @Option(names = "--json", description = "With --all, print one JSON object per entry.")
   private boolean json;
 
   private LogItem.@Nullable Damage damage;
@@ -79,7 +79,7 @@ final class LogCatCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  /** Where the log begins, if that is not at its first entry. */
+  /** Prints the start of the log if the log has been compacted. */
   private void print(LogId start, PrintWriter out) {
     if (start.index() == 0 || !all) {
       return;
@@ -94,7 +94,8 @@ final class LogCatCommand implements Callable<Integer> {
     } else {
       out.println(
           String.format(
-              "%8d  term %-6d  start    the log begins after this entry; a snapshot stands for it",
+              "%8d  term %-6d  start    the log begins after this entry, which is "
+                  + "covered by a snapshot",
               start.index(), start.term()));
     }
   }
@@ -132,7 +133,7 @@ final class LogCatCommand implements Callable<Integer> {
     return entry.kind() == EntryKind.COMMAND && CommandText.isRequest(entry.payload());
   }
 
-  /** The words of the core, and "session" for a command that only keeps a session. */
+  /** Returns the name of the entry kind, or "session" for a session maintenance command. */
   private static String kind(Entry entry) {
     if (entry.kind() == EntryKind.COMMAND && !isRequest(entry)) {
       return "session";

@@ -2,11 +2,11 @@ package dev.balsa.cli.files;
 
 import picocli.CommandLine.Command;
 
-/** The files of a node on disk. */
+/** Groups the commands that inspect a member's log on disk. */
 @Command(
     name = "log",
     mixinStandardHelpOptions = true,
-    description = "Shows and checks the log of a node; takes no lock, so the node may be running.",
+    description = "Prints or verifies a member's log. Takes no lock, so the member can keep running.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {LogCatCommand.class, LogVerifyCommand.class},
     footer = {"", "Examples:", "  balsa log cat --node 1", "  balsa log verify balsa-lab/node1"})

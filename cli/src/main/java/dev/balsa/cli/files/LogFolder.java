@@ -17,7 +17,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which log a command is about. */
+/** Options that select a log. */
 @SuppressWarnings("NullAway.Init")
 final class LogFolder {
   @ArgGroup(multiplicity = "1")
@@ -26,20 +26,19 @@ final class LogFolder {
   @Option(
       names = "--dir",
       paramLabel = "FOLDER",
-      description = "With --node: the working folder of the lab (default: as for 'balsa node').")
+      description = "With --node, the lab's working directory (default: as for 'balsa node').")
   private @Nullable Path folder;
 
-  /** One of the two. */
+  /** Mutually exclusive ways to select the directory. */
   @SuppressWarnings("NullAway.Init")
   private static final class Which {
-    @Parameters(paramLabel = "DIR", description = "The data directory of a node.")
+    @Parameters(paramLabel = "DIR", description = "Data directory of a member.")
     private @Nullable Path directory;
 
-    @Option(names = "--node", paramLabel = "K", description = "Or the number of a node of the lab.")
+    @Option(names = "--node", paramLabel = "K", description = "Number of a lab node, instead of DIR.")
     private int node;
   }
 
-  /** The data directory. */
   Path directory() {
     Path named = which.directory;
     if (named != null) {
@@ -47,19 +46,19 @@ final class LogFolder {
     }
     if (which.node < 1 || which.node > Layout.SIZE_MAX) {
       throw new IllegalArgumentException(
-          "there is no node " + which.node + "; nodes have numbers from 1 to " + Layout.SIZE_MAX);
+          "there is no node " + which.node + "; node numbers range from 1 to " + Layout.SIZE_MAX);
     }
     return FolderSettings.STANDARD.layout(LabNodeArguments.chosenFolder(folder)).store(which.node);
   }
 
-  /** A reader of the log, once it is clear that there is one. */
+  /** Returns a scanner for the log, or fails if the directory contains no log. */
   LogScanner scanner() throws IOException {
     Path directory = directory();
     if (!Files.isDirectory(directory)) {
       throw new Failure(
           ExitCode.USAGE,
           Faq.NO_LOG,
-          "There is no folder " + directory + ". Name the data directory of a node, or --node K.",
+          "There is no directory " + directory + ". Specify a member's data directory, or --node K.",
           null);
     }
     FileFormats.check(directory);
@@ -68,27 +67,27 @@ final class LogFolder {
       throw new Failure(
           ExitCode.USAGE,
           Faq.NO_LOG,
-          "There is no log in " + directory + ". Name the data directory of a node, or --node K.",
+          "There is no log in " + directory + ". Specify a member's data directory, or --node K.",
           null);
     }
     return scanner;
   }
 
-  /** The error for a damaged log. */
   Failure damaged(LogItem.Damage damage) {
     return new Failure(
         ExitCode.DAMAGED,
         "The log in "
             + directory()
-            + " is damaged: "
+            + " is corrupt: "
             + damage.file()
             + " at byte "
             + damage.offset()
-            + ", from entry "
+            + ", starting at entry "
             + damage.index()
-            + " on: "
+            + ": "
             + damage.why()
-            + ". Keep the folder as it is; if other nodes are healthy, set it aside and let this"
-            + " one join as a new one, and if it is the only one, restore a backup.");
+            + ". Do not modify the directory. If other members are healthy, move it "
+                + "aside and rejoin as a new member; if this is the only member, restore a "
+                + "backup.");
   }
 }

@@ -17,27 +17,29 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Checks a log. */
+/** Verifies a log. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
     description =
-        "Checks every byte of a log as a start would, and gives a verdict on each segment.",
+        "Verifies every byte of a log, as at startup, and reports the status of each "
+            + "segment.",
     footer = {
       "",
       "Examples:",
       "  balsa log verify --node 1",
       "  balsa log verify --json balsa-lab/node1",
       "",
-      "Ends with 0 if a node would start with this log and with 5 if it is damaged. A torn tail is"
-          + " left by a crash: nothing acknowledged is in it, and the next start cuts it."
+      "A torn tail is left by a crash, contains no acknowledged writes, and is "
+          + "truncated at the next start. Exit codes: 0 a member can start with this log, 5 "
+          + "corrupt log."
     })
 final class LogVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private LogFolder folder;
 
-  @Option(names = "--json", description = "One JSON object with everything.")
+  @Option(names = "--json", description = "Print the results as one JSON object.")
   private boolean json;
 
   /** The result for one file. */
@@ -90,7 +92,7 @@ final class LogVerifyCommand implements Callable<Integer> {
       case LogItem.EntryAppended appended -> segment(appended, segments).entries++;
       case LogItem.TornTail torn ->
           segment(torn, segments).verdict =
-              "torn tail at byte " + torn.offset() + ", which the next start cuts";
+              "torn tail at byte " + torn.offset() + "; will be truncated at the next start";
       case LogItem.Damage damage -> {
         Segment segment = segment(damage, segments);
         if (segment.verdict.equals("whole")) {
@@ -111,12 +113,12 @@ final class LogVerifyCommand implements Callable<Integer> {
                   + useless.offset()
                   + ": "
                   + useless.why()
-                  + "; not needed, the next start removes it";
+                  + "; not needed and will be removed at the next start";
       case LogItem.SegmentEnd end -> {}
     }
   }
 
-  /** The segment of an item; one with an unreadable start is added. */
+  /** Returns the item's segment, adding one if the segment header was unreadable. */
   private static Segment segment(LogItem item, List<Segment> segments) {
     for (Segment segment : segments.reversed()) {
       if (segment.file.equals(item.file())) {
@@ -144,7 +146,7 @@ final class LogVerifyCommand implements Callable<Integer> {
               + verdict.start().index()
               + " of term "
               + verdict.start().term()
-              + "; a snapshot stands for what came before.");
+              + "; earlier entries are covered by a snapshot.");
     }
     if (verdict.sound()) {
       out.println(
@@ -154,8 +156,8 @@ final class LogVerifyCommand implements Callable<Integer> {
               + verdict.hardState().term()
               + ", "
               + (verdict.hardState().votedFor() == 0
-                  ? "no vote in it."
-                  : "vote for node " + verdict.hardState().votedFor() + "."));
+                  ? "no vote cast."
+                  : "voted for member " + verdict.hardState().votedFor() + "."));
     }
   }
 

@@ -25,18 +25,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Guides through the loss of a majority. */
+/** Recovers a cluster that has permanently lost its quorum. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Makes a new cluster from a survivor when a majority is lost for good.",
-      "Shows the data of the survivor, which changes nothing, and makes it, after asking, the only"
-          + " member of a new cluster with the same data. The node must not run.",
-      "As long as a majority can be brought back, do that instead: it loses nothing.",
-      "Recover one survivor only. Two of them would be two clusters, which refuse each other."
+      "Creates a new cluster from a surviving member after quorum is permanently lost.",
+      "Without --as, only inspects the survivor's data. With --as, asks for "
+          + "confirmation and makes the survivor the only member of a new cluster with the "
+          + "same data. The member must be stopped.",
+      "If a majority can be restarted, do that instead, because it loses no data.",
+      "Recover only one survivor. Recovering two creates two separate clusters that "
+          + "reject each other."
     },
     footer = {
       "",
@@ -44,58 +46,58 @@ import picocli.CommandLine.Spec;
       "  balsa recover --id 1 --data-dir data --cluster orders",
       "  balsa recover --id 1 --data-dir data --cluster orders --as orders-2",
       "",
-      "The first one shows the data of member 1. Do this on each survivor, and choose the one with"
-          + " the highest last term, and of these the highest last entry. The second one makes it"
-          + " the first member of cluster orders-2.",
+      "The first example inspects member 1. Run it on each survivor, and choose the "
+          + "one with the highest last term, breaking ties by the highest last entry. The "
+          + "second example makes member 1 the first member of cluster orders-2.",
       "",
-      "Then start it with 'balsa node --cluster orders-2' and add new members with 'balsa member"
-          + " add'. Ends with 1 if the answer was no or a majority can be brought back, 2 if there"
-          + " is nothing of a member, 3 if the node runs, 5 if its log is damaged, 6 if the"
-          + " directory belongs to another."
+      "Then start it with 'balsa node --cluster orders-2' and add new members with "
+          + "'balsa member add'. Exit codes: 1 not confirmed or a majority is still "
+          + "available, 2 no member data, 3 the member is running, 5 corrupt log, 6 data of "
+          + "another member."
     })
 public final class RecoverCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Option(names = "--id", required = true, paramLabel = "ID", description = "Which member it is.")
+  @Option(names = "--id", required = true, paramLabel = "ID", description = "ID of the surviving member.")
   private long id;
 
   @Option(
       names = "--address",
       paramLabel = "HOST:PORT",
-      description = "Where it will listen to the others, if not where it did before.")
+      description = "Peer address in the new cluster (default: the previous address).")
   private @Nullable String address;
 
   @Option(
       names = "--data-dir",
       required = true,
       paramLabel = "DIR",
-      description = "Where it keeps its data.")
+      description = "Data directory of the member.")
   private Path directory;
 
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "The cluster that lost its majority (default: ${DEFAULT-VALUE}).",
+      description = "Name of the cluster that lost quorum (default: ${DEFAULT-VALUE}).",
       defaultValue = Cluster.NAME_STANDARD)
   private String name;
 
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "Do it: the name of the new cluster, which no cluster ever had.")
+      description = "Recover under this cluster name, which must never have been used.")
   private @Nullable String newName;
 
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(names = "--yes", description = "Skip the confirmation prompt.")
   private boolean yes;
 
   @Option(
       names = "--although-majority-answers",
       description =
-          "Do it although a majority of the members listens on its addresses, so that two clusters"
-              + " with the same data run.")
+          "Recover even if a majority of the members are still listening. This results "
+              + "in two clusters with the same data.")
   private boolean force;
 
-  @Option(names = "--json", description = "Print its data as one JSON object.")
+  @Option(names = "--json", description = "Print the member's state as one JSON object.")
   private boolean json;
 
   @Override
@@ -103,12 +105,13 @@ public final class RecoverCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     if (name.equals(newName)) {
       throw new IllegalArgumentException(
-          "--as is the name of the former cluster; choose one that no cluster ever had");
+          "invalid --as: must differ from the name of the former cluster; choose a "
+              + "name that has never been used");
     }
     DirectoryLook look = QuorumRecovery.look(name, directory, id);
     if (look.members().isNone()) {
       throw new Failure(
-          ExitCode.USAGE, "Member " + id + " was never let into a cluster, so it holds nothing.");
+          ExitCode.USAGE, "Member " + id + " never joined a cluster, so it has no data.");
     }
     Member self = self(look);
     List<Long> answering = NewCluster.listeningVoters(look);
@@ -118,7 +121,7 @@ public final class RecoverCommand implements Callable<Integer> {
       return ExitCode.DONE.number();
     }
     if (!yes && !agreed(System.console(), chosen, out)) {
-      throw new Failure(ExitCode.FAILED, "Nothing was changed: the name was not repeated.");
+      throw new Failure(ExitCode.FAILED, "Nothing was changed: the name did not match.");
     }
     Cluster cluster = Cluster.of(List.of(self)).name(chosen).directory(directory);
     NewCluster.createMember(new NewCluster.Survivor(name, look), cluster, id, force);
@@ -126,9 +129,9 @@ public final class RecoverCommand implements Callable<Integer> {
       out.println(
           "Member "
               + id
-              + " is the only member of cluster "
+              + " is now the only member of cluster "
               + chosen
-              + " now. Start it with 'balsa node --id "
+              + ". Start it with 'balsa node --id "
               + id
               + " --cluster "
               + chosen
@@ -136,23 +139,23 @@ public final class RecoverCommand implements Callable<Integer> {
               + id
               + "="
               + self.address()
-              + " …', then add others with new numbers and empty directories: 'balsa member add'."
-              + " Do not recover another survivor.");
+              + " …', then use 'balsa member add' to add members with new IDs and empty "
+                  + "directories. Do not recover another survivor.");
     }
     return ExitCode.DONE.number();
   }
 
-  /** This member at the address that was named, or else the one it had. */
+  /** Returns this member with the address from {@code --address}, or else its previous address. */
   private Member self(DirectoryLook look) {
     String chosen = address == null ? look.address(look.identity().memberId()) : address;
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException(
-          "the data do not say where member " + id + " listened; name it with --address");
+          "the data directory has no address for member " + id + "; specify one with --address");
     }
     Member self = Member.of(id, chosen);
     if (new InetSocketAddress(self.host(), self.port()).isUnresolved()) {
       throw new IllegalArgumentException(
-          "--address is " + chosen + ", and there is no host " + self.host());
+          "invalid --address " + chosen + ": unknown host " + self.host());
     }
     return self;
   }
@@ -187,40 +190,41 @@ public final class RecoverCommand implements Callable<Integer> {
     return String.join(
         "\n",
         "Member " + id + " of cluster " + name + ", data in " + directory,
-        "  voters as it knows them  " + texts(members.electorate()),
-        "  others that listen now   " + texts(answering),
+        "  last known voters        " + texts(members.electorate()),
+        "  other voters listening   " + texts(answering),
         "  last term                " + look.lastTerm(),
         "  last entry               " + look.lastIndex(),
-        "  last written             " + lastWrite + " (by the time of the file)",
-        "  newest snapshot          "
+        "  last written             " + lastWrite + " (file modification time)",
+        "  latest snapshot          "
             + (look.snapshot() == null ? "none" : "after entry " + snapshotIndex(look)),
         "",
-        "What may be lost: every write that was answered after "
+        "May be lost: every write acknowledged after "
             + lastWrite
-            + ", and some before. A write is answered when "
+            + ", and some earlier ones. A write is acknowledged once "
             + majority
             + " of "
             + voters
-            + " voters have it, and this member need not be one of them. So look at each survivor,"
-            + " and take the one with the highest last term, and of these the highest last entry."
-            + " Nothing is lost if you can look at "
+            + " voters have stored it, and this member may not be one of them. Inspect "
+                + "each survivor, and choose the one with the highest last term, breaking "
+                + "ties by the highest last entry. No writes are lost if you can inspect "
             + (voters - majority + 1)
             + " of the "
             + voters
             + ".",
-        "What may appear: writes whose clients were never told that they happened.");
+        "May appear: writes that were never acknowledged to their clients.");
   }
 
   private static boolean agreed(@Nullable Console console, String chosen, PrintWriter out) {
     if (console == null || !console.isTerminal()) {
       throw new Failure(
-          ExitCode.USAGE, "This asks a question, and there is no terminal: repeat it with --yes.");
+          ExitCode.USAGE, "Cannot ask for confirmation without a terminal. Run the command again with "
+              + "--yes.");
     }
     out.println();
     out.println(
-        "This gives up the former cluster for good. Its other members must not be started any"
-            + " more.");
+        "This permanently abandons the former cluster. Its other members must never be "
+            + "started again.");
     out.flush();
-    return chosen.equals(console.readLine("Type the name of the new cluster to go on: "));
+    return chosen.equals(console.readLine("Type the name of the new cluster to continue: "));
   }
 }

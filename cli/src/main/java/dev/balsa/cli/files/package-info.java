@@ -1,4 +1,4 @@
-/** Commands that read or change files of a member that does not run. */
+/** Commands that read or modify a member's files directly. */
 @NullMarked
 package dev.balsa.cli.files;
 

@@ -10,8 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Guesses which command or option was meant. Picocli's own suggestions need only one pair of
- * letters in common, so they are usually unrelated.
+ * Suggests corrections for a mistyped command or option. Picocli's own suggestions need only one
+ * pair of letters in common, so they are usually unrelated.
  */
 final class Suggestions {
   private static final int SUGGESTIONS_MAX = 3;
@@ -72,7 +72,7 @@ final class Suggestions {
     children.forEach(child -> collect(child, all));
   }
 
-  /** Returns the candidates with the fewest edits. Only a long word may need two. */
+  /** Returns the candidates with the fewest edits. Two edits are allowed only for long words. */
   private static <T> List<T> closest(String word, List<T> candidates, Function<T, String> name) {
     String typed = word.toLowerCase(Locale.ROOT);
     int editsMax = typed.length() < 3 ? 0 : typed.length() < 8 ? 1 : 2;

@@ -8,7 +8,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Reports an invalid command line: the error, a correction or two examples, and where help is. */
+/**
+ * Reports an invalid command line with a suggested correction or examples, and a pointer to help.
+ */
 public final class UsageError {
   private static final int EXAMPLES = 2;
 

@@ -18,7 +18,10 @@ import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A command cannot go on; the message names the fault, its place and the next step. */
+/**
+ * Thrown when a command cannot continue. The message states what failed, where, and what to do
+ * next.
+ */
 public final class Failure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -31,7 +34,7 @@ public final class Failure extends RuntimeException {
     this.faq = faq;
   }
 
-  /** With the question that people ask at this exit code. */
+  /** Creates a failure that refers to the FAQ section for the exit code. */
   public Failure(ExitCode code, String message) {
     this(code, Faq.of(code), message, null);
   }
@@ -48,7 +51,7 @@ public final class Failure extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** The failure that a user sees for an exception. */
+  /** Converts an exception to a user-facing failure. */
   public static Failure of(Throwable thrown) {
     return switch (thrown) {
       case Failure failure -> failure;
@@ -57,23 +60,23 @@ public final class Failure extends RuntimeException {
           make(
               ExitCode.UNAVAILABLE,
               nothing,
-              "Nothing was done: "
+              "The request was not executed: "
                   + nothing.getMessage()
-                  + ". Try again, or ask others with --endpoints.");
+                  + ". Try again, or specify other members with --endpoints.");
       case ClientException.Unknown unknown ->
           make(
               ExitCode.UNKNOWN,
               unknown,
-              sentence(unknown) + " Whether it happened is unknown: read before you repeat it.");
+              sentence(unknown) + " The outcome is unknown; read the current state before retrying.");
       case ClientException.ResponseLost done ->
-          make(ExitCode.UNKNOWN, done, sentence(done) + " Read instead of repeating it.");
+          make(ExitCode.UNKNOWN, done, sentence(done) + " Read the current state instead of retrying.");
       case ClientException.Rejected refused ->
           new Failure(
               ExitCode.FAILED,
               Faq.REFUSED,
-              "Refused: "
+              "Rejected: "
                   + sentence(refused)
-                  + " Nothing happened."
+                  + " No changes were made."
                   + (KvError.USER_EMPTY.text().equals(refused.getMessage())
                       ? " Log in with --user NAME:PASSWORD."
                       : ""),
@@ -91,14 +94,14 @@ public final class Failure extends RuntimeException {
           new Failure(
               ExitCode.FAILED,
               Faq.UNEXPECTED,
-              "Unexpected: "
+              "Unexpected error: "
                   + thrown
-                  + ". Repeat it with BALSA_DEBUG=1 to see where it comes from.",
+                  + ". Run again with BALSA_DEBUG=1 for a stack trace.",
               thrown);
     };
   }
 
-  /** A member that ran has stopped by itself. */
+  /** Returns the failure for a running member that stopped unexpectedly. */
   public static Failure stopped(long member, Throwable cause) {
     ExitCode code = ExitCode.stopped(cause);
     if (code == ExitCode.USAGE) {
@@ -114,7 +117,7 @@ public final class Failure extends RuntimeException {
         cause,
         code == ExitCode.DIVERGED || code == ExitCode.REMOVED
             ? sentence(cause)
-            : "Member " + member + " could not go on and has stopped: " + cause.getMessage());
+            : "Member " + member + " failed and has stopped: " + cause.getMessage());
   }
 
   private static Failure start(BalsaStartException refused) {
@@ -141,13 +144,13 @@ public final class Failure extends RuntimeException {
           new Failure(
               ExitCode.USAGE,
               Faq.DIRECTORY,
-              "There is no " + missing.getFile() + ". Check the path.",
+              "No such file or directory: " + missing.getFile() + ". Check the path.",
               missing);
       case AccessDeniedException denied ->
           new Failure(
               ExitCode.USAGE,
               Faq.DIRECTORY,
-              "No permission for " + denied.getFile() + ". Check its owner and permissions.",
+              "Permission denied: " + denied.getFile() + ". Check its owner and permissions.",
               denied);
       default -> make(ExitCode.FAILED, io, sentence(io));
     };

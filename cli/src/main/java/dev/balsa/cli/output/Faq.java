@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The sections of docs/faq.md that error messages name; the program contains the page. */
+/** The sections of docs/faq.md that error messages refer to. The page is bundled in the jar. */
 public enum Faq {
   USAGE("the-command-line-is-not-understood"),
   UNREADABLE_TEXT("a-text-cannot-be-read"),
@@ -53,17 +53,17 @@ public enum Faq {
     this.anchor = anchor;
   }
 
-  /** The section about an exit code, which has its name. */
+  /** Returns the section for an exit code; the constants have the same names. */
   public static Faq of(ExitCode code) {
     return code == ExitCode.DONE ? USAGE : valueOf(code.name());
   }
 
-  /** The name of the section, as in a link to it. */
+  /** Returns the link anchor of the section. */
   public String anchor() {
     return anchor;
   }
 
-  /** All sections by their anchors, in the order of the file; each begins with its heading. */
+  /** Returns all sections, including their headings, by anchor and in file order. */
   public static Map<String, String> sections() {
     Map<String, String> sections = new LinkedHashMap<>();
     StringBuilder section = new StringBuilder();
@@ -87,7 +87,7 @@ public enum Faq {
     }
   }
 
-  /** The anchor of a heading, as web pages make it. */
+  /** Converts a heading to its Markdown link anchor. */
   private static String slug(String heading) {
     return heading.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 -]", "").strip().replace(' ', '-');
   }
@@ -95,7 +95,7 @@ public enum Faq {
   private static String text() {
     try (InputStream file = Faq.class.getResourceAsStream(FILE)) {
       if (file == null) {
-        throw new IllegalStateException("the program was built without " + FILE);
+        throw new IllegalStateException("missing resource " + FILE);
       }
       return new String(file.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of text in columns as wide as they need to be, two spaces apart. */
+/** A text table whose columns fit their contents and are separated by two spaces. */
 public final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 
@@ -24,7 +24,7 @@ public final class Table {
     int[] widths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
       for (int i = 0; i < row.size(); i++) {
-        // The last cell of a row may be a whole sentence; it makes no column wide.
+        // The last cell of a row may be a long message, so it does not affect the column width.
         if (i < row.size() - 1) {
           widths[i] = Math.max(widths[i], row.get(i).length());
         }

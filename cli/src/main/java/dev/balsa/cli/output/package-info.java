@@ -1,4 +1,4 @@
-/** What every command prints: errors with their exit codes, pointers to the FAQ, and tables. */
+/** Output shared by all commands: errors with exit codes, FAQ references, and tables. */
 @NullMarked
 package dev.balsa.cli.output;
 

@@ -10,16 +10,16 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Standard output or error of a member. A terminal after Ctrl-S, or a log collector that hangs,
- * takes nothing, and no thread of a member may wait for that. So lines wait in a queue of {@value
- * #WAITING_BYTES_MAX} bytes; lines above that are dropped, and their number is written in their
- * place once the console accepts output again. Safe for use by many threads.
+ * A non-blocking standard output or error stream. A terminal paused with Ctrl-S or a stalled log
+ * collector must not block the member's threads, so lines are buffered in a queue of {@value
+ * #WAITING_BYTES_MAX} bytes. Lines that do not fit are dropped, and their count is reported once
+ * the console accepts output again. Thread-safe.
  */
 public final class AsyncOutputStream extends OutputStream {
-  /** The bytes that may wait for each of the two. */
+  /** The maximum number of bytes buffered per stream. */
   static final int WAITING_BYTES_MAX = 1 << 20;
 
-  /** How long the end of the process waits for each of the two. */
+  /** The maximum time to wait for each stream to drain at exit. */
   static final long CLOSE_MILLIS_MAX = 500;
 
   private static final int LINE_BYTES_MAX = 64 << 10;
@@ -37,7 +37,7 @@ public final class AsyncOutputStream extends OutputStream {
             lines -> write(gap(lines).getBytes(StandardCharsets.UTF_8), console));
   }
 
-  /** Puts such streams in the place of {@link System#out} and {@link System#err}. */
+  /** Replaces {@link System#out} and {@link System#err} with non-blocking streams. */
   public static void install() {
     System.setOut(printing("balsa-stdout", new FileOutputStream(FileDescriptor.out)));
     System.setErr(printing("balsa-stderr", new FileOutputStream(FileDescriptor.err)));
@@ -48,9 +48,8 @@ public final class AsyncOutputStream extends OutputStream {
   }
 
   static String gap(long lines) {
-    return "balsa: "
-        + lines
-        + " lines were dropped here, since the console took none for a while\n";
+    return "balsa: dropped " + lines
+        + " log lines: console is blocked\n";
   }
 
   @Override
@@ -68,7 +67,7 @@ public final class AsyncOutputStream extends OutputStream {
     }
   }
 
-  /** Does nothing: every line is passed on at its end, and this must never wait. */
+  /** Does nothing, because each line is queued when it is complete and flushing must not block. */
   @Override
   public void flush() {}
 
@@ -85,7 +84,7 @@ public final class AsyncOutputStream extends OutputStream {
     drain();
   }
 
-  /** Waits until everything is written, for at most {@value #CLOSE_MILLIS_MAX} milliseconds. */
+  /** Waits up to {@value #CLOSE_MILLIS_MAX} milliseconds for all output to be written. */
   void drain() {
     handOn();
     try {
@@ -100,7 +99,7 @@ public final class AsyncOutputStream extends OutputStream {
       console.write(bytes);
       console.flush();
     } catch (IOException gone) {
-      // The reader of the pipe has ended; there is no other place to say so.
+      // The pipe is closed, and there is nowhere else to report the error.
     }
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The flags for tokens and passwords. */
+/** Converts the token and password flags to settings. */
 final class AuthFlags {
   private static final List<String> JWT_OPTIONS =
       List.of("sign-method", "priv-key", "pub-key", "ttl");

@@ -22,10 +22,9 @@ final class ConfigFile {
   private ConfigFile() {}
 
   /**
-   * The values by the names of their flags, written as on the command line.
+   * Returns the values by flag name, in command-line syntax.
    *
-   * @throws IllegalArgumentException if the file is malformed, or a section for TLS has an unknown
-   *     key
+   * @throws IllegalArgumentException if the file is malformed, or a TLS section has an unknown key
    */
   static Map<String, String> read(Path file) throws IOException {
     Object document;
@@ -35,13 +34,13 @@ final class ConfigFile {
       document = new Load(settings).loadFromInputStream(in);
     } catch (YamlEngineException malformed) {
       throw new IllegalArgumentException(
-          "the file " + file + " is neither YAML nor JSON: " + malformed.getMessage(), malformed);
+          "cannot parse " + file + " as YAML or JSON: " + malformed.getMessage(), malformed);
     }
     Map<String, String> values = new TreeMap<>();
-    entries(document, "the file " + file)
+    entries(document, "file " + file)
         .forEach((key, value) -> {
           if (key.equals(CLIENT_SECTION) || key.equals(PEER_SECTION)) {
-            entries(value, "the section " + key)
+            entries(value, "section " + key)
                 .forEach(
                     (inner, setting) -> values.put(securityFlag(key, inner), text(inner, setting)));
           } else {
@@ -51,7 +50,7 @@ final class ConfigFile {
     return values;
   }
 
-  /** The keys that have a value. */
+  /** Returns the entries that have a non-empty value. */
   private static Map<String, Object> entries(@Nullable Object node, String what) {
     Map<String, Object> entries = new TreeMap<>();
     if (node instanceof Map<?, ?> map) {
@@ -61,7 +60,7 @@ final class ConfigFile {
         }
       });
     } else if (node != null) {
-      throw new IllegalArgumentException(what + " must consist of lines 'key: value'");
+      throw new IllegalArgumentException(what + " must consist of 'key: value' lines");
     }
     return entries;
   }
@@ -83,11 +82,11 @@ final class ConfigFile {
       case String name when name.equals("allowed-cn") && isPeer -> side + "cert-" + key;
       default ->
           throw new IllegalArgumentException(
-              "the section "
+              "section "
                   + section
-                  + " has the key "
+                  + " has unknown key "
                   + key
-                  + ", which Balsa does not know; correct or remove it");
+                  + "; correct or remove it");
     };
   }
 
@@ -95,7 +94,7 @@ final class ConfigFile {
     if (value instanceof List<?> list) {
       return list.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
-    // In the file etcd counts times in nanoseconds.
+    // In etcd's configuration file, numeric durations are in nanoseconds.
     boolean isTime = key.startsWith("grpc-keepalive-") || key.endsWith("-notify-interval");
     return isTime && value instanceof Number ? value + "ns" : value.toString();
   }

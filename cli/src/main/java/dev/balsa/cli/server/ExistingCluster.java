@@ -21,18 +21,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other members, as a process without data asks them at its first start.
+ * Queries the other members when a process starts for the first time, without data.
  *
- * @param others their peer URLs
+ * @param others the peer URLs of the other members
  * @param own the peer URLs of this process
  */
 record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security security) {
-  /** How often a new member asks; a follower may lag, or be starting itself. */
+  /** A joining member retries, because a follower may be lagging or still starting. */
   private static final int JOIN_ATTEMPTS = 6;
 
   private static final int JOIN_MILLIS = 5_000;
 
-  /** A new cluster should not wait long for members that are not there yet. */
+  /** A short timeout, because the other members of a new cluster may not be running yet. */
   private static final int LOOK_MILLIS = 2_000;
 
   private static final int RETRY_MILLIS = 500;
@@ -41,7 +41,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   MemberIdentity join() throws InterruptedException {
     if (others.isEmpty()) {
       throw new IllegalArgumentException(
-          "--initial-cluster-state existing needs the other members in --initial-cluster");
+          "--initial-cluster-state existing requires the other members in --initial-cluster");
     }
     for (int attempt = 1; ; attempt++) {
       Map<MemberUrl, String> silent = new ConcurrentHashMap<>();
@@ -55,9 +55,9 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
       } else if (cluster == null) {
         throw new Failure(
             ExitCode.UNAVAILABLE,
-            "This member cannot join, since no other one answers: "
+            "Cannot join the cluster because no other member responds: "
                 + silent
-                + ". Check --initial-cluster. Members of etcd and of Balsa cannot share a cluster.");
+                + ". Check --initial-cluster. A cluster cannot mix etcd and Balsa members.");
       } else {
         throw id != 0
             ? lostData(id)
@@ -71,7 +71,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     }
   }
 
-  /** Returns the member that has run at this process's URLs before, or null if none is known. */
+  /** Returns the member that previously ran at this process's URLs, or null if none is known. */
   @Nullable MemberIdentity formerIdentity() {
     ClusterDescription cluster = newest(JOIN_MILLIS, new ConcurrentHashMap<>());
     long id = cluster == null ? 0 : cluster.memberAt(own);
@@ -79,8 +79,8 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   }
 
   /**
-   * Refuses to begin a cluster again in which this member has run. The handshake would keep the
-   * member out as well, but the process would wait for ever.
+   * Fails if this member has already run in the cluster that it is about to bootstrap. The
+   * handshake would also reject the member, but the process would wait forever.
    */
   void refuseSecondBeginning(long clusterId) {
     ClusterDescription cluster = newest(LOOK_MILLIS, new ConcurrentHashMap<>());
@@ -94,9 +94,9 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     if (cluster.clusterId() != clusterId || id == 0 || id > others.size() + 1) {
       throw new Failure(
           ExitCode.OTHER_MEMBERS,
-          "The other members run already, with another list of members or another "
+          "The other members are already running with a different member list or "
               + "token. To join them, use 'etcdctl member add' and --initial-cluster-state "
-              + "existing. In a new cluster all members need the same --initial-cluster and "
+              + "existing. All members of a new cluster need the same --initial-cluster and "
               + "--initial-cluster-token.");
     }
   }
@@ -107,8 +107,9 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
         ExitCode.RETIRED,
         "Member "
             + hex
-            + " has already been bootstrapped, and this data directory is empty. Check "
-            + "--data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl member remove "
+            + " has already been bootstrapped, but this data directory is empty. Check "
+                + "--data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl "
+                + "member remove "
             + hex
             + "' and 'etcdctl member add', and start it with --initial-cluster-state existing.");
   }
@@ -127,9 +128,9 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   }
 
   /**
-   * Asks all at once.
+   * Queries all peers concurrently and returns the most recent description, or null.
    *
-   * @param silent gets the reason for each member that does not answer
+   * @param silent receives the error for each peer that does not respond
    */
   private @Nullable ClusterDescription newest(int timeoutMillis, Map<MemberUrl, String> silent) {
     List<ClusterDescription> answers = new CopyOnWriteArrayList<>();

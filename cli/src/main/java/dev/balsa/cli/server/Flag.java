@@ -24,17 +24,17 @@ enum Flag {
       NAMED, "URLS", "http://localhost:2380", "The URLs at which peers reach this member."),
   INITIAL_CLUSTER_TOKEN(
       NAMED, "TEXT", "etcd-cluster", "Distinguishes clusters with the same URLs."),
-  INITIAL_CLUSTER_STATE(NAMED, "STATE", "new", "new, or existing after 'etcdctl member add'."),
+  INITIAL_CLUSTER_STATE(NAMED, "STATE", "new", "new, or existing if the member was added with 'etcdctl member add'."),
   FORCE_NEW_CLUSTER(
-      NAMED, "", "", "Make this the only member, after a majority is permanently lost."),
+      NAMED, "", "", "Make this the only member of the cluster, after quorum is permanently lost."),
 
-  ID(NUMBERED, "ID", "", "The number of this member."),
+  ID(NUMBERED, "ID", "", "The numeric ID of this member."),
   MEMBERS(
       NUMBERED,
       "ID=HOST:PORT,...",
       "",
-      "All members and their peer addresses, the same on each member. Only the first start "
-          + "decides who votes; after that, use 'balsa member'."),
+      "All members and their peer addresses; must be the same on each member. "
+          + "Determines the voters only at the first start; afterward, use 'balsa member'."),
   CLUSTER(
       NUMBERED,
       "NAME",
@@ -84,7 +84,8 @@ enum Flag {
       PORTS,
       "URLS",
       "",
-      "The client URLs in etcd's member list (default: those it listens on; none with --id)."),
+      "The client URLs to publish in etcd's member list (default: the listen URLs; "
+          + "none with --id)."),
   CORS(PORTS, "ORIGINS", "", "Origins that may send requests from a browser; * for all."),
   HOST_WHITELIST(
       PORTS,
@@ -94,19 +95,20 @@ enum Flag {
           + "addresses; * for all."),
   ENABLE_GRPC_GATEWAY(PORTS, "", "true", "Also serve the API as JSON."),
   ENABLE_EVENTS(
-      PORTS, "", "", "Serve /events, which shows log entries, to this machine; for 'balsa page'."),
+      PORTS, "", "", "Serve /events, which exposes log entries, to local clients; used by 'balsa page'."),
 
   UNSAFE_WITHOUT_TLS(
       SECURITY,
       "",
       "true",
-      "Allow plaintext ports that other machines can reach, which trust every connection."),
+      "Allow plaintext ports that other machines can reach. Such ports trust every "
+          + "connection."),
   CERT_FILE(
       SECURITY,
       "FILE",
       "",
       "The certificate presented to clients (PEM); reloaded when it changes."),
-  KEY_FILE(SECURITY, "FILE", "", "The key of that certificate."),
+  KEY_FILE(SECURITY, "FILE", "", "The private key for --cert-file."),
   TRUSTED_CA_FILE(
       SECURITY, "FILE", "", "CA for verifying client certificates; clients must present one."),
   CLIENT_CERT_AUTH(
@@ -116,19 +118,19 @@ enum Flag {
       "Require client certificates. Unless --id is set, the common name is the user."),
   CLIENT_CRL_FILE(SECURITY, "FILE", "", "The revocation list for client certificates."),
   CLIENT_CERT_ALLOWED_HOSTNAME(
-      SECURITY, "HOSTS", "", "A client certificate must name one of these hosts."),
+      SECURITY, "HOSTS", "", "Host names allowed in client certificates."),
   AUTO_TLS(SECURITY, "", "", "Present a generated certificate to clients."),
   PEER_CERT_FILE(
       SECURITY, "FILE", "", "The certificate presented to peers (PEM); reloaded when it changes."),
-  PEER_KEY_FILE(SECURITY, "FILE", "", "The key of that certificate."),
+  PEER_KEY_FILE(SECURITY, "FILE", "", "The private key for --peer-cert-file."),
   PEER_TRUSTED_CA_FILE(
       SECURITY, "FILE", "", "CA for verifying peer certificates; peers must present one."),
   PEER_CLIENT_CERT_AUTH(SECURITY, "", "", "Require peer certificates."),
   PEER_CRL_FILE(SECURITY, "FILE", "", "The revocation list for peer certificates."),
   PEER_CERT_ALLOWED_CN(
-      SECURITY, "NAMES", "", "A peer certificate must have one of these common names."),
+      SECURITY, "NAMES", "", "Common names allowed in peer certificates."),
   PEER_CERT_ALLOWED_HOSTNAME(
-      SECURITY, "HOSTS", "", "A peer certificate must name one of these hosts."),
+      SECURITY, "HOSTS", "", "Host names allowed in peer certificates."),
   PEER_AUTO_TLS(
       SECURITY,
       "",
@@ -136,15 +138,15 @@ enum Flag {
       "Encrypt peer traffic with generated certificates, without authentication."),
   SELF_SIGNED_CERT_VALIDITY(SECURITY, "YEARS", "1", "How long generated certificates are valid."),
   CIPHER_SUITES(SECURITY, "NAMES", "", "The cipher suites for TLS 1.2."),
-  TLS_MIN_VERSION(SECURITY, "VERSION", "TLS1.2", "TLS1.2 or TLS1.3."),
-  TLS_MAX_VERSION(SECURITY, "VERSION", "TLS1.3", "TLS1.2 or TLS1.3."),
+  TLS_MIN_VERSION(SECURITY, "VERSION", "TLS1.2", "Minimum TLS version: TLS1.2 or TLS1.3."),
+  TLS_MAX_VERSION(SECURITY, "VERSION", "TLS1.3", "Maximum TLS version: TLS1.2 or TLS1.3."),
   AUTH_TOKEN(
       SECURITY,
       "KIND",
       "simple",
-      "simple, or jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=5m."),
+      "Token type: simple, or jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=5m."),
   AUTH_TOKEN_TTL(SECURITY, "SECONDS", "300", "How long an unused simple token stays valid."),
-  BCRYPT_COST(SECURITY, "N", "10", "The cost of password hashes."),
+  BCRYPT_COST(SECURITY, "N", "10", "The bcrypt cost factor for password hashes."),
 
   HEARTBEAT_INTERVAL(TUNING, "MILLIS", "100", "Time between heartbeats."),
   ELECTION_TIMEOUT(TUNING, "MILLIS", "1000", "Minimum time without a leader before an election."),
@@ -155,7 +157,7 @@ enum Flag {
       "0",
       "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small heap. The "
           + "smallest quota of all members applies."),
-  AUTO_COMPACTION_MODE(TUNING, "MODE", "periodic", "periodic or revision."),
+  AUTO_COMPACTION_MODE(TUNING, "MODE", "periodic", "How to interpret the retention: periodic or revision."),
   AUTO_COMPACTION_RETENTION(
       TUNING,
       "AMOUNT",
@@ -169,12 +171,13 @@ enum Flag {
       "64MiB",
       "Take a snapshot and compact the log after this many bytes of commands."),
   SNAPSHOT_KEPT(
-      TUNING, "BYTES", "16MiB", "Log to keep after a snapshot, for members that lag slightly."),
+      TUNING, "BYTES", "16MiB", "Amount of log to retain after a snapshot, for slightly lagging members."),
   SNAPSHOT_FREE_MIN(
       TUNING,
       "BYTES",
       "512MiB",
-      "With less free disk space, keep no such log and take snapshots sooner; 0 to disable."),
+      "Below this much free disk space, retain no log after a snapshot and take "
+          + "snapshots sooner; 0 to disable."),
   SNAPSHOT_RATE(
       TUNING, "BYTES", "64MiB", "Maximum bytes per second for sending snapshots to peers."),
   SNAPSHOT_WRITE_RATE(TUNING, "BYTES", "32MiB", "Maximum bytes per second for writing snapshots."),
@@ -183,45 +186,45 @@ enum Flag {
       "BYTES",
       "1MiB",
       "Maximum bytes per second for checking the disk for corruption; 0 to disable."),
-  SCRUB_EVERY(TUNING, "SECONDS", "3600", "Minimum time between the starts of two such checks."),
+  SCRUB_EVERY(TUNING, "SECONDS", "3600", "Minimum time between the starts of two corruption checks."),
   CLIENT_RATE(
       TUNING,
       "N",
       "0",
-      "Requests per second for one client, which is a certificate or an address; 0 for no "
-          + "limit."),
+      "Maximum requests per second per client, identified by certificate or address; 0 "
+          + "for no limit."),
   CLIENT_BURST(
-      TUNING, "N", "", "Maximum requests of one client in a burst (default: twice the rate)."),
+      TUNING, "N", "", "Maximum burst of requests per client (default: twice the rate)."),
   CLIENT_BYTES(
       TUNING,
       "BYTES",
       "0",
-      "Bytes per second for one client, and twice that in a burst; 0 for no limit."),
+      "Maximum bytes per second per client, with bursts of twice that; 0 for no limit."),
   MAX_TXN_OPS(TUNING, "N", "128", "Maximum number of operations in a transaction."),
   MAX_REQUEST_BYTES(
       TUNING, "BYTES", "1572864", "Maximum size of a write, the same on each member."),
   MAX_CONCURRENT_STREAMS(
       TUNING, "N", "4294967295", "Maximum number of concurrent calls on one connection."),
-  GRPC_KEEPALIVE_MIN_TIME(TUNING, "TIME", "5s", "Minimum time between the pings of a client."),
+  GRPC_KEEPALIVE_MIN_TIME(TUNING, "TIME", "5s", "Minimum time that a client must wait between pings."),
   GRPC_KEEPALIVE_INTERVAL(TUNING, "TIME", "2h", "Idle time after which the server pings a client."),
   GRPC_KEEPALIVE_TIMEOUT(
       TUNING, "TIME", "20s", "How long the server waits for the response to a ping."),
   WATCH_PROGRESS_NOTIFY_INTERVAL(
       TUNING, "TIME", "10m", "Time between progress notifications on idle watches."),
 
-  METRICS(MONITORING, "DETAIL", "basic", "basic, or extensive to include call durations."),
-  LOG_LEVEL(MONITORING, "LEVEL", "info", "debug, info, warn or error."),
-  LOG_OUTPUTS(MONITORING, "PLACES", "default", "stderr, stdout or files."),
+  METRICS(MONITORING, "DETAIL", "basic", "Level of detail: basic, or extensive to include call durations."),
+  LOG_LEVEL(MONITORING, "LEVEL", "info", "Log level: debug, info, warn or error."),
+  LOG_OUTPUTS(MONITORING, "PLACES", "default", "Log destinations: stderr, stdout or file paths."),
   LOG_FORMAT(
       MONITORING,
       "FORMAT",
       "",
-      "json or console (default: console on a terminal, otherwise json).");
+      "Log format: json or console (default: console on a terminal, otherwise json).");
 
   /** A group of flags in the help. */
   enum Section {
     NAMED("Identify the member by name, as in etcd"),
-    NUMBERED("Identify the member by number"),
+    NUMBERED("Identify the member by numeric ID"),
     GENERAL("General"),
     PORTS("Ports"),
     SECURITY("TLS and authentication"),

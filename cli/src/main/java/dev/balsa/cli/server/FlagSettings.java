@@ -68,7 +68,7 @@ final class FlagSettings {
     return new ScrubLimits(size(flags, Flag.SCRUB_RATE), (int) Math.round(seconds * 1000));
   }
 
-  /** The settings check the exact range. */
+  /** Parses a size. The settings classes validate the exact range. */
   private static long size(Flags flags, Flag flag) {
     return flags.bytes(flag, 0, SIZE_BYTES_MAX);
   }
@@ -93,7 +93,7 @@ final class FlagSettings {
     return flags.integer(Flag.ELECTION_TIMEOUT, 10, 50_000);
   }
 
-  /** As in etcd, a request outlasts an election. */
+  /** Returns the request timeout, which is longer than an election, as in etcd. */
   private static int requestMillis(Flags flags) {
     return FormDefault.REQUEST_BASE_MILLIS.of(flags) + 2 * electionMillis(flags);
   }
@@ -103,14 +103,17 @@ final class FlagSettings {
         flags.bytes(Flag.MAX_REQUEST_BYTES, StoreLimits.COMMAND_BYTES_LEAST, REQUEST_BYTES_MAX);
   }
 
-  /** A negative quota, which is none in etcd, is the largest one that fits. */
+  /**
+   * Returns the quota. A negative value, which disables the quota in etcd, selects the largest
+   * quota that fits in the heap.
+   */
   static long quotaBytes(Flags flags, long heapBytes) {
     long asked = flags.bytes(Flag.QUOTA_BACKEND_BYTES, -1, SIZE_BYTES_MAX);
     long most = MemberSettings.quotaBytesMax(heapBytes);
     if (asked > most) {
       throw new IllegalArgumentException(
-          ("%s is %d (%,d MiB). Balsa keeps the store in memory, and its heap of %,d MiB"
-                  + " has room for %d (%,d MiB); lower the quota, or give the member more memory")
+          ("%s is %d (%,d MiB), but Balsa keeps the store in memory and a heap of %,d "
+              + "MiB can hold at most %d (%,d MiB); lower the quota or increase the heap size")
               .formatted(
                   Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
     }
@@ -142,7 +145,10 @@ final class FlagSettings {
         .withBytes(bytes, Math.clamp(2 * bytes, 1, RateLimits.BYTES_BURST_MOST));
   }
 
-  /** As in etcd, 0 means the standard interval, and the least one is 100 ms. */
+  /**
+   * Returns the watch settings. As in etcd, 0 selects the default interval and the minimum is 100
+   * ms.
+   */
   private static WatchSettings watches(Flags flags) {
     WatchSettings standard = ServerSettings.STANDARD.services().watches();
     long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();

@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flag values of one start, from arguments, environment variables or a configuration file, by
- * etcd's rules. The accessors throw an {@link IllegalArgumentException} that names the flag if its
- * value is invalid.
+ * The server's flag values, read from arguments, environment variables or a configuration file
+ * according to etcd's rules. The accessors throw an {@link IllegalArgumentException} that names the
+ * flag if its value is invalid.
  */
 public final class Flags {
   /** With {@code --id}, repeating one of these adds to its list; otherwise the last value wins. */
@@ -95,7 +95,7 @@ public final class Flags {
     unused.forEach((name, value) -> {
       String refusal = UnusedFlags.refusal(name, value);
       if (refusal != null) {
-        throw new IllegalArgumentException("--" + name + " is refused: " + refusal);
+        throw new IllegalArgumentException("--" + name + " is not supported: " + refusal);
       }
     });
     for (Flag flag : values.keySet()) {
@@ -103,15 +103,15 @@ public final class Flags {
         throw new IllegalArgumentException(flag + " cannot be combined with " + Flag.ID);
       }
       if (flag.section == Flag.Section.NUMBERED && has(flag) && !isNumbered()) {
-        throw new IllegalArgumentException(flag + " needs " + Flag.ID);
+        throw new IllegalArgumentException(flag + " requires " + Flag.ID);
       }
-      // An invalid URL is rejected now, not when it is first needed.
+      // Reject an invalid URL at startup rather than on first use.
       if (flag.label.equals("URLS")) {
         urls(flag);
       }
     }
     if (isNumbered() && !(has(Flag.MEMBERS) && has(Flag.DATA_DIR))) {
-      throw new IllegalArgumentException("--id needs --members and --data-dir");
+      throw new IllegalArgumentException("--id requires --members and --data-dir");
     }
   }
 
@@ -146,7 +146,7 @@ public final class Flags {
     boolean isEtcd = prefix.equals("ETCD_");
     new TreeMap<>(environment)
         .forEach((variable, value) -> {
-          // Images and install scripts keep the number of a release in ETCD_VERSION.
+          // Container images and install scripts use ETCD_VERSION for the release number.
           if (!variable.startsWith(prefix) || variable.equals(prefix + "VERSION")) {
             return;
           }
@@ -159,7 +159,7 @@ public final class Flags {
           } else if (isEtcd && UnusedFlags.contains(name)) {
             unused.putIfAbsent(name, value);
           } else if (isEtcd) {
-            warnings.add("the variable " + variable + " belongs to no flag and has no effect");
+            warnings.add("ignoring unrecognized environment variable " + variable);
           }
         });
   }
@@ -171,9 +171,10 @@ public final class Flags {
       String argument = rest.removeFirst();
       if (argument.equals("gateway") || argument.equals("grpc-proxy")) {
         throw new IllegalArgumentException(
-            "the command "
+            "command "
                 + argument
-                + " is refused: Balsa is no proxy; give clients the URLs of the members");
+                + " is not supported: Balsa has no proxy mode; point clients directly at "
+                    + "the members");
       }
       if (!argument.startsWith("-")) {
         throw new IllegalArgumentException(
@@ -182,7 +183,7 @@ public final class Flags {
       String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
       String value = parts.length == 2 ? parts[1] : nextValue(parts[0], rest);
       if (!set(parts[0], value)) {
-        throw new IllegalArgumentException("there is no flag --" + parts[0] + "; see --help");
+        throw new IllegalArgumentException("unknown flag --" + parts[0] + "; see --help");
       }
       Flag flag = Flag.named(parts[0]);
       if (flag != null && REPEATABLE.contains(flag)) {
@@ -203,7 +204,7 @@ public final class Flags {
       return "true";
     }
     if (rest.isEmpty() || rest.getFirst().startsWith("--")) {
-      throw new IllegalArgumentException(flag + " needs a value: " + flag + " " + flag.label);
+      throw new IllegalArgumentException(flag + " requires a value: " + flag + " " + flag.label);
     }
     return rest.removeFirst();
   }
@@ -212,7 +213,7 @@ public final class Flags {
     values.remove(Flag.CONFIG_FILE);
     if (!values.isEmpty()) {
       warnings.add(
-          file + " replaces all flags and variables; these have no effect: " + values.keySet());
+          file + " replaces all flags and environment variables; ignoring " + values.keySet());
     }
     values.clear();
     unused.clear();
@@ -220,12 +221,12 @@ public final class Flags {
         .forEach((name, value) -> {
           if (!set(name, value)) {
             warnings.add(
-                "the key " + name + " in " + file + " belongs to no flag and has no effect");
+                "ignoring unrecognized key " + name + " in " + file );
           }
         });
   }
 
-  /** Returns whether the name is known. */
+  /** Sets a flag and returns whether its name is known. */
   private boolean set(String name, String value) {
     Flag flag = Flag.named(name);
     if (flag != null) {
@@ -239,7 +240,7 @@ public final class Flags {
     return false;
   }
 
-  /** The settings that have no effect, as lines for the log. */
+  /** Returns log warnings about settings that have no effect. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>(warnings);
     if (!unused.isEmpty()) {
@@ -311,12 +312,12 @@ public final class Flags {
     return bytes.longValue();
   }
 
-  /** A time as Go writes it, such as {@code 1h30m}. */
+  /** Parses a duration in Go's syntax, such as {@code 1h30m}. */
   Duration duration(Flag flag) {
     return duration(flag, text(flag));
   }
 
-  /** The same for a part of a flag's value. */
+  /** Parses a duration that is part of a flag's value. */
   Duration duration(Flag flag, String text) {
     Matcher part = DURATION_PART.matcher(text);
     double nanos = 0;
@@ -327,7 +328,7 @@ public final class Flags {
       end = part.end();
     }
     if (end < text.length() && !text.equals("0")) {
-      throw wrong(flag, "a time such as 500ms, 5s or 1h30m");
+      throw wrong(flag, "a duration such as 500ms, 5s or 1h30m");
     }
     return Duration.ofNanos(Math.round(nanos));
   }

@@ -24,7 +24,7 @@ record FormDefault<T>(T named, T numbered) {
           Flag.TLS_MIN_VERSION, "TLS1.3",
           Flag.UNSAFE_WITHOUT_TLS, "false");
 
-  /** A request times out after this plus two election timeouts: by default 7 s or 5 s. */
+  /** The request timeout is this value plus two election timeouts: 7 s or 5 s by default. */
   static final FormDefault<Integer> REQUEST_BASE_MILLIS = new FormDefault<>(5_000, 4_200);
 
   static final FormDefault<Integer> KEY_BYTES_MAX =
@@ -50,7 +50,9 @@ record FormDefault<T>(T named, T numbered) {
   /** Whether systemd is notified once clients are served, rather than once the ports are open. */
   static final FormDefault<Boolean> SYSTEMD_AWAITS_QUORUM = new FormDefault<>(true, false);
 
-  /** Units that were written for etcd restart a removed member unless it exits with 0. */
+  /**
+   * The exit code of a removed member. Systemd units written for etcd restart it unless this is 0.
+   */
   static final FormDefault<ExitCode> REMOVED = new FormDefault<>(ExitCode.DONE, ExitCode.REMOVED);
 
   T of(Flags flags) {

@@ -9,15 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The value of {@code --initial-cluster}. Members are numbered from 1 in the order of their names.
+ * The value of {@code --initial-cluster}. Members are numbered from 1 in name order.
  *
- * @param urls the peer URLs by name; the others dial the first one of each member
+ * @param urls the peer URLs by member name; peers dial the first URL of each member
  */
 public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
   /**
-   * Reads {@code NAME=URL,...}. A member with several URLs appears once for each.
+   * Parses {@code NAME=URL,...}. A member with several URLs appears once per URL.
    *
-   * @throws IllegalArgumentException if the text has another form
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static InitialCluster parse(String text) {
     SortedMap<String, List<MemberUrl>> urls = new TreeMap<>();
@@ -25,16 +25,16 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
       String[] parts = entry.strip().split("=", 2);
       if (parts.length < 2) {
         throw new IllegalArgumentException(
-            "--initial-cluster has \""
+            "invalid --initial-cluster entry \""
                 + entry
-                + "\"; write NAME=URL, such as a=http://10.0.0.1:2380");
+                + "\": expected NAME=URL, such as a=http://10.0.0.1:2380");
       }
       urls.computeIfAbsent(parts[0], name -> new ArrayList<>()).add(MemberUrl.parse(parts[1]));
     }
     return new InitialCluster(urls);
   }
 
-  /** The members, ascending. */
+  /** Returns the members in ascending ID order. */
   public List<Member> members() {
     List<Member> members = new ArrayList<>();
     urls.values()
@@ -43,7 +43,7 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
   }
 
   /**
-   * The number of a member.
+   * Returns the ID of the member with the given name.
    *
    * @throws IllegalArgumentException if no member has this name
    */
@@ -52,7 +52,7 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
       throw new IllegalArgumentException(
           "--name is "
               + name
-              + ", and --initial-cluster names only "
+              + ", but --initial-cluster lists only "
               + urls.keySet()
               + "; correct one of them");
     }
@@ -60,7 +60,8 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
   }
 
   /**
-   * The id of a new cluster. Most clusters keep the standard token, so names and URLs count, too.
+   * Derives the ID of a new cluster. Names and URLs are included because most clusters keep the
+   * default token.
    */
   long clusterId(String token) {
     return Cluster.id(token + " " + urls);

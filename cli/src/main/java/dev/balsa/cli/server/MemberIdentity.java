@@ -24,11 +24,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the member and its cluster. A numbered member takes both from its flags. For a named
- * member the flags decide at the first start, and the data directory at all later ones.
+ * Identifies the member and its cluster. A numbered member takes both from its flags. A named
+ * member takes them from its flags at the first start, and from the data directory afterward.
  *
- * @param members the addresses to begin with; those in the log come before them
- * @param joins whether the member was added to a cluster that existed
+ * @param members the initial addresses; addresses in the log take precedence
+ * @param joins whether the member was added to an existing cluster
  */
 record MemberIdentity(String clusterName, long number, List<Member> members, boolean joins) {
   static MemberIdentity of(Flags flags, Security security)
@@ -42,9 +42,9 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
       if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
         ServerLog.warn(
             Flag.FORCE_NEW_CLUSTER
-                + " finds no data in "
+                + " found no data in "
                 + flags.dataDirectory()
-                + ", so this member starts empty");
+                + "; starting with an empty store");
       }
       return first(flags, security);
     }
@@ -71,11 +71,12 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
           /* force= */ false);
       ServerLog.warn(
           Flag.FORCE_NEW_CLUSTER
-              + " has made this member the only one; leave the flag out at the next start");
+              + " made this member the only member of the cluster; remove the flag "
+                  + "before the next start");
       return survivor;
     }
     if (members.isEmpty()) {
-      // A first start ended before it had stored its list.
+      // The first start was interrupted before it stored the member list.
       members =
           switch (stored.initialVoters().size()) {
             case 0 -> first(flags, security).members();
@@ -86,7 +87,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     return new MemberIdentity(name, number, members, stored.initialVoters().isEmpty());
   }
 
-  /** Refuses the directory of a real etcd: a member would start beside those data, and be empty. */
+  /** Rejects an etcd data directory, in which a member would ignore the data and start empty. */
   static void refuseDirectoryOfEtcd(Path directory) {
     if (Files.exists(directory.resolve("member/wal"))
         || Files.exists(directory.resolve("member/snap"))) {
@@ -94,9 +95,9 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
           ExitCode.WRONG_IDENTITY,
           "The directory "
               + directory
-              + " holds the data of etcd, and nothing was changed. Run 'etcdctl snapshot save"
-              + " snap.db' against etcd, and then 'balsa import snap.db --data-dir NEW'; "
-              + "docs/server/migration.md has the steps.");
+              + " contains etcd data and was not modified. Run 'etcdctl snapshot save "
+                  + "snap.db' against etcd, then 'balsa import snap.db --data-dir NEW'; see "
+                  + "docs/server/migration.md.");
     }
   }
 
@@ -125,17 +126,18 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     if (initial.urls().size() > 1
         && initial.urls().values().stream().anyMatch(urls -> urls.getFirst().isTls() != isTls)) {
       throw new IllegalArgumentException(
-          "--initial-cluster and --listen-peer-urls mix http and https; all members use TLS, or none");
+          "--initial-cluster and --listen-peer-urls mix http and https; either all "
+              + "members or none must use TLS");
     }
     List<MemberUrl> own = Objects.requireNonNull(initial.urls().get(name));
     if (flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)
         && advertised.stream().noneMatch(url -> url.port() == own.getFirst().port())) {
       throw new IllegalArgumentException(
-          "--initial-cluster has "
+          "--initial-cluster lists "
               + name
               + " at "
               + own
-              + ", and --initial-advertise-peer-urls is "
+              + ", but --initial-advertise-peer-urls is "
               + advertised
               + "; correct one of them");
     }

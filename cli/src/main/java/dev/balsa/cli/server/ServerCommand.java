@@ -23,8 +23,8 @@ public final class ServerCommand implements Callable<Integer> {
   private ServerCommand() {}
 
   /**
-   * Returns the command with the given name. Picocli knows the flags for help and completion;
-   * {@link Flags} parses them, by Go's rules.
+   * Returns the command with the given name. The flags are registered with picocli only for help
+   * and completion; {@link Flags} parses them according to Go's rules.
    */
   public static CommandSpec spec(String name) {
     ServerCommand command = new ServerCommand();
@@ -41,7 +41,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
     addGroup(
         spec,
-        "A lab node, which also accepts the flags for timing, storage and limits",
+        "Run a lab node (also accepts the flags for timing, storage and limits)",
         LabPreset.options());
     boolean isEtcd = name.equals("etcd");
     spec.usageMessage()
@@ -56,11 +56,12 @@ public final class ServerCommand implements Callable<Integer> {
             "       balsa " + name + " --node=K [FLAG...]")
         .description(
             isEtcd
-                ? "Runs a member with etcd's flags; another name for 'balsa node'."
-                : "Runs a member of your own cluster, or a node of the lab.",
-            "Every flag except the lab's is also a variable: --data-dir is BALSA_DATA_DIR or,"
-                + " without --id, ETCD_DATA_DIR. Flags that tune etcd's storage are accepted and"
-                + " have no effect; docs/server/README.md lists the differences.")
+                ? "Runs a member with etcd's flags. This is an alias for 'balsa node'."
+                : "Runs a cluster member or a lab node.",
+            "Every flag except the lab's can also be set in the environment: "
+                + "--data-dir is BALSA_DATA_DIR or, without --id, ETCD_DATA_DIR. Flags that "
+                + "tune etcd's storage are accepted and ignored; docs/server/README.md lists "
+                + "the differences.")
         .footer(footer(isEtcd));
     return spec;
   }
@@ -106,7 +107,7 @@ public final class ServerCommand implements Callable<Integer> {
     return (flag.isBoolean() ? option : option.type(String.class).paramLabel(flag.label)).build();
   }
 
-  /** Takes the arguments from picocli's stack, and leaves only those that every command has. */
+  /** Takes the arguments from picocli's stack, leaving only the options common to all commands. */
   private boolean take(List<String> stack) {
     arguments = stack.reversed().stream().filter(word -> !word.equals("--debug")).toList();
     stack.retainAll(List.of("--debug"));
@@ -128,7 +129,7 @@ public final class ServerCommand implements Callable<Integer> {
           .printf("etcd Version: %s%nBalsa Version: %s%n", Version.ETCD, Version.TEXT);
       return ExitCode.DONE.number();
     }
-    // Only etcd starts a member without being told which; someone who forgot --node wants none.
+    // Only 'balsa etcd' has a default identity. Here, a missing --node is probably a mistake.
     if (spec.name().equals("node") && !flags.has(Flag.ID) && !flags.has(Flag.NAME)) {
       throw new MissingParameterException(
           spec.commandLine(), List.of(), "Identify the member with --node, --id or --name");

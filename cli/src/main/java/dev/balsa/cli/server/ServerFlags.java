@@ -64,7 +64,7 @@ public final class ServerFlags {
     http.forEach((address, url) -> {
       if (api.containsKey(address)) {
         throw new IllegalArgumentException(
-            "%s and %s both use the address of %s; give each its own port"
+            "%s and %s both use the address of %s; use a separate port for each"
                 .formatted(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS, url));
       }
     });
@@ -85,14 +85,14 @@ public final class ServerFlags {
     return listeners;
   }
 
-  /** Lists often have both localhost and 127.0.0.1. */
+  /** Deduplicates URLs by address, because lists often contain both localhost and 127.0.0.1. */
   private static Map<InetSocketAddress, MemberUrl> byAddress(Flags flags, Flag flag) {
     Map<InetSocketAddress, MemberUrl> urls = new LinkedHashMap<>();
     for (MemberUrl url : flags.urls(flag)) {
       MemberUrl same = urls.putIfAbsent(url.resolve(), url);
       if (same != null && same.isTls() != url.isTls()) {
         throw new IllegalArgumentException(
-            flag + " has " + same + " and " + url + "; give http and https a port each");
+            flag + " contains both " + same + " and " + url + "; use separate ports for http and https");
       }
     }
     return urls;
@@ -102,12 +102,12 @@ public final class ServerFlags {
     Set<Security> kinds = Set.copyOf(TlsFlags.PEER.security(flags, urls, ServerLog::warn).values());
     if (kinds.size() > 1) {
       throw new IllegalArgumentException(
-          "--listen-peer-urls mixes http and https; all members use TLS, or none");
+          "--listen-peer-urls mixes http and https; either all members or none must use TLS");
     }
     Security security = kinds.iterator().next();
     urls.forEach(url -> security.check(url.resolve(), "the other members"));
     if (security instanceof Security.Tls tls) {
-      // Unusable files are reported as such, and not as peers that do not respond.
+      // Load the files now, so that a problem with them is not reported as unresponsive peers.
       TlsSockets.forMember(tls.files()).close();
     }
     return security;

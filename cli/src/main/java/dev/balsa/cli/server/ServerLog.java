@@ -27,7 +27,7 @@ public final class ServerLog extends Handler {
   private static final System.Logger LOG = AsyncLogger.of(ServerLog.class);
   private static final Logger BALSA = Logger.getLogger("dev.balsa");
 
-  /** Any untrusted client can make grpc-java log a warning, as often as it likes. */
+  /** Suppressed, because an untrusted client can trigger unlimited warnings from grpc-java. */
   private static final Logger GRPC_TRANSPORT = Logger.getLogger("io.grpc.netty");
 
   private static final long FLUSH_MILLIS_MAX = 200;
@@ -82,7 +82,7 @@ public final class ServerLog extends Handler {
     Logger root = Logger.getLogger("");
     List.of(root.getHandlers()).forEach(root::removeHandler);
     root.addHandler(this);
-    // The debug lines of libraries would show the tokens and passwords of clients.
+    // Debug output from libraries would expose client tokens and passwords.
     root.setLevel(level.equals(Level.FINE) ? Level.INFO : level);
     BALSA.setLevel(level);
     GRPC_TRANSPORT.setLevel(Level.SEVERE);
@@ -109,7 +109,7 @@ public final class ServerLog extends Handler {
     LOG.log(System.Logger.Level.WARNING, line);
   }
 
-  /** Writes a line that scripts wait for, at every level and also while the process ends. */
+  /** Writes a line that scripts wait for, regardless of the log level and even during shutdown. */
   void announce(String line) {
     AsyncLogger.flush(FLUSH_MILLIS_MAX);
     publish(new LogRecord(Level.INFO, line));
@@ -143,7 +143,8 @@ public final class ServerLog extends Handler {
   }
 
   /**
-   * Java calls this as soon as the process begins to end, and the member still has lines to write.
+   * Does nothing, because the JVM calls this at the start of shutdown, while the member is still
+   * logging.
    */
   @Override
   public void close() {}

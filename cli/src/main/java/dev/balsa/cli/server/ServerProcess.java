@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /** Reports a server's lifecycle to the log and to systemd, and tunes the JVM for it. */
 final class ServerProcess implements Server.Lifecycle {
-  /** Test suites and scripts wait for these words. */
+  /** Test suites and scripts wait for this exact text. */
   private static final String READY = "ready to serve client requests";
 
   private final Flags flags;
@@ -55,13 +55,16 @@ final class ServerProcess implements Server.Lifecycle {
                 flags.dataDirectory().toAbsolutePath().normalize(),
                 ProcessHandle.current().pid()));
     ServerLog.info(
-        "Java may use %,d MiB, and the store %,d MiB of them; see BALSA_JAVA_OPTS, --quota-backend-bytes"
+        "maximum heap is %,d MiB, store quota is %,d MiB; see BALSA_JAVA_OPTS and --quota-backend-bytes"
             .formatted(
                 Runtime.getRuntime().maxMemory() >> 20,
                 member.memberSettings().store().storeBytesMax() >> 20));
   }
 
-  /** Java cannot write to systemd's socket, so the unit needs {@code NotifyAccess=all}. */
+  /**
+   * Runs {@code systemd-notify}, because Java cannot write to systemd's socket. The unit therefore
+   * needs {@code NotifyAccess=all}.
+   */
   private static void notifySystemd() {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
@@ -76,7 +79,7 @@ final class ServerProcess implements Server.Lifecycle {
   @Override
   public void stopping(boolean exiting) {
     if (exiting) {
-      log.announce("received a signal; this member stops");
+      log.announce("received a signal; shutting down");
     }
   }
 

@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Lets the memory of the process follow the size of the store. ZGC collects only when the heap
- * nears its soft limit, which is the largest heap unless it is set: a small store would fill
- * gigabytes with garbage. The heap still grows beyond the soft limit when it must.
+ * Adjusts the soft heap limit to the size of the store. ZGC collects only when the heap nears its
+ * soft limit, which defaults to the maximum heap size, so a small store would accumulate gigabytes
+ * of garbage. The heap can still grow beyond the soft limit when necessary.
  */
 final class SoftHeapLimit {
   private static final String OPTION = "SoftMaxHeapSize";
   private static final long STEP_BYTES = 16 << 20;
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-  /** Room for cached entries, connections and new garbage. */
+  /** Headroom for cached entries, connections and garbage. */
   private static final long BASE_BYTES = 384 << 20;
 
   private final HotSpotDiagnosticMXBean jvm =
@@ -30,21 +30,21 @@ final class SoftHeapLimit {
   private long limitBytes;
 
   /**
-   * Sets the limit for the snapshot that the member will restore. Without it the garbage of the
-   * start would take new pages from the system, which costs more than a collection.
+   * Sets the initial limit from the snapshot that the member will restore. Otherwise, startup
+   * garbage would allocate new pages from the OS, which costs more than a collection.
    */
   SoftHeapLimit(Path dataDirectory) {
     adjust(snapshotBytes(dataDirectory));
   }
 
-  /** Follows a store from now on. */
+  /** Keeps the limit in step with the size of the given store. */
   void follow(Store store) {
     store.addListener(view -> adjust(view.sizeBytes()));
   }
 
   /**
-   * The length of the longest file, which is a snapshot unless the store is small. It is 0 if the
-   * folder cannot be read; the start reports that.
+   * Returns the size of the largest file, which is a snapshot unless the store is small. Returns 0
+   * if the directory is unreadable, which startup reports later.
    */
   static long snapshotBytes(Path dataDirectory) {
     File[] files = dataDirectory.toFile().listFiles();

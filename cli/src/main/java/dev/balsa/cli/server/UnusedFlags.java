@@ -4,9 +4,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The flags of etcd 3.4 to 3.7 that have no effect in Balsa: some are accepted, some refused. */
+/**
+ * The flags of etcd 3.4 to 3.7 that Balsa does not implement. Most are ignored; some are rejected.
+ */
 final class UnusedFlags {
-  /** They tune parts that Balsa does not have, or switch on what it always does. */
+  /** Flags that tune components Balsa does not have, or enable behavior that is always on. */
   private static final Pattern IGNORED =
       Pattern.compile(
           """
@@ -26,18 +28,19 @@ final class UnusedFlags {
     return IGNORED.matcher(name).matches();
   }
 
-  /** Why Balsa does not start with this setting; null if it does. */
+  /** Returns the reason why this setting is rejected, or null if it is accepted. */
   static @Nullable String refusal(String name, String value) {
     if (Set.of("", "false", "off").contains(value)) {
       return null;
     }
     return switch (name) {
-      case "unsafe-no-fsync" -> "Balsa answers no write before it is on disk; leave the flag out";
+      case "unsafe-no-fsync" -> "Balsa always syncs a write to disk before acknowledging it; remove the flag";
       case "discovery", "discovery-srv", "discovery-token", "discovery-endpoints" ->
-          "Balsa has no discovery; name the members with --initial-cluster";
-      case "proxy" -> "Balsa is no proxy; give clients the URLs of the members";
+          "Balsa has no discovery; list the members in --initial-cluster";
+      case "proxy" -> "Balsa has no proxy mode; point clients directly at the members";
       case "peer-client-cert-file", "peer-client-key-file" ->
-          "a member shows one certificate in both directions; name it with --peer-cert-file";
+          "a member uses one certificate for both incoming and outgoing connections; "
+              + "set it with --peer-cert-file";
       default -> null;
     };
   }

@@ -8,16 +8,19 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 
 /**
- * Opens one watch at the member's own port, so that no client pays for loading gRPC. Clients often
- * write through one member without waiting until another has created their watch, and a cold member
- * loses that race.
+ * Opens a watch on the member's own port to preload the gRPC classes. Clients often write through
+ * one member without waiting for another member to create their watch, and a cold member would lose
+ * that race.
  */
 public final class WarmUp {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private WarmUp() {}
 
-  /** Runs beside the election. Does nothing with TLS: the member has no certificate of a client. */
+  /**
+   * Starts the warm-up in the background. Skipped with TLS, because the member has no client
+   * certificate.
+   */
   static void start(Flags flags, InetSocketAddress port) {
     if (!flags.urls(Flag.LISTEN_CLIENT_URLS).getFirst().isTls()) {
       Thread.ofPlatform().daemon().name("balsa-warm-up").start(() -> watch(port));
@@ -34,7 +37,7 @@ public final class WarmUp {
               .build());
       watch.next(TIMEOUT);
     } catch (RuntimeException refused) {
-      // A learner refuses watches, and so does a member that stops. The classes are loaded anyway.
+      // Learners and stopping members reject watches, but the classes are loaded anyway.
     }
   }
 }

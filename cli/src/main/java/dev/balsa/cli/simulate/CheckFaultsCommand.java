@@ -48,8 +48,8 @@ import picocli.CommandLine.Spec;
       "  balsa check-faults --faults kill,partition,membership",
       "  balsa check-faults --seed 7 --seconds 600 --json",
       "",
-      "Exits with code 1 if a check fails, or if a member exits or does not recover. The"
-          + " data, the logs and the history are kept then."
+      "Exit codes: 1 a check failed, or a member exited or did not recover. In that "
+          + "case the data, logs and history are kept."
     })
 public final class CheckFaultsCommand implements Callable<Integer> {
   /** Members and clients keep all events in memory. */
@@ -64,7 +64,8 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       names = "--seed",
       paramLabel = "NUMBER",
       description =
-          "Decides the order and length of the faults, but not the timing of the processes (default: random).")
+          "Seed for the order and duration of the faults; process timing is not "
+              + "reproducible (default: random).")
   private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
   @Option(
@@ -84,7 +85,8 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   @Option(
       names = "--program",
       paramLabel = "FILE",
-      description = "The 'balsa' that runs the members (default: this one, with a heap of 256 MB).")
+      description = "The 'balsa' executable that runs the members (default: this one, with a 256 MB "
+          + "heap).")
   private @Nullable Path program;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")

@@ -23,35 +23,35 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Judges recorded histories. */
+/** Checks recorded histories for linearizability. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "check-history",
     mixinStandardHelpOptions = true,
-    description = "Decides whether recorded answers could have come from one copy of the data.",
+    description = "Checks whether recorded histories are linearizable.",
     footer = {
       "",
       "Examples:",
       "  balsa check-history etcd_002.log",
       "  balsa check-history --json *.log",
       "",
-      "A file has one event a line, in either of two notations:",
+      "Each file has one event per line, in either of two formats:",
       "  INFO  jepsen.util - 0\t:invoke\t:write\t3",
       "  {:process 0, :type :invoke, :f :put, :key \"a\", :value \"3\"}",
       "",
-      "Ends with 0 if all are linearizable, with 1 if one is not or cannot be decided, and with 2"
-          + " if one cannot be read; the others are judged all the same."
+      "All files are checked even if one fails. Exit codes: 0 all linearizable, 1 not "
+          + "linearizable or undecided, 2 unreadable file."
     })
 public final class CheckHistoryCommand implements Callable<Integer> {
-  /** Larger files are refused: the search needs all of a history in memory. */
+  /** Larger files are rejected, because the search keeps the whole history in memory. */
   static final long FILE_BYTES_MAX = 64L << 20;
 
   @Spec private CommandSpec spec;
 
-  @Option(names = "--json", description = "One JSON object for each file.")
+  @Option(names = "--json", description = "Print one JSON object per file.")
   private boolean json;
 
-  @Parameters(arity = "1..*", paramLabel = "FILE", description = "Recorded histories.")
+  @Parameters(arity = "1..*", paramLabel = "FILE", description = "History files to check.")
   private List<Path> files = List.of();
 
   /** The verdict on a file, with the reason. */
@@ -70,7 +70,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
     }
   }
 
-  /** From best to worst. */
+  /** The verdicts, ordered from best to worst. */
   private enum Word {
     LINEARIZABLE("linearizable"),
     NOT_LINEARIZABLE("not-linearizable"),
@@ -118,13 +118,13 @@ public final class CheckHistoryCommand implements Callable<Integer> {
     try {
       if (Files.isRegularFile(file) && Files.size(file) > FILE_BYTES_MAX) {
         return new Judged(
-            file, Word.UNREADABLE, 0, "it is longer than " + FILE_BYTES_MAX + " bytes; cut it up");
+            file, Word.UNREADABLE, 0, "file is larger than " + FILE_BYTES_MAX + " bytes; split it");
       }
       history = RecordedHistory.parse(Files.readAllLines(file));
     } catch (NoSuchFileException missing) {
-      return new Judged(file, Word.UNREADABLE, 0, "there is no such file; check the path");
+      return new Judged(file, Word.UNREADABLE, 0, "no such file; check the path");
     } catch (CharacterCodingException binary) {
-      return new Judged(file, Word.UNREADABLE, 0, "it is not a text in UTF-8");
+      return new Judged(file, Word.UNREADABLE, 0, "file is not valid UTF-8 text");
     } catch (IOException | IllegalArgumentException e) {
       return new Judged(file, Word.UNREADABLE, 0, String.valueOf(e.getMessage()));
     }
@@ -140,7 +140,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
               Word.NOT_LINEARIZABLE,
               count,
               object(no.key())
-                  + "no order of its operations explains "
+                  + "no ordering of the operations explains "
                   + String.valueOf(history.operations().get(no.stuck()))
                       .replace(Register.ABSENT, "nothing"));
       case Verdict.OutOfSteps out ->
@@ -148,7 +148,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
               file,
               Word.UNDECIDED,
               count,
-              object(out.key()) + "given up after " + out.steps() + " steps");
+              object(out.key()) + "gave up after " + out.steps() + " steps");
     };
   }
 

@@ -20,39 +20,42 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Plays simulated clusters. */
+/** Runs simulated clusters. */
 @SuppressWarnings("NullAway.Init")
 @Command(
     name = "simulate",
     mixinStandardHelpOptions = true,
     description = {
-      "Plays whole clusters under faults, each from one seed, and checks the invariants.",
-      "The code is that of a node; disks, network and clocks are simulated, so a seed is the same"
-          + " run every time."
+      "Simulates clusters under faults, one per seed, and checks the invariants.",
+      "The members run production code with simulated disks, network and clocks, so a "
+          + "seed always reproduces the same run."
     },
     footer = {
       "",
       "Examples:",
-      "  balsa simulate                       # 100 seeds that were hardly played yet",
+      "  balsa simulate                       # 100 seeds from a random start",
       "  balsa simulate --seeds 60000 --threads 2",
       "  balsa simulate --seeds 500 --from 1  # seeds 1 to 500",
       "  balsa simulate --seed 42             # one seed, with every turn printed",
-      "  balsa simulate --shrink 42           # the mildest run that still breaks",
-      "  balsa simulate --speed               # how fast it is on this machine",
+      "  balsa simulate --shrink 42           # find a minimal failing run",
+      "  balsa simulate --speed               # measure simulation speed",
       "",
-      "Ends with 0 if all invariants held and with 1 if one broke; then a line names the seed, the"
-          + " invariant and the command that replays it. Ctrl-C prints the results so far."
+      "A failure is reported with its seed, the violated invariant and the command to "
+          + "replay it. Ctrl-C prints the results so far. Exit codes: 0 all invariants held, "
+          + "1 an invariant was violated."
     })
 public final class SimulateCommand implements Callable<Integer> {
-  /** Time in which the compiler still makes the code markedly faster. */
+  /** The time until JIT compilation no longer yields significant speedups. */
   private static final double WARM_UP_SECONDS = 80;
 
-  /** Settings with other timeouts warm up anew, but most code is the same. */
+  /**
+   * The second configuration needs a shorter warm-up, because most of its code is already compiled.
+   */
   private static final double SECOND_WARM_UP_SECONDS = 15;
 
   private static final double MEASURED_SECONDS = 60;
 
-  /** About seven seconds' work. */
+  /** About seven seconds of work. */
   private static final int SPEED_SEEDS = 60;
 
   @Spec private CommandSpec spec;
@@ -63,38 +66,39 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "S",
-      description = "With --seeds: the first seed (default: one that was hardly played before).")
+      description = "With --seeds, the first seed (default: random).")
   private @Nullable Long from;
 
   @Option(
       names = "--threads",
       paramLabel = "T",
-      description = "With --seeds: how many clusters run at once (default: the processors).")
+      description = "With --seeds, the number of clusters to run in parallel (default: the number of "
+          + "processors).")
   private @Nullable Integer threads;
 
-  @Option(names = "--json", description = "One JSON object with the result; nothing else.")
+  @Option(names = "--json", description = "Print only the result, as one JSON object.")
   private boolean json;
 
-  /** One of them. */
+  /** The mutually exclusive modes. */
   private static final class What {
     @Option(
         names = "--seeds",
         paramLabel = "N",
-        description = "Plays N seeds, one after the other (default: 100).")
+        description = "Run N consecutive seeds (default: 100).")
     private long seeds = 100;
 
-    @Option(names = "--seed", paramLabel = "S", description = "Replays one seed and prints it.")
+    @Option(names = "--seed", paramLabel = "S", description = "Replay one seed and print its trace.")
     private @Nullable Long seed;
 
     @Option(
         names = "--shrink",
         paramLabel = "S",
-        description = "Looks for the mildest run that still breaks the same invariant.")
+        description = "Search for a minimal run that still violates the same invariant.")
     private @Nullable Long shrink;
 
     @Option(
         names = "--speed",
-        description = "Measures five members on one core, checks included, in CPU time.")
+        description = "Measure the speed of five members on one core, in CPU time and including checks.")
     private boolean speed;
   }
 
@@ -102,7 +106,7 @@ public final class SimulateCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     boolean many = what.seed == null && what.shrink == null && !what.speed;
     if (!many && (from != null || threads != null)) {
-      throw new IllegalArgumentException("--from and --threads go with --seeds only");
+      throw new IllegalArgumentException("--from and --threads can only be used with --seeds");
     }
     PrintWriter out = spec.commandLine().getOut();
     if (what.seed != null) {
@@ -121,7 +125,7 @@ public final class SimulateCommand implements Callable<Integer> {
     if (json) {
       out.println(SimulateJson.one(seed, broken.orElse(null)));
     } else if (broken.isEmpty()) {
-      out.println("seed " + seed + " holds.");
+      out.println("seed " + seed + " passed.");
     }
     out.flush();
     broken.ifPresent(failure -> {
@@ -132,20 +136,20 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private int speed() {
     Simulation.Speeds shipped =
-        measured("the usual timeouts", true, WARM_UP_SECONDS, MEASURED_SECONDS);
+        measured("default timeouts", true, WARM_UP_SECONDS, MEASURED_SECONDS);
     Simulation.Speeds drawn =
-        measured("drawn timeouts", false, SECOND_WARM_UP_SECONDS, MEASURED_SECONDS);
+        measured("randomized timeouts", false, SECOND_WARM_UP_SECONDS, MEASURED_SECONDS);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(SimulateJson.speed(shipped, drawn));
     } else {
       out.printf(
           Locale.ROOT,
-          "5 members, one core, faults and every check on, in CPU time; rounds of the same %d"
-              + " seeds:%n",
+          "5 members, one core, faults and all checks enabled, in CPU time; each round "
+              + "runs the same %d seeds:%n",
           SPEED_SEEDS);
-      print("with the timeouts members have unless told otherwise", shipped, out);
-      print("with those the seeds draw, most of them shorter", drawn, out);
+      print("with default timeouts", shipped, out);
+      print("with randomized, mostly shorter timeouts", drawn, out);
     }
     out.flush();
     int code = finished(shipped.fastest().report());
@@ -158,7 +162,7 @@ public final class SimulateCommand implements Callable<Integer> {
       PrintWriter err = spec.commandLine().getErr();
       err.printf(
           Locale.ROOT,
-          "With %s: %.0f s of CPU time to warm up, then %.0f s that count%n",
+          "With %s: warming up for %.0f s of CPU time, then measuring for %.0f s%n",
           what,
           warmUpSeconds,
           seconds);
@@ -171,8 +175,8 @@ public final class SimulateCommand implements Callable<Integer> {
     Simulation.Speed fastest = speeds.fastest();
     out.printf(
         Locale.ROOT,
-        "  %,6.0f x real time, %,d events/s in the fastest of %d rounds, %,.0f x in the middle one,"
-            + " %s (%.2f cluster-hours a round)%n",
+        "  %,6.0f x real time, %,d events/s in the fastest of %d rounds, %,.0f x in "
+            + "the median round, %s (%.2f cluster-hours per round)%n",
         fastest.timesRealTime(),
         Math.round(fastest.eventsPerSecond()),
         speeds.rounds().size(),
@@ -204,7 +208,7 @@ public final class SimulateCommand implements Callable<Integer> {
     return finished(report);
   }
 
-  /** Whether it is still this thread that has the last word. */
+  /** Removes the hook and returns true, or returns false if shutdown has already begun. */
   private static boolean removed(Thread shutdownHook) {
     try {
       return Runtime.getRuntime().removeShutdownHook(shutdownHook);
@@ -221,7 +225,7 @@ public final class SimulateCommand implements Callable<Integer> {
         report.failed()
             + " of "
             + report.seeds()
-            + " seeds broke something, first "
+            + " seeds failed; first failure: "
             + report.failures().getFirst()
             + ".");
   }

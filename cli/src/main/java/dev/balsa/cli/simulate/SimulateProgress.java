@@ -49,7 +49,7 @@ final class SimulateProgress implements Simulation.Watcher {
   void begin(int threads) {
     if (!json) {
       String which = seeds == 1 ? "seed " + from : "seeds " + from + " to " + (from + seeds - 1);
-      out.println("Playing " + which + ", " + threads + " at a time");
+      out.println("Running " + which + ", " + threads + " at a time");
       out.flush();
     }
   }
@@ -101,9 +101,9 @@ final class SimulateProgress implements Simulation.Watcher {
   }
 
   /**
-   * The last word; only the first call has one.
+   * Prints the summary. Only the first call has an effect.
    *
-   * @param interrupted whether not all seeds were played
+   * @param interrupted whether the campaign stopped before running all seeds
    */
   synchronized void over(Report report, boolean interrupted) {
     if (over) {

@@ -1,4 +1,4 @@
-/** Commands that play clusters or judge histories. */
+/** Commands that simulate clusters, inject faults and check histories. */
 @NullMarked
 package dev.balsa.cli.simulate;
 
