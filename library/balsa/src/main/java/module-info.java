@@ -1,4 +1,4 @@
-/** Replicated data structures, which most programs embed. */
+/** The embedded library: replicated data structures, coordination recipes and state machines. */
 module dev.balsa {
   requires static org.jspecify;
   requires transitive dev.balsa.kv;

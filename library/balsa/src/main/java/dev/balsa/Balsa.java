@@ -137,19 +137,22 @@ public final class Balsa implements AutoCloseable {
     return this;
   }
 
-  /** Java closes the files that an interrupted thread uses, so every part of a start fails. */
+  /**
+   * Fails early if the thread is interrupted, because an interrupt closes any file channel that the
+   * thread uses and would make startup fail at an arbitrary point.
+   */
   private static void refuseIfInterrupted(long member, @Nullable BalsaStartException failed) {
     if (Thread.currentThread().isInterrupted()) {
       throw new BalsaStartException(
           BalsaStartException.Kind.INTERRUPTED,
-          "Member " + member + " was not started, because the thread that starts it is interrupted",
+          "Member " + member + " was not started: the starting thread is interrupted",
           failed);
     }
   }
 
   /**
-   * Ends {@link #terminated}. A member that was refused for good stops, and one that has lost
-   * entries never runs again.
+   * Completes {@link #terminated} when the member stops. A fenced member is closed, and a member
+   * that has lost entries is prevented from running again.
    */
   private void watch() {
     var unused =

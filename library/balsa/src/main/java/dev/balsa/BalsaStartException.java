@@ -52,9 +52,9 @@ public final class BalsaStartException extends RuntimeException {
   }
 
   /**
-   * Explains a missing or different class, with the cure.
+   * Converts a linkage error caused by Netty to an exception that explains the fix.
    *
-   * @throws LinkageError the given one, if it is not about Netty
+   * @throws LinkageError the given error, if it is unrelated to Netty
    */
   static BalsaStartException of(long member, LinkageError unusable) {
     String what = String.valueOf(unusable.getMessage());
@@ -65,10 +65,10 @@ public final class BalsaStartException extends RuntimeException {
         Kind.NETTY_UNUSABLE,
         "Member "
             + member
-            + " cannot start: Netty is missing or does not fit ("
+            + " cannot start: Netty is missing or incompatible ("
             + what
-            + "). Put netty-handler and netty-transport-classes-epoll on the class path, both of"
-            + " the same version, 4.1 or 4.2",
+            + "). Put the same version (4.1 or 4.2) of netty-handler and "
+                + "netty-transport-classes-epoll on the class path",
         unusable);
   }
 

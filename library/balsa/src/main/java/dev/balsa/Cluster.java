@@ -53,7 +53,7 @@ public record Cluster(
    * @param listener watches the connections
    */
   public record Network(@Nullable String listen, Security security, NetListener listener) {
-    /** At the member's own address, which must be on loopback. */
+    /** Listens on the member's own address, which must be a loopback address. */
     static final Network STANDARD =
         new Network(null, new Security.LoopbackOnly(), NetListener.NONE);
   }
@@ -69,7 +69,7 @@ public record Cluster(
    */
   public record Part(
       boolean joins, boolean rejoins, boolean witness, List<MachineType<?, ?, ?>> machines) {
-    /** One of those the cluster began with, which keeps the state. */
+    /** An initial member that stores the full state. */
     static final Part STANDARD = new Part(false, false, false, List.of());
   }
 
@@ -110,7 +110,7 @@ public record Cluster(
   public Cluster {
     if (name.isEmpty() || name.length() > NAME_LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "the name of a cluster has 1 to %s characters, not %s"
+          "cluster name must be 1 to %s characters long, but has %s"
               .formatted(NAME_LENGTH_MAX, name.length()));
     }
     members = members.stream().sorted(Comparator.comparingLong(Member::id)).toList();
@@ -120,7 +120,7 @@ public record Cluster(
     Set<String> addresses = new HashSet<>();
     for (Member member : members) {
       if (!addresses.add(member.address())) {
-        throw new IllegalArgumentException("two members have the address " + member.address());
+        throw new IllegalArgumentException("duplicate member address " + member.address());
       }
     }
     Configuration checked = new Configuration(members.stream().map(Member::id).toList());
@@ -130,13 +130,13 @@ public record Cluster(
       int port = HostPort.port(listen);
       if (port < 0 || port > 65_535) {
         throw new IllegalArgumentException(
-            "port %s to listen on; it must be from 0 to 65535, in a cluster of %s"
+            "invalid listen port %s: must be from 0 to 65535 (cluster %s)"
                 .formatted(port, checked));
       }
     }
   }
 
-  /** A cluster of members at addresses of the form {@code host:port}; the first one is member 1. */
+  /** Creates a cluster from {@code host:port} addresses, numbering the members from 1. */
   static Cluster at(List<String> addresses) {
     List<Member> members = new ArrayList<>();
     for (String address : addresses) {
@@ -325,7 +325,7 @@ public record Cluster(
     throw new IllegalArgumentException(
         "the cluster has no member "
             + id
-            + "; it has "
+            + "; its members are "
             + members.stream().map(Member::id).toList());
   }
 
@@ -352,7 +352,7 @@ public record Cluster(
           MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
       return ByteBuffer.wrap(hash).getLong() & Long.MAX_VALUE;
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 

@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeterminismCheck {
   /*
-   * From apply, save, load and the constructors it follows all calls inside the program, that is, to
-   * classes of the same jar or folder. What a library does is not looked at, and neither is a class
-   * that is known as one of its interfaces only, unless that is sealed.
+   * Starting from apply, save, load and the constructors, follows all calls to classes in the same
+   * jar or directory. Library code is not analyzed, nor is a class that is called only through an
+   * interface, unless the interface is sealed.
    */
 
-  /** Each line: an advice, then the calls. A call with parentheses has exactly these parameters. */
+  /**
+   * Each line holds advice followed by the calls it applies to. A call with parentheses matches
+   * only those parameter types.
+   */
   private static final String CALLS =
       """
       put the time into the command: java/time/Instant.now java/time/LocalDate.now \
@@ -50,7 +53,7 @@ public final class DeterminismCheck {
       java/util/TimeZone.getDefault java/time/ZoneId.systemDefault \
       java/nio/charset/Charset.defaultCharset java/net/InetAddress.getLocalHost \
       java/lang/Runtime.availableProcessors java/lang/ProcessHandle.current
-      name a locale, as in String.format(Locale.ROOT, …): java/lang/String.formatted \
+      specify a locale, as in String.format(Locale.ROOT, …): java/lang/String.formatted \
       java/lang/String.format(Ljava/lang/String;[Ljava/lang/Object;) \
       java/lang/String.toLowerCase() java/lang/String.toUpperCase()
       compare values, not objects: java/lang/System.identityHashCode
@@ -112,7 +115,7 @@ public final class DeterminismCheck {
           try (InputStream in = loader.getResourceAsStream(file)) {
             return in == null ? Map.of() : ClassCalls.read(in);
           } catch (IOException e) {
-            throw new UncheckedIOException("the class file " + file + " cannot be read", e);
+            throw new UncheckedIOException("cannot read class file " + file, e);
           }
         });
   }
@@ -146,7 +149,9 @@ public final class DeterminismCheck {
     return ADVICE.getOrDefault(exact, ADVICE.get(name));
   }
 
-  /** Goes on with a method of the program, wherever its class has it from. */
+  /**
+   * Queues an application method for analysis, including inherited and permitted implementations.
+   */
   private void follow(Method called) {
     Deque<Class<?>> types = new ArrayDeque<>();
     try {
@@ -171,7 +176,10 @@ public final class DeterminismCheck {
     }
   }
 
-  /** As people write it: {@code Bank.apply}, also for a lambda in it, and {@code new Random}. */
+  /**
+   * Formats a method as in source code: {@code Bank.apply} (also for its lambdas) or {@code new
+   * Random}.
+   */
   private static String text(Method method) {
     String owner = method.owner().substring(method.owner().lastIndexOf('/') + 1).replace('$', '.');
     String name = method.name();

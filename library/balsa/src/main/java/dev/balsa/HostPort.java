@@ -35,6 +35,7 @@ public final class HostPort {
     return new IllegalArgumentException(
         "\""
             + address
-            + "\" is no address; write host:port, for example 127.0.0.1:8000 or [::1]:8000");
+            + "\" is not a valid address; expected host:port, such as 127.0.0.1:8000 or "
+                + "[::1]:8000");
   }
 }

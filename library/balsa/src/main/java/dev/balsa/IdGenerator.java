@@ -17,7 +17,7 @@ public final class IdGenerator {
   /** How many numbers a member fetches at once. */
   public static final int BLOCK = 1000;
 
-  /** Numbers of this member; {@code next} may pass {@code end}, which comes after the last one. */
+  /** A block of reserved IDs. {@code end} is exclusive, and {@code next} may exceed it. */
   private record Block(AtomicLong next, long end) {}
 
   private final StoreRequests requests;
@@ -52,7 +52,7 @@ public final class IdGenerator {
       }
       long end = last.add(BLOCK) + 1;
       Block fetched = new Block(new AtomicLong(end - BLOCK), end);
-      // Of two blocks that were fetched at once the lower one is left out, so that numbers rise.
+      // If two blocks were fetched concurrently, discard the lower one so that IDs keep increasing.
       block.accumulateAndGet(fetched, (now, next) -> next.end() > now.end() ? next : now);
     }
   }

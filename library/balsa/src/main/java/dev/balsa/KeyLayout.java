@@ -3,13 +3,12 @@ package dev.balsa;
 import dev.balsa.core.Bytes;
 import java.util.regex.Pattern;
 
-/** The keys that structures live under. */
+/** Maps the names of data structures to store keys. */
 final class KeyLayout {
   /*
-   * A value named x is the key "x"; an entry of the map m is "m/" and its key; an element of the
-   * list l is "l:" and a number. Names hold neither '/' nor ':', so no two structures can ever
-   * share a key, whatever the keys inside a map are. '/' and ':' are so that "get --prefix" shows a
-   * structure on its own, in readable form.
+   * A value named x uses the key "x", an entry of map m uses "m/" plus its key, and an element of
+   * list l uses "l:" plus a number. Names cannot contain '/' or ':', so two structures never share
+   * a key. The separators also let "get --prefix" list a single structure in readable form.
    */
 
   private static final int LENGTH_MAX = 200;
@@ -17,22 +16,19 @@ final class KeyLayout {
 
   private KeyLayout() {}
 
-  /** The key of a value. */
   static Bytes value(String name) {
     return Bytes.utf8(checked(name));
   }
 
-  /** The prefix of the keys of a map. */
   static Bytes map(String name) {
     return Bytes.utf8(checked(name) + "/");
   }
 
-  /** The prefix of the keys of a list. */
   static Bytes list(String name) {
     return Bytes.utf8(checked(name) + ":");
   }
 
-  /** The key under which a member says which commands of a state machine it knows. */
+  /** Returns the key under which a member publishes the commands that it supports. */
   static Bytes machine(String name, long member) {
     return Bytes.utf8("/machine/" + checked(name) + "/" + member);
   }
@@ -61,12 +57,12 @@ final class KeyLayout {
     return Bytes.utf8("/latch/" + checked(name));
   }
 
-  /** The prefix of the keys that mark elements of a queue as handed out. */
+  /** Returns the prefix of the keys that mark queue elements as delivered. */
   static Bytes taken(String name) {
     return below("/taken/", name);
   }
 
-  /** The prefix of the keys that name the leases of a member. */
+  /** Returns the prefix of the keys that record a member's leases. */
   static Bytes leases(long memberId) {
     return below("/lease/", Long.toString(memberId));
   }
@@ -82,11 +78,11 @@ final class KeyLayout {
   private static String checked(String name) {
     if (name.isEmpty() || name.length() > LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "the name of a structure has 1 to " + LENGTH_MAX + " characters, not " + name.length());
+          "structure name must be 1 to " + LENGTH_MAX + " characters long, but has " + name.length());
     }
     if (!ALLOWED.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "the name \"" + name + "\" holds other characters than A-Z a-z 0-9 . _ -");
+          "invalid name \"" + name + "\": only A-Z a-z 0-9 . _ - are allowed");
     }
     return name;
   }

@@ -24,20 +24,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back commands of the program's state machines that the program of another member does not
- * know yet: it would stop at them. Safe for use by many threads.
+ * Blocks state machine commands that another member does not support yet, because applying one
+ * would stop that member. Thread-safe.
  */
 final class KnownCommands {
   /*
-   * At its start each member writes which commands of a state machine its program knows, under
-   * /machine/NAME/MEMBER. Before a member proposes a kind of command for the first time, it reads
-   * what the others have written. A line without the command is that of an older program. A member
-   * without a line may just have started, so it is waited for; if it writes none, its program does
-   * not have the state machine.
-   *
-   * A member without a line that does not run, or has never started, holds nothing back, because a
-   * majority must be enough. If it comes with an older program, it stops and says what it lacks.
-   * A witness applies nothing, so it writes that it knows everything.
+   * At startup, each member publishes the commands that it supports under /machine/NAME/MEMBER.
+   * Before proposing a command type for the first time, a member reads the other members' lists. A
+   * list without the command indicates an older application version. A member without a list may
+   * have just started, so the proposer waits; if no list appears, that member lacks the state
+   * machine. A member that has no list and is not running does not block the command, because a
+   * majority must suffice; if it later starts with an older version, it stops and reports what is
+   * missing. A witness applies nothing, so it claims to support every command.
    */
   private static final String EVERYTHING = "*";
 
@@ -46,9 +44,9 @@ final class KnownCommands {
   private record Name(String machine, String command) {}
 
   /**
-   * A member that holds a command back.
+   * A member that blocks a command.
    *
-   * @param line what it has written, or null
+   * @param line its published command list, or null
    */
   private record Holder(long member, @Nullable String line) {}
 
@@ -58,7 +56,7 @@ final class KnownCommands {
   private final long self;
   private final Set<Name> knownToAll = ConcurrentHashMap.newKeySet();
 
-  /** Until when a member without a line is waited for. */
+  /** The deadline for each member that has not published a list yet. */
   private final Map<Long, Long> patienceNanos = new ConcurrentHashMap<>();
 
   KnownCommands(Requests requests, RunningMember member, Supplier<List<Member>> members) {
@@ -68,7 +66,7 @@ final class KnownCommands {
     this.self = MemberId.number(member.identity().memberId());
   }
 
-  /** Writes what the program of this member knows, as soon as there is a leader. */
+  /** Publishes this member's supported commands as soon as there is a leader. */
   void announce(List<MachineType<?, ?, ?>> types) {
     if (!types.isEmpty()) {
       member.threads().start("balsa-known-commands", () -> types.forEach(this::write));
@@ -102,9 +100,9 @@ final class KnownCommands {
   }
 
   /**
-   * Waits until all members know a command.
+   * Waits until all members support a command.
    *
-   * @throws NotDone if the program of one does not
+   * @throws NotDone if a member does not support it
    */
   void await(MachineType<?, ?, ?> type, Object command) {
     Name name = new Name(type.name(), CommandNames.of(type, command));
@@ -118,12 +116,12 @@ final class KnownCommands {
             "member "
                 + holder.member()
                 + (holder.line() == null
-                    ? " does not say that it knows "
-                    : " runs a program that does not know ")
+                    ? " has not announced support for "
+                    : " runs an application version that does not support ")
                 + name.command()
                 + " of the state machine "
                 + name.machine()
-                + ": start it with this program, or remove it");
+                + ": upgrade or remove that member");
       } else if (!pause()) {
         throw new Unknown("interrupted before the command was sent");
       }
@@ -149,7 +147,7 @@ final class KnownCommands {
     return silent;
   }
 
-  /** Whether a member without a line had time enough to write it. */
+  /** Returns whether the member's deadline for publishing its list has passed. */
   private boolean isSilent(long other) {
     return requests.isOver(patienceNanos.computeIfAbsent(other, first -> requests.deadlineNanos()));
   }

@@ -9,17 +9,17 @@ import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import java.util.List;
 
-/** Finds out when a member leads the cluster. Safe for use by many threads. */
+/** Tracks whether a member is the leader. Thread-safe. */
 final class Leadership implements NodeObserver {
   /*
-   * A member leads from the turn that says so, but it is told to the program only when the first
-   * entry of the new term has been applied here: every entry before it, and so everything that was
-   * ever answered anywhere, has been applied by then (§8).
+   * The application is notified of leadership only after the first entry of the new term has been
+   * applied locally. By then all earlier entries, including every acknowledged write, have been
+   * applied (§8).
    */
 
   private final LeaderCallbacks callbacks;
 
-  /** The term this member leads, or 0. Written by the consensus thread. */
+  /** The term in which this member is the leader, or 0. Written by the consensus thread. */
   private volatile long leadingTerm;
 
   Leadership(long member, ProgramThreads threads) {

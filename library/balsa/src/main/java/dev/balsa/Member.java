@@ -17,7 +17,7 @@ public record Member(long id, String host, int port) {
    */
   public Member {
     if (id < 1) {
-      throw new IllegalArgumentException("member id " + id + "; ids start at 1");
+      throw new IllegalArgumentException("invalid member ID " + id + ": IDs start at 1");
     }
     if (host.isBlank()) {
       throw new IllegalArgumentException("member " + id + " has no host");

@@ -11,20 +11,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the members by a function of the program.
+ * A membership change computed by an application function.
  *
- * @param function makes the wanted members from the present ones
+ * @param function maps the current membership to the desired one
  */
 record MemberChange(
     RaftNode node, ProgramThreads threads, UnaryOperator<MembershipTarget> function) {
   /*
-   * The node works a change out on its consensus thread, where no code of the program may run. So
-   * the first request only reads the present members. Then the function is called, and the next
-   * request hands over its result, if the members are still the same. Only a leader returns the
-   * members; any other member refuses before the function is called.
+   * The node computes a change on its consensus thread, where application code must not run. The
+   * first request therefore only reads the current membership. The function is then called, and a
+   * second request submits its result if the membership is unchanged. Only the leader returns the
+   * membership; other members reject the request before the function is called.
    */
 
-  /** Asks the node for it; the future ends on a thread of {@link ProgramThreads#callbacks}. */
+  /** Submits the change. The future completes on a thread of {@link ProgramThreads#callbacks}. */
   CompletableFuture<MembershipView> request() {
     CompletableFuture<MembershipView> answer = threads.future();
     request(answer, null, null);
@@ -32,10 +32,10 @@ record MemberChange(
   }
 
   /**
-   * Asks once, and again if the members were others.
+   * Submits one attempt, and retries if the membership has changed.
    *
-   * @param before the argument of the function, or null if it was not called yet
-   * @param wished its result
+   * @param before the function's argument, or null if it has not been called yet
+   * @param wished the function's result
    */
   private void request(
       CompletableFuture<MembershipView> answer,
@@ -50,7 +50,7 @@ record MemberChange(
                   }
                   others.set(now);
                   throw new IllegalStateException(
-                      "the members are others than the function was told");
+                      "the membership changed concurrently");
                 })
             .whenCompleteAsync(
                 (members, failure) -> {

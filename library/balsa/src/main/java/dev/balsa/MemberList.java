@@ -18,11 +18,10 @@ import java.util.TreeSet;
  */
 public final class MemberList {
   /*
-   * As long as the members were never changed, the list must name the voters that the cluster began
-   * with. After a change the command of a member may have the old list or the new one, or one of a
-   * time between; so the list must only not name a member that the cluster never had. The log
-   * forgets removed members, so the list of the last start is accepted as well: a command that has
-   * started a member before does so again.
+   * Until the first membership change, the list must match the initial voters. Afterward, a member
+   * may be started with an old, current or intermediate list, so only members that the cluster
+   * never had are rejected. The log does not retain removed members, so the list from the previous
+   * start is also accepted: a command line that worked once keeps working.
    */
   private MemberList() {}
 
@@ -79,14 +78,14 @@ public final class MemberList {
     List<String> now = configurations.getLast().members().stream().map(MemberId::text).toList();
     return "Member "
         + member
-        + " was told of the members "
+        + " was started with members "
         + told
-        + ", but its cluster has the members "
+        + ", but its cluster has members "
         + now
-        + ". A list of members only says where they are. Start it with the members that the cluster"
-        + " has; then change them with "
+        + ". The member list only provides addresses. Start it with the cluster's "
+            + "current members, then change the membership with "
         + String.join(", ", commands)
-        + " (in a program: changeMembers). If the cluster is new and holds nothing, empty the data"
-        + " directories of all members and start them again.";
+        + " (in an application: changeMembers). If the cluster is new and has no data, "
+            + "clear the data directories of all members and restart them.";
   }
 }

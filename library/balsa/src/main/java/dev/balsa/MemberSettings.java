@@ -40,26 +40,27 @@ public record MemberSettings(
     SessionLimits sessions,
     int leaseSeconds) {
   /*
-   * A stored byte takes a byte of heap, as KeyValue.heapBytes counts it, and two while a snapshot
-   * is written or restored: the state that it holds stays in memory, and all of it may have been
-   * replaced meanwhile. So a store of a quarter of the heap may need half of it. Each kind of queue
-   * (entries, commands, messages, results) gets a 32nd, and at least 2 MiB.
+   * A stored byte uses one byte of heap, as counted by KeyValue.heapBytes, and two while a snapshot
+   * is written or restored, because the snapshot's state stays in memory while all of it may be
+   * overwritten. A store of a quarter of the heap may therefore need half of it. Each kind of queue
+   * (entries, commands, messages, results) gets 1/32 of the heap, and at least 2 MiB.
    */
 
-  /** The quota of the store is the heap divided by this, unless it is said otherwise. */
+  /** The default store quota is the heap size divided by this value. */
   private static final int STORE_PART = 4;
 
   /**
-   * The quota may be a small heap divided by this at most; with more of it a snapshot could fail.
+   * On a small heap, the quota is limited to the heap size divided by this value, so that snapshots
+   * fit.
    */
   private static final int STORE_PART_LEAST = 3;
 
-  /** Each kind of things that wait gets the heap divided by this. */
+  /** Each kind of queue is limited to the heap size divided by this value. */
   private static final int WAITING_PART = 32;
 
   private static final long WAITING_BYTES_LEAST = 2 << 20;
 
-  /** The memory of a fingerprint of a snapshot, in bytes. */
+  /** The memory used by one snapshot fingerprint, in bytes. */
   private static final int FINGERPRINT_BYTES = 44;
 
   private static final int LEASE_SECONDS_MIN = 2;
@@ -99,8 +100,8 @@ public record MemberSettings(
   }
 
   /**
-   * The standard limits of a member with a heap of this many bytes. The memory limits follow from
-   * it; from 4 to 8 GiB on they do not grow any more.
+   * Returns the default settings for a heap of the given size. The memory limits scale with the
+   * heap and reach their maximums between 4 and 8 GiB.
    */
   static MemberSettings forHeap(long heapBytes) {
     long waitingBytes = Math.max(heapBytes / WAITING_PART, WAITING_BYTES_LEAST);
@@ -153,8 +154,9 @@ public record MemberSettings(
   }
 
   /**
-   * How many times its length a log entry can occupy. ZGC gives 2 MiB to an array that is too large
-   * for its medium pages, whose size depends on the heap; G1 at most doubles an array.
+   * Returns the worst-case ratio of a log entry's heap usage to its length. ZGC allocates 2 MiB for
+   * an array that is too large for its medium pages, whose size depends on the heap; G1 at most
+   * doubles an array.
    */
   private static int arrayInflation(long heapBytes) {
     return heapBytes < 128 << 20 ? 8 : heapBytes < 256 << 20 ? 4 : 2;
@@ -177,9 +179,9 @@ public record MemberSettings(
     long most = quotaBytesMax(heapBytes);
     if (storeBytesMax > most) {
       throw new IllegalArgumentException(
-          "the quota of the store is %,d bytes, and a heap of %,d bytes has room for %,d; make the quota"
+          "the store quota is %,d bytes, but a heap of %,d bytes can hold at most %,d; lower the quota"
                   .formatted(storeBytesMax, heapBytes, most)
-              + " smaller, or give Java more memory with -Xmx");
+              + " or increase the heap size with -Xmx");
     }
   }
 
@@ -245,7 +247,7 @@ public record MemberSettings(
    */
   public MemberSettings withCommandBytes(int bytes) {
     Check.range("commandBytesMax", bytes, StoreLimits.COMMAND_BYTES_LEAST, 32 << 20);
-    // Room for the headers around a command.
+    // Leave space for the headers around a command.
     int room = bytes + (64 << 10);
     NodeLimits.Queues queues = node.queues();
     NetLimits.Sizes sizes = net.sizes();
@@ -304,7 +306,7 @@ public record MemberSettings(
   private static void atMost(String name, int value, String bound, int boundValue) {
     if (value > boundValue) {
       throw new IllegalArgumentException(
-          name + " is " + value + "; it must not be above " + bound + ", which is " + boundValue);
+          name + " is " + value + "; it must not exceed " + bound + ", which is " + boundValue);
     }
   }
 }

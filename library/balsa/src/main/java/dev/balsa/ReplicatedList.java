@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedList<T> {
   /*
-   * Why a transaction on the end's key alone takes the right element. The first key, if it was not
-   * written since it was read, is still the first one: keys are only added behind the greatest. The
-   * last key may not be the last any more, so there the condition is also that no key is behind it.
+   * Removal needs a condition only on the key at the end. New keys are always greater than existing
+   * ones, so an unmodified first key is still the first. The last key may no longer be the last, so
+   * removing it also requires that no greater key exists.
    */
 
   private final StoreRequests requests;
@@ -166,7 +166,7 @@ public final class ReplicatedList<T> {
       if (requests.isOver(deadlineNanos)) {
         throw new NotDone(
             NotDone.Reason.OVERLOADED,
-            "others kept taking from " + prefix + " before this could; it is safe to try again");
+            "too many concurrent removals from " + prefix + "; it is safe to retry");
       }
     }
     return null;

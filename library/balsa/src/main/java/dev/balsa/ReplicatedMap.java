@@ -205,7 +205,7 @@ public final class ReplicatedMap<K, V> {
    */
   public ReplicatedMap<K, V> near(Duration staleAtMost) {
     if (!(requests instanceof Requests cluster)) {
-      throw new IllegalStateException("this map is near already, or belongs to a transaction");
+      throw new IllegalStateException("this map is already a near cache, or belongs to a transaction");
     }
     return new ReplicatedMap<>(
         new NearRequests(cluster, staleAtMost.toMillis()), prefix, keys, values);
@@ -229,7 +229,7 @@ public final class ReplicatedMap<K, V> {
    */
   public Subscription listen(long afterRevision, Consumer<MapChange<K, V>> listener) {
     if (afterRevision < 0) {
-      throw new IllegalArgumentException("a revision is 0 or more, not " + afterRevision);
+      throw new IllegalArgumentException("revision must not be negative: " + afterRevision);
     }
     cluster().refuseIfWitness();
     KeyRange range = RangeRequest.prefix(prefix).keys();
@@ -244,7 +244,7 @@ public final class ReplicatedMap<K, V> {
     return switch (requests) {
       case Requests cluster -> cluster;
       case NearRequests near -> near.cluster();
-      default -> throw new IllegalStateException("a transaction cannot listen");
+      default -> throw new IllegalStateException("cannot listen within a transaction");
     };
   }
 

@@ -23,7 +23,7 @@ public final class Subscription implements AutoCloseable {
     this.cursor = cursor;
   }
 
-  /** Calls the listener until the end, on this thread. */
+  /** Calls the listener on the current thread until the subscription is closed. */
   <K, V> void run(
       ProgramThreads threads,
       Function<Change, MapChange<K, V>> decoder,
@@ -37,7 +37,7 @@ public final class Subscription implements AutoCloseable {
         batch.changes().forEach(change -> tell(listener, decoded(change, decoder)));
       }
     } catch (InterruptedException | NotDone stopped) {
-      // A listener ends with its member.
+      // The member has stopped, which also closes the subscription.
     }
   }
 
@@ -46,7 +46,7 @@ public final class Subscription implements AutoCloseable {
     try {
       return decoder.apply(change);
     } catch (RuntimeException unreadable) {
-      LOGGER.log(System.Logger.Level.WARNING, "a listener gets a gap: " + unreadable.getMessage());
+      LOGGER.log(System.Logger.Level.WARNING, "cannot decode a change; reporting a gap to the listener: " + unreadable.getMessage());
       return new MapChange.Gap<>(change.revision());
     }
   }
@@ -57,9 +57,9 @@ public final class Subscription implements AutoCloseable {
         listener.accept(change);
       }
     } catch (Throwable thrown) {
-      LOGGER.log(System.Logger.Level.WARNING, "a listener threw; it gets the next change", thrown);
+      LOGGER.log(System.Logger.Level.WARNING, "listener threw an exception; continuing with the next change", thrown);
     }
-    // A flag that the listener has left set would end the subscription without a word.
+    // Clear any interrupt set by the listener, which would silently stop the subscription.
     Thread.interrupted();
   }
 

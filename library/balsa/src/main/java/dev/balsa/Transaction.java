@@ -38,7 +38,7 @@ public final class Transaction {
    */
   public void require(Hold hold) {
     if (!(hold instanceof LeasedKey key)) {
-      throw new IllegalArgumentException("this hold is not one of Balsa: " + hold);
+      throw new IllegalArgumentException("hold was not created by Balsa: " + hold);
     }
     key.requireIn(requests);
     required.add(key);
@@ -53,7 +53,7 @@ public final class Transaction {
    */
   public void done(Delivery<?> delivery) {
     if (!(delivery instanceof ReceivedElement<?> element)) {
-      throw new IllegalArgumentException("this delivery is not one of Balsa: " + delivery);
+      throw new IllegalArgumentException("delivery was not created by Balsa: " + delivery);
     }
     if (!deliveries.contains(element)) {
       element.doneIn(requests);
@@ -62,7 +62,7 @@ public final class Transaction {
     }
   }
 
-  /** Does all of it, or nothing; returns whether it is done. */
+  /** Commits atomically and returns whether the commit succeeded. */
   boolean commit() {
     BooleanSupplier commit = requests::commit;
     for (LeasedKey delivery : deliveries) {
@@ -71,7 +71,8 @@ public final class Transaction {
     }
     boolean isDone = commit.getAsBoolean();
     if (!isDone) {
-      // After a long pause there is no time for another run, which would name the lost hold.
+      // Report a lost hold now, because after a long pause there is no time left for a retry to
+      // detect it.
       required.forEach(LeasedKey::requireHeld);
     }
     return isDone;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the bodies of transactions until nothing came between their reads and their writes. */
+/** Runs a transaction body, and retries it until it commits without a conflict. */
 record Transactions(Requests requests) {
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
   private static final int PAUSE_DOUBLINGS_MAX = 7;
@@ -25,13 +25,13 @@ record Transactions(Requests requests) {
       if (requests.isOver(deadlineNanos)) {
         throw new NotDone(
             NotDone.Reason.OVERLOADED,
-            "others kept changing what the transaction had read; it is safe to try again");
+            "the transaction kept conflicting with concurrent writes; it is safe to retry");
       }
       pause(lost);
     }
   }
 
-  /** Members that meet again and again wait for different times, which grow. */
+  /** Sleeps for a randomized, exponentially increasing time to resolve repeated conflicts. */
   private void pause(int lost) {
     long nowNanos = requests.threads().nanos();
     long longest = PAUSE_NANOS_MIN << Math.min(lost, PAUSE_DOUBLINGS_MAX);
@@ -41,7 +41,7 @@ record Transactions(Requests requests) {
           .await(new CompletableFuture<>(), new SplittableRandom(nowNanos).nextLong(longest));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new NotDone(NotDone.Reason.LOST, "interrupted between two attempts; nothing happened");
+      throw new NotDone(NotDone.Reason.LOST, "interrupted between attempts; no changes were made");
     }
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Replicated data structures for Java programs: start or join a cluster and use a map, a list, a
- * lock or a queue as if it were local. Each is a typed view over keys of the key-value store, so
- * any client of the server can read the data.
+ * Replicated data structures for Java applications. Start or join a cluster, then use a map, list,
+ * lock or queue as if it were local. Each structure is a typed view of keys in the key-value store,
+ * so any client of the server can read the data.
  */
 @NullMarked
 package dev.balsa;

@@ -8,26 +8,28 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Saves the data of a member, and begins a new cluster with them. Both include the state machines
- * of the program, and neither runs them. Safe for use by many threads.
+ * Backs up a member's data and restores it into a new cluster. Both operations include the
+ * application's state machines without running them. Thread-safe.
  */
 public final class Backups {
   private Backups() {}
 
-  /** Saves the data directory of a member, which may run, as {@link LogBackup#create} describes. */
+  /**
+   * Backs up the data directory of a member, which may be running; see {@link LogBackup#create}.
+   */
   public static LogBackup create(Path directory, Path folder) throws IOException {
     return LogBackup.create(directory, folder, Instant.now().truncatedTo(ChronoUnit.SECONDS));
   }
 
   /**
-   * Makes the data directory of one member from a whole backup. Do it for each member with the same
-   * backup, then call {@link Cluster#start}. {@link NewCluster} has more options.
+   * Creates one member's data directory from a complete backup. Call it for each member with the
+   * same backup, then call {@link Cluster#start}. {@link NewCluster} has more options.
    *
-   * @param cluster the new cluster, with a directory that is missing or empty
+   * @param cluster the new cluster; its directory must be missing or empty
    * @throws IllegalArgumentException if the directory is not empty, or the cluster lacks this
-   *     member
+   * member
    * @throws FormerClusterRunningException if the cluster that was backed up is still running
-   * @throws IOException if the backup is damaged or a disk fails; no directory is left then
+   * @throws IOException if the backup is corrupt or the disk fails; no directory is left behind
    */
   public static void restore(Path folder, Cluster cluster, long member) throws IOException {
     LogBackup backup = LogBackup.open(folder);

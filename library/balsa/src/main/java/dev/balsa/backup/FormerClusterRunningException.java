@@ -11,6 +11,6 @@ public final class FormerClusterRunningException extends IOException {
     super(
         "the former cluster still has a majority, so nothing was changed: its members at "
             + String.join(", ", addresses)
-            + " accept connections. Keep using that cluster, or stop them first");
+            + " accept connections. Keep using that cluster, or stop its members first");
   }
 }

@@ -107,7 +107,7 @@ public final class NewCluster {
   public static NewMember member(Cluster cluster, long member) {
     Path directory = cluster.directory();
     if (directory == null) {
-      throw new IllegalArgumentException("name the new data directory with directory(path)");
+      throw new IllegalArgumentException("no data directory is set; call directory(path)");
     }
     List<Address> voters =
         cluster.members().stream().map(each -> new Address(each.id(), each.address())).toList();
@@ -177,9 +177,9 @@ public final class NewCluster {
   }
 
   /**
-   * The order makes a crash harmless. The identity changes first, so the former members reject this
-   * one from then on. The configuration comes last, so the member cannot lead before the restore is
-   * in its log; the recovery is then repeated.
+   * Recovers a survivor in a crash-safe order. The identity changes first, so the former members
+   * reject this one from then on. The configuration is written last, so the member cannot become
+   * leader before the restore is in its log; after a crash, the recovery can be repeated.
    */
   private static void recover(Cluster former, NewMember target) throws IOException {
     String address = former.member(target.member()).address();

@@ -1,4 +1,4 @@
-/** Backup and restore for programs that embed Balsa. */
+/** Backup and restore for applications that embed Balsa. */
 @NullMarked
 package dev.balsa.backup;
 

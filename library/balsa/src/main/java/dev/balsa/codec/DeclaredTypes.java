@@ -28,7 +28,7 @@ import tools.jackson.databind.type.TypeFactory;
  */
 final class DeclaredTypes {
   /**
-   * The supported JDK classes besides collections and {@code java.time}. Jackson knows more, but
+   * The supported JDK classes besides collections and {@code java.time}. Jackson supports more, but
    * reading some of them loads classes or resolves host names.
    */
   private static final Set<Class<?>> SCALARS =

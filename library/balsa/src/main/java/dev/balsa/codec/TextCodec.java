@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** Codecs for values that are one piece of text. */
+/** Codecs that encode a value as plain text. */
 public final class TextCodec {
   public static final Codec<String> UTF_8 = Codec.of(TextCodec::encodeUtf8, TextCodec::decodeUtf8);
 
@@ -39,7 +39,8 @@ public final class TextCodec {
     throw new IllegalArgumentException(
         "no text codec for "
             + type.getName()
-            + ": it knows String, Integer, Long, UUID and enums; write a Codec for other types");
+            + ": only String, Integer, Long, UUID and enums are supported; write a Codec "
+                + "for other types");
   }
 
   private static <T> Codec<T> through(Class<T> type, Function<String, ?> parser) {
@@ -53,11 +54,11 @@ public final class TextCodec {
           } catch (IllegalArgumentException e) {
             throw new CodecException("\"" + text + "\" is not a " + type.getSimpleName(), e);
           }
-          // "+1" and "01" parse, but the key they name is not the one that 1 is stored under.
+          // "+1" and "01" parse, but they are different keys from the canonical "1".
           if (!encodeUtf8(value instanceof Enum<?> constant ? constant.name() : value.toString())
               .equals(bytes)) {
             throw new CodecException(
-                "\"" + text + "\" is not how a " + type.getSimpleName() + " is written: " + value);
+                "\"" + text + "\" is not a canonical " + type.getSimpleName() + "; expected " + value);
           }
           return value;
         });
@@ -78,7 +79,7 @@ public final class TextCodec {
       return Bytes.wrap(encoded.array(), encoded.arrayOffset(), encoded.remaining());
     } catch (CharacterCodingException e) {
       throw new CodecException(
-          "the text holds half of a surrogate pair, which UTF-8 cannot carry", e);
+          "cannot encode text as UTF-8: it contains an unpaired surrogate", e);
     }
   }
 
@@ -89,7 +90,7 @@ public final class TextCodec {
           .decode(ByteBuffer.wrap(bytes.sharedArray(), bytes.sharedOffset(), bytes.length()))
           .toString();
     } catch (CharacterCodingException e) {
-      throw new CodecException("these bytes are not UTF-8 text: " + bytes, e);
+      throw new CodecException("invalid UTF-8: " + bytes, e);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Values as bytes. */
+/** The JSON and text codecs. */
 @NullMarked
 package dev.balsa.codec;
 

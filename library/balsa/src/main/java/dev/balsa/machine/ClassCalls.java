@@ -11,21 +11,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls in the methods of a class file, also those through method references and lambdas (Java
- * Virtual Machine Specification, chapters 4 and 6).
+ * Extracts the calls made by each method of a class file, including calls through method references
+ * and lambdas (Java Virtual Machine Specification, chapters 4 and 6).
  */
 public final class ClassCalls {
   /*
-   * Java has a library for class files since version 24, and this code runs on 21. Of a class file
-   * it needs the constants that name methods, and the instructions that refer to them.
+   * The JDK's class-file API requires Java 24, but this code must run on 21. It parses only the
+   * constants that name methods and the instructions that refer to them.
    */
 
   /**
-   * A method.
+   * A method reference.
    *
-   * @param owner its class, as {@code java/time/Instant}
-   * @param name its name, {@code <init>} for a constructor
-   * @param descriptor its parameters and its result, as {@code ()Ljava/time/Instant;}
+   * @param owner the declaring class, such as {@code java/time/Instant}
+   * @param name the method name, or {@code <init>} for a constructor
+   * @param descriptor the method descriptor, such as {@code ()Ljava/time/Instant;}
    */
   public record Method(String owner, String name, String descriptor) {}
 
@@ -42,9 +42,9 @@ public final class ClassCalls {
   private static final int INVOKE_DYNAMIC = 18;
 
   /**
-   * A constant: a text, or up to two numbers, most of them positions of other constants.
+   * A constant pool entry: a string, or up to two numbers that are usually pool indexes.
    *
-   * @param kind its tag
+   * @param kind the entry's tag
    */
   private record Constant(int kind, int first, int second, String text) {}
 
@@ -52,14 +52,14 @@ public final class ClassCalls {
   private final List<@Nullable Constant> constants = new ArrayList<>();
   private final Map<Method, byte[]> code = new HashMap<>();
 
-  /** The constants that each bootstrap method gets. */
+  /** The constant pool indexes of each bootstrap method's arguments. */
   private final List<int[]> bootstraps = new ArrayList<>();
 
   private ClassCalls(InputStream in) {
     this.in = new DataInputStream(in);
   }
 
-  /** For each method of a class the methods that it calls. */
+  /** Returns the methods called by each method of a class. */
   public static Map<Method, List<Method>> read(InputStream classFile) throws IOException {
     ClassCalls calls = new ClassCalls(classFile);
     calls.readClass();
@@ -134,7 +134,7 @@ public final class ClassCalls {
   private Constant constant(int position) {
     Constant constant = constants.get(position);
     if (constant == null) {
-      throw new IllegalArgumentException("constant " + position + " is the half of another one");
+      throw new IllegalArgumentException("constant pool index " + position + " does not start an entry");
     }
     return constant;
   }
@@ -143,7 +143,7 @@ public final class ClassCalls {
     return constant(position).text();
   }
 
-  /** The field or method at a position. */
+  /** Returns the field or method at a constant pool index. */
   private Method member(int position) {
     Constant reference = constant(position);
     Constant name = constant(reference.second());
@@ -169,7 +169,7 @@ public final class ClassCalls {
     return calls;
   }
 
-  /** The length of the instruction at a position, with its operands. */
+  /** Returns the length of the instruction at an offset, including its operands. */
   private static int length(ByteBuffer code, int at) {
     int opcode = code.get(at) & 0xff;
     int aligned = (at + 4) / 4 * 4;

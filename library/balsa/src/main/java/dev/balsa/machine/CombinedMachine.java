@@ -23,15 +23,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store and the state machines of the program, in one log and one snapshot. Each command goes
- * to the one that it is for.
+ * Combines the store and the application's state machines in one log and one snapshot, and routes
+ * each command to its target.
  */
 public final class CombinedMachine implements StateMachine {
   /*
-   * A snapshot begins with the states of the machines that have applied a command: "machines", the
-   * format, how many there are, and of each its name, its length and its bytes; numbers have 4
-   * bytes. Then comes the store. If there are none, the snapshot is that of the store alone. So a
-   * member of an older program can use it as long as no new machine was used.
+   * A snapshot starts with the states of the machines that have applied a command: "machines", the
+   * format version, the count, and each machine's name, length and bytes. Numbers are 4 bytes long.
+   * The store's snapshot follows. If no machine has been used, the header is omitted, so older
+   * application versions can still read the snapshot.
    */
   private static final Bytes MARK = Bytes.utf8("machines");
   private static final int FORMAT = 1;
@@ -55,8 +55,8 @@ public final class CombinedMachine implements StateMachine {
   }
 
   /**
-   * The state machine of a class, as it is now. For the applier thread, so for a read through the
-   * node.
+   * Returns the current instance of a state machine class. Must be called on the applier thread,
+   * that is, within a read through the node.
    */
   public <M extends Machine<?, ?, ?>> M machine(Class<M> type) {
     for (RunningMachine<?, ?, ?> each : machines.values()) {
@@ -80,7 +80,7 @@ public final class CombinedMachine implements StateMachine {
     return running.apply(command.command());
   }
 
-  /** By any thread. */
+  /** Validates a command. May be called from any thread. */
   @Override
   public @Nullable String refusal(Bytes bytes) {
     MachineCommand command;
@@ -100,22 +100,22 @@ public final class CombinedMachine implements StateMachine {
       type.commands().decode(command.command());
       return null;
     } catch (RuntimeException unreadable) {
-      return "the state machine " + type.name() + " cannot read this: " + unreadable.getMessage();
+      return "the state machine " + type.name() + " cannot decode the command: " + unreadable.getMessage();
     }
   }
 
   private static String missing(String name) {
-    return "this program has no state machine "
+    return "this application has no state machine "
         + name
-        + ", and the cluster uses it: start the member with a program that names it, as in"
-        + " cluster.machine("
+        + ", but the cluster uses it: register it before starting the member, as in "
+            + "cluster.machine("
         + name
         + "::new)";
   }
 
   /**
-   * A state that its codec cannot write ends no member: the log is kept until a program can write
-   * it.
+   * Returns null if a machine's state cannot be encoded. The member keeps running, and retains its
+   * log until a snapshot succeeds.
    */
   @Override
   public @Nullable FrozenState freeze() {
@@ -130,7 +130,8 @@ public final class CombinedMachine implements StateMachine {
               System.Logger.Level.ERROR,
               "the state machine "
                   + each.getKey()
-                  + " cannot save its state, so no snapshot is taken and the log grows: "
+                  + " cannot save its state; skipping the snapshot, so the log will keep "
+                      + "growing: "
                   + e.getMessage(),
               e);
           return null;
@@ -178,7 +179,7 @@ public final class CombinedMachine implements StateMachine {
     int format = in.readInt();
     if (format != FORMAT) {
       throw new UnsupportedFormatException(
-          "the snapshot of the program's state machines", format, FORMAT);
+          "the snapshot of the application's state machines", format, FORMAT);
     }
     for (int left = in.readInt(); left > 0; left--) {
       String name = in.readUTF();
@@ -193,8 +194,8 @@ public final class CombinedMachine implements StateMachine {
         throw new IOException(
             "the state machine "
                 + name
-                + " cannot load the state in the snapshot, which another version of the program may"
-                + " have written: "
+                + " cannot load its state from the snapshot, which may have been written "
+                    + "by another application version: "
                 + e.getMessage(),
             e);
       }

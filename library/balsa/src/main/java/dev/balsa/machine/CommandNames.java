@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The names of the commands of a state machine: those of the classes of a sealed interface, or of
- * the constants of an enum. Any other type is one command.
+ * Derives the command names of a state machine from the classes of a sealed interface or the
+ * constants of an enum. Any other type counts as a single command.
  */
 public final class CommandNames {
   private CommandNames() {}
 
-  /** The names of all commands of a type. */
+  /** Returns the names of all commands of a type. */
   static List<String> all(Type type) {
     if (type instanceof ParameterizedType generic) {
       return all(generic.getRawType());
@@ -36,7 +36,7 @@ public final class CommandNames {
     return names;
   }
 
-  /** The name of a command, one of those that its type knows. */
+  /** Returns the name of a command, which is one of {@link MachineType#known}. */
   public static String of(MachineType<?, ?, ?> type, Object command) {
     String name =
         command instanceof Enum<?> constant ? constant.name() : command.getClass().getSimpleName();

@@ -7,19 +7,19 @@ import dev.balsa.core.MalformedBytesException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of a program's own state machine, as it stands in the log.
+ * The log representation of a command for an application's state machine.
  *
  * @param machine the name of the state machine
- * @param command the bytes of the command, by the state machine's codec
+ * @param command the command, encoded by the state machine's codec
  */
 public record MachineCommand(String machine, Bytes command) {
   /*
-   * The mark, the name with its length, the command. The mark is the first byte of no UTF-8 text, of
-   * no command of the store and of no command of a session.
+   * The encoding is this marker, the length-prefixed name, and the command. No UTF-8 text, store
+   * command or session command starts with this byte.
    */
   private static final int MARK = 0xf6;
 
-  /** As a proposal. */
+  /** Encodes this command as a proposal. */
   public Bytes encode() {
     Bytes name = Bytes.utf8(machine);
     return new ByteWriter(2 + name.length() + command.length())
@@ -32,8 +32,8 @@ public record MachineCommand(String machine, Bytes command) {
   /**
    * Decodes a proposal. The result shares the given bytes.
    *
-   * @return null if it is for the store
-   * @throws MalformedBytesException if it ends in the middle of the name
+   * @return the command, or null if the proposal is for the store
+   * @throws MalformedBytesException if the name is truncated
    */
   public static @Nullable MachineCommand decode(Bytes encoded) {
     if (encoded.isEmpty() || (encoded.at(0) & 0xff) != MARK) {

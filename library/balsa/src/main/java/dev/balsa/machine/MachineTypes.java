@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what a program's state machine is made of. */
+/** Derives the types and codecs of an application's state machine by reflection. */
 public final class MachineTypes {
   private MachineTypes() {}
 
   /**
-   * The type of a state machine.
+   * Creates the descriptor of a state machine.
    *
-   * @param commands for its commands, or null for the usual codec
-   * @throws IllegalArgumentException if its class does not name its types, or there is no codec for
-   *     one
+   * @param commands the command codec, or null for the default
+   * @throws IllegalArgumentException if the class does not declare its type arguments, or one of
+   * them has no codec
    */
   public static <C, R, S> MachineType<C, R, S> of(
       Supplier<? extends Machine<C, R, S>> maker, @Nullable Codec<C> commands) {
@@ -43,15 +43,15 @@ public final class MachineTypes {
   }
 
   /**
-   * Some state machines and another one.
+   * Returns a copy of the list with another state machine added.
    *
-   * @throws IllegalArgumentException if one of them has its name or its class
+   * @throws IllegalArgumentException if its name or class is already in the list
    */
   public static List<MachineType<?, ?, ?>> with(
       List<MachineType<?, ?, ?>> types, MachineType<?, ?, ?> another) {
     for (MachineType<?, ?, ?> each : types) {
       if (each.name().equals(another.name()) || each.type() == another.type()) {
-        throw new IllegalArgumentException("there are two state machines " + another.name());
+        throw new IllegalArgumentException("duplicate state machine " + another.name());
       }
     }
     List<MachineType<?, ?, ?>> all = new ArrayList<>(types);
@@ -60,11 +60,11 @@ public final class MachineTypes {
   }
 
   /**
-   * The type of a state machine of a class.
+   * Returns the descriptor for a state machine class.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the class is not registered
    */
-  @SuppressWarnings("unchecked") // The class says of which types it is a machine.
+  @SuppressWarnings("unchecked") // The class determines the type arguments.
   public static <C, R, S> MachineType<C, R, S> find(
       List<MachineType<?, ?, ?>> types, Class<? extends Machine<C, R, S>> wanted) {
     for (MachineType<?, ?, ?> each : types) {
@@ -76,12 +76,12 @@ public final class MachineTypes {
     throw new IllegalArgumentException(
         "this member was started without the state machine "
             + name
-            + ": name it before, with cluster.machine("
+            + ": register it first with cluster.machine("
             + name
             + "::new)");
   }
 
-  /** The types that a class gives {@link Machine}. */
+  /** Returns the type arguments with which a class implements {@link Machine}. */
   private static Type[] arguments(Class<?> type) {
     List<Type> interfaces = new ArrayList<>();
     for (Class<?> each = type; each != null; each = each.getSuperclass()) {
@@ -94,7 +94,7 @@ public final class MachineTypes {
     }
     throw new IllegalArgumentException(
         type.getName()
-            + " must say which types it has: implements Machine<Command, Answer, Saved>, with"
-            + " classes of its own");
+            + " must declare concrete type arguments, as in: implements Machine<Command, "
+                + "Result, State>");
   }
 }

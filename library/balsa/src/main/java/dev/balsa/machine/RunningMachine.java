@@ -5,7 +5,7 @@ import dev.balsa.Machine;
 import dev.balsa.MachineType;
 import dev.balsa.core.Bytes;
 
-/** A state machine of a program, with the state it has now. For the applier thread. */
+/** An instance of an application's state machine. Confined to the applier thread. */
 final class RunningMachine<C, R, S> {
   private static final int TEXT_LENGTH_MAX = 500;
 
@@ -19,9 +19,9 @@ final class RunningMachine<C, R, S> {
   }
 
   /**
-   * Applies a command.
+   * Applies a command and returns the encoded result.
    *
-   * @throws IllegalStateException naming the command if that is impossible
+   * @throws IllegalStateException if the command cannot be decoded or applied
    */
   Bytes apply(Bytes bytes) {
     used = true;
@@ -30,9 +30,9 @@ final class RunningMachine<C, R, S> {
       command = type.commands().decode(bytes);
     } catch (RuntimeException e) {
       throw new IllegalStateException(
-          "this program is older than a command of its state machine "
+          "this application version is too old for a command of state machine "
               + type.name()
-              + ", which it cannot read: "
+              + " and cannot decode it: "
               + e.getMessage(),
           e);
     }
@@ -48,20 +48,19 @@ final class RunningMachine<C, R, S> {
     return text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "…";
   }
 
-  /** Whether it has applied a command. Without one it has the state it begins with. */
+  /** Returns whether the machine has applied a command or loaded a snapshot. */
   boolean isUsed() {
     return used;
   }
 
-  /** The whole state. */
   Bytes save() {
     return type.saved().encode(machine.save());
   }
 
   /**
-   * Takes a state over.
+   * Replaces the state.
    *
-   * @throws CodecException if the bytes are none
+   * @throws CodecException if the bytes cannot be decoded
    */
   void load(Bytes saved) {
     machine.load(type.saved().decode(saved));

@@ -1,4 +1,4 @@
-/** The state machines of a program, beside the store. */
+/** Support for application state machines that run alongside the store. */
 @NullMarked
 package dev.balsa.machine;
 

@@ -18,16 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Logs the faults that people must correct: refused handshakes and unusable certificates. A
- * repeated refusal is logged once, until the member has been reached. Every machine that reaches
- * this member can cause refused connections to it, so one of these is logged in ten seconds. Passes
- * everything on.
+ * Logs connection problems that operators must fix, such as rejected handshakes and unusable
+ * certificates, and forwards all events. A repeated rejection is logged only once until the peer
+ * connects. Any host can cause inbound rejections, so at most one is logged every ten seconds.
  */
 final class ConnectionLog implements NetListener {
   private static final System.Logger LOG =
       AsyncLogger.of(ConnectionLog.class.getPackageName() + ".net");
 
-  /** Strangers can claim any name; no more of their names than this are kept. */
+  /** Limits the remembered rejections, because untrusted clients can claim any member ID. */
   private static final int REMEMBERED_MAX = 100;
 
   private final long self;
@@ -39,12 +38,12 @@ final class ConnectionLog implements NetListener {
   private final LineRate strangers = new LineRate();
   private final LineRate named = new LineRate();
 
-  /** Passes everything on, in this order. */
+  /** Creates a log that forwards events to the listeners in the given order. */
   ConnectionLog(long self, NetListener... next) {
     this(self, System::nanoTime, line -> LOG.log(Level.WARNING, line), next);
   }
 
-  /** With a clock, and with another place for warnings. */
+  /** Creates a log with a custom clock and warning sink. */
   ConnectionLog(long self, LongSupplier nanoClock, Consumer<String> warnings, NetListener... next) {
     this.nanoClock = nanoClock;
     this.warnings = warnings;
@@ -59,14 +58,14 @@ final class ConnectionLog implements NetListener {
         refusals.remove(made.direction() + " " + made.member());
         if (made.direction() == Direction.OUTBOUND) {
           boolean again = lost.remove(made.member());
-          LOG.log(again ? Level.INFO : Level.DEBUG, line("is connected to", made.member()));
+          LOG.log(again ? Level.INFO : Level.DEBUG, line("connected to", made.member()));
         }
       }
       case NetEvent.Disconnected gone -> {
         if (gone.direction() == Direction.OUTBOUND) {
           lost.add(gone.member());
           LOG.log(
-              Level.INFO, line("has lost its connection to", gone.member()) + ": " + gone.text());
+              Level.INFO, line("lost its connection to", gone.member()) + ": " + gone.text());
         }
       }
       case NetEvent.Refused refused -> log(refused);
@@ -89,7 +88,7 @@ final class ConnectionLog implements NetListener {
 
   private void log(Refused refused) {
     if (refused.reason() == RefusalReason.NOT_FORMED && refused.direction() == Direction.INBOUND) {
-      // It is part of every restore, and must not use up the rate limit of real rejections.
+      // This happens in every restore, and must not use up the rate limit for real rejections.
       return;
     }
     String key = refused.direction() + " " + refused.member();
@@ -98,7 +97,8 @@ final class ConnectionLog implements NetListener {
     }
     String line = text(refused);
     if (refused.direction() == Direction.INBOUND) {
-      // Refusals of strangers must not hide the refusal of a member that names itself.
+      // Use separate limits, so that unidentified peers cannot hide the rejection of a known
+      // member.
       line = (refused.member() == 0 ? strangers : named).pass(line, nanoClock.getAsLong());
     }
     if (line != null) {
@@ -112,12 +112,12 @@ final class ConnectionLog implements NetListener {
 
   private String text(Refused refused) {
     String other =
-        (refused.member() == 0 ? "a stranger" : "member " + MemberId.text(refused.member()))
+        (refused.member() == 0 ? "an unidentified peer" : "member " + MemberId.text(refused.member()))
             + (refused.remote() == null ? "" : " at " + refused.remote());
     String who =
         refused.byPeer()
-            ? other + " refuses member " + self
-            : "member " + self + " refuses " + other;
+            ? other + " rejected member " + self
+            : "member " + self + " rejected " + other;
     return who + ": " + refused.text();
   }
 }

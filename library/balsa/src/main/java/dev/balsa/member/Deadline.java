@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The end of a wait, by the clock of a member.
+ * A deadline measured by a member's clock.
  *
- * @param lengthNanos {@link Long#MAX_VALUE} for a wait without an end
+ * @param lengthNanos the duration, or {@link Long#MAX_VALUE} for no deadline
  */
 public record Deadline(ProgramThreads threads, long beganNanos, long lengthNanos) {
-  /** So long from now; a negative time counts as zero. */
+  /** Returns a deadline that expires after the given time. A negative time is treated as zero. */
   public static Deadline after(ProgramThreads threads, Duration time) {
     return new Deadline(threads, threads.nanos(), Math.max(0, TimeUnit.NANOSECONDS.convert(time)));
   }
@@ -18,7 +18,7 @@ public record Deadline(ProgramThreads threads, long beganNanos, long lengthNanos
     return new Deadline(threads, threads.nanos(), Long.MAX_VALUE);
   }
 
-  /** Zero or less once the time is over. */
+  /** Returns the remaining time, which is zero or negative once the deadline has passed. */
   public long leftNanos() {
     return lengthNanos - (threads.nanos() - beganNanos);
   }

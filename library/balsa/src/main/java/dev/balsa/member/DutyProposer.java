@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Polls the {@link LeaderDuties} and {@link QuotaRecords} of a member and proposes their requests,
- * until the node ends.
+ * Polls the {@link LeaderDuties} and {@link QuotaRecords} of a member and proposes their requests
+ * until the node stops.
  */
 public final class DutyProposer {
   private static final System.Logger LOG = AsyncLogger.of(DutyProposer.class);
@@ -45,7 +45,7 @@ public final class DutyProposer {
     this.ticker = member.threads().ticker("balsa-" + number + "-duties", LeaderDuties.POLL_MILLIS);
   }
 
-  /** The timer begins only when the store first needs it. */
+  /** Starts the proposer. Its timer starts only when the store first needs it. */
   public static void start(RunningMember member, MemberSettings settings) {
     DutyProposer proposer = new DutyProposer(member, settings);
     member.store().addListener(proposer.starter);
@@ -75,11 +75,11 @@ public final class DutyProposer {
           && duties.historyFillsQuota(member.store().view())) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "old revisions fill the quota, so the leader compacts those before "
+            "old revisions have filled the quota; compacting those before "
                 + revision
                 + "; compact more often or raise the quota");
       }
-      // A failure needs no handling: the duties see that the store has not changed.
+      // Failures need no handling, because the next poll finds the store unchanged and retries.
       var unused = member.node().propose(Commands.encode(request, limits)).thenRun(this::poll);
     }
   }

@@ -12,22 +12,19 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a program when it leads, the cluster or an election, and when no more. In an election the
- * token is the term. Safe for use by many threads.
+ * Notifies the application when it gains or loses leadership of the cluster or of an election. For
+ * an election, the fencing token takes the place of the term. Thread-safe.
  */
 public final class LeaderCallbacks {
   /*
-   * Other threads only change the term below and ring. One thread calls the program, in
-   * order: for each term first onLeader, then onFollower, and never onLeader for a term that is
-   * over already. A callback that takes long delays the next ones, never the node.
+   * Other threads only update the term and signal the change. A single thread invokes the callbacks
+   * in order: onLeader, then onFollower for each term, and never onLeader for a term that is
+   * already over. A slow callback delays later callbacks, but never the node.
    */
 
   private static final System.Logger LOGGER = AsyncLogger.of(LeaderCallbacks.class);
 
-  /**
-   * A callback that waits for the program to lead, and the last term it got, which only the
-   * callback thread uses.
-   */
+  /** An onLeader callback and the last term passed to it. Confined to the callback thread. */
   private static final class LeaderListener {
     private final LongConsumer listener;
     private long toldTerm;
@@ -45,15 +42,15 @@ public final class LeaderCallbacks {
   private final CompletableFuture<Object> ended = new CompletableFuture<>();
   private volatile @Nullable Thread thread;
 
-  /** Ends with the next change. Guarded by the lock. */
+  /** Completes on the next change. Guarded by the lock. */
   private CompletableFuture<Object> changed = new CompletableFuture<>();
 
   private volatile CompletableFuture<Object> followerTold = CompletableFuture.completedFuture(true);
 
-  /** The term in which the program leads, or 0. Guarded by the lock. */
+  /** The term in which the application is the leader, or 0. Guarded by the lock. */
   private volatile long readyTerm;
 
-  /** The term the program was told it leads, or 0. Used by the callback thread only. */
+  /** The term last announced to the application, or 0. Confined to the callback thread. */
   private long announcedTerm;
 
   private boolean news;
@@ -69,7 +66,10 @@ public final class LeaderCallbacks {
     thread = threads.start(threadName, this::run);
   }
 
-  /** The program leads in a term from now on, or in none if it is 0. Never waits for a callback. */
+  /**
+   * Sets the term in which the application is the leader, or 0 for none. Never waits for a
+   * callback.
+   */
   public void leads(long term) {
     lock.lock();
     try {
@@ -80,7 +80,7 @@ public final class LeaderCallbacks {
     }
   }
 
-  /** Waits until onFollower has returned for the last term that the program was told of. */
+  /** Waits until onFollower has returned for the last announced term. */
   public void awaitTold() throws InterruptedException {
     threads.await(followerTold, Long.MAX_VALUE);
   }
@@ -105,12 +105,15 @@ public final class LeaderCallbacks {
     before.complete(this);
   }
 
-  /** The term the program leads and was told of, or will be at once; 0 if it does not lead. */
+  /**
+   * Returns the term in which the application is the leader, or 0. Its callbacks may still be
+   * pending.
+   */
   public long term() {
     return readyTerm;
   }
 
-  /** Calls back when the program has begun to lead; also soon if it leads already. */
+  /** Registers a callback for gaining leadership. It is also called if already the leader. */
   public void onLeader(LongConsumer listener) {
     lock.lock();
     try {
@@ -121,7 +124,7 @@ public final class LeaderCallbacks {
     }
   }
 
-  /** Calls back when the program leads no more. */
+  /** Registers a callback for losing leadership. */
   public void onFollower(LongConsumer listener) {
     lock.lock();
     try {
@@ -132,8 +135,7 @@ public final class LeaderCallbacks {
   }
 
   /**
-   * Waits until the program leads; answers with the term, or with nothing if the time is over or
-   * the member stops.
+   * Waits for leadership and returns the term, or empty if the timeout elapses or the member stops.
    */
   public OptionalLong await(Duration timeout) throws InterruptedException {
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
@@ -157,8 +159,7 @@ public final class LeaderCallbacks {
   }
 
   /**
-   * Gives leadership up as far as the program is concerned, and waits until it was told, or for a
-   * limited time.
+   * Reports the loss of leadership, and waits up to the given time for the callbacks to return.
    */
   public void close(long waitMillis) {
     lock.lock();
@@ -182,7 +183,10 @@ public final class LeaderCallbacks {
     }
   }
 
-  /** An interrupted onFollower would return before the leader's work has stopped. */
+  /**
+   * Interrupts only onLeader, because an interrupted onFollower would return before the leader's
+   * work has stopped.
+   */
   private void interruptOnLeader(Thread callbacks) {
     lock.lock();
     try {
@@ -229,7 +233,7 @@ public final class LeaderCallbacks {
         }
         announcedTerm = ready;
         for (LeaderListener listener : copy(leaderListeners)) {
-          // The one before it may have taken longer than the term.
+          // The term may have ended while the previous listener was running.
           if (listener.toldTerm != ready && readyTerm == ready) {
             listener.toldTerm = ready;
             tell(listener.listener, ready);
@@ -239,7 +243,7 @@ public final class LeaderCallbacks {
     }
   }
 
-  /** Waits until something changed since the last look; false if that cannot be any more. */
+  /** Waits for a change since the last call. Returns false once closed. */
   private boolean awaitNews() {
     while (true) {
       CompletableFuture<Object> next;
@@ -259,7 +263,7 @@ public final class LeaderCallbacks {
       try {
         threads.await(next, Long.MAX_VALUE);
       } catch (InterruptedException meantForCallback) {
-        // Only close() interrupts, and it has changed something.
+        // Only close() interrupts this thread, and the loop will see its change.
       }
     }
   }
@@ -279,7 +283,7 @@ public final class LeaderCallbacks {
     } catch (Throwable thrown) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "a leadership callback threw an exception in term " + term + "; the member goes on",
+          "a leadership callback threw an exception in term " + term + "; the member keeps running",
           thrown);
     }
   }

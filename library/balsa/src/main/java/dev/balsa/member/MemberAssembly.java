@@ -44,7 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a member in production. */
+/** The components of a member in production. */
 public record MemberAssembly(
     DataDirectory directory,
     SegmentedLog log,
@@ -54,17 +54,17 @@ public record MemberAssembly(
     RaftNode node,
     PeerStore keeper)
     implements RunningMember {
-  /** How long closing waits for a logger that takes no lines. */
+  /** The maximum time that closing waits for a blocked logger. */
   private static final long LOG_FLUSH_MILLIS_MAX = 200;
 
-  /** Puts a member together and starts it; if a part fails, those before it are closed again. */
+  /** Assembles and starts a member. If a component fails, those already opened are closed. */
   public static MemberAssembly start(Cluster cluster, long member, NodeObserver... first) {
     Member self = cluster.member(member);
     InetSocketAddress bind = bind(cluster, self);
     if (bind.isUnresolved()) {
       throw new BalsaStartException(
           Kind.ADDRESS_UNUSABLE,
-          "Member %s cannot listen on %s:%s: this host name has no address"
+          "Member %s cannot listen on %s:%s: cannot resolve the host name"
               .formatted(member, bind.getHostString(), bind.getPort()),
           null);
     }
@@ -124,7 +124,7 @@ public record MemberAssembly(
     }
   }
 
-  /** Not kept from the start: a member that joins learns its bootstrap id later. */
+  /** Reads the identity on each call, because a joining member receives its bootstrap ID later. */
   @Override
   public Identity identity() {
     return directory.identity();
@@ -167,7 +167,7 @@ public record MemberAssembly(
         .anyMatch(peer -> MemberId.number(peer.memberId()) == other);
   }
 
-  /** The parts that are open already and must be closed if the start fails. */
+  /** The open components that must be closed if startup fails. */
   private static final class Rollback implements AutoCloseable {
     private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -191,7 +191,7 @@ public record MemberAssembly(
     Path path = cluster.directory();
     if (path == null) {
       throw new IllegalArgumentException(
-          "no directory for the data of member " + member + "; name one with directory(path)");
+          "no data directory is set for member " + member + "; call directory(path)");
     }
     try {
       return DataDirectory.open(path, cluster.clusterId(), member, cluster.bootstrap());
@@ -261,18 +261,18 @@ public record MemberAssembly(
   }
 
   /**
-   * Ends everything. The node closes its log and transport; the directory is released once no
-   * thread can write to it.
+   * Closes all components. The node closes its log and transport; the directory is released only
+   * when no thread can write to it.
    */
   @Override
   public void close() {
     closeQuietly(node);
     closeQuietly(keeper);
-    // A thread that is stuck in the disk may still write to the log.
+    // A thread that is blocked in disk I/O may still write to the log.
     if (log.isClosed()) {
       closeQuietly(directory);
     }
-    // A process that ends now would take the last lines with it.
+    // Flush now, so that the last lines are not lost if the process exits.
     AsyncLogger.flush(LOG_FLUSH_MILLIS_MAX);
   }
 
@@ -281,7 +281,7 @@ public record MemberAssembly(
       part.close();
     } catch (Exception e) {
       AsyncLogger.of(MemberAssembly.class)
-          .log(System.Logger.Level.WARNING, "closing left something open", e);
+          .log(System.Logger.Level.WARNING, "failed to close a component", e);
     }
   }
 }

@@ -9,7 +9,7 @@ import dev.balsa.node.NodeObserver;
 import java.lang.System.Logger.Level;
 import java.util.function.BiConsumer;
 
-/** Logs what the operator of a member should know of its node: the leader, and a full disk. */
+/** Logs the node events that matter to operators: leader changes and a full disk. */
 final class MemberLog implements NodeObserver {
   private static final System.Logger LOG = AsyncLogger.of(MemberLog.class);
 
@@ -20,7 +20,7 @@ final class MemberLog implements NodeObserver {
     this(self, LOG::log);
   }
 
-  /** With another place for the lines. */
+  /** Creates a log that writes to the given sink. */
   MemberLog(long self, BiConsumer<Level, String> lines) {
     this.self = self;
     this.lines = lines;
@@ -32,8 +32,9 @@ final class MemberLog implements NodeObserver {
       lines.accept(
           Level.WARNING,
           full
-              ? "the disk is full: nothing more is taken in until there is room; reads go on"
-              : "the disk has room again");
+              ? "the disk is full: rejecting writes until space is available; reads are "
+                  + "still served"
+              : "disk space is available again");
     } else if (event instanceof NodeEvent.TurnEnded turn) {
       for (Effect effect : turn.effects()) {
         if (effect instanceof Effect.LeaderChanged(long term, long leader)) {
@@ -46,6 +47,6 @@ final class MemberLog implements NodeObserver {
   private String line(long term, long leader) {
     String known =
         leader == HardState.NONE ? "no leader" : "member " + MemberId.text(leader) + " as leader";
-    return "member " + self + " knows " + known + " in term " + term;
+    return "member " + self + " has " + known + " in term " + term;
   }
 }

@@ -11,13 +11,13 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Translates between the numbers that a program gives its members and the ids that configurations
- * use. They differ for a member that has lost its data directory and came back with another one.
+ * Translates between the member numbers that applications use and the IDs in configurations. They
+ * differ for a member that lost its data directory and rejoined with a new one.
  *
- * @param members with their ids
+ * @param members the current membership, with IDs
  */
 public record MemberNumbers(MembershipTarget members) {
-  /** The members of a configuration; of two directories of one member the later one. */
+  /** Returns the members of a configuration, using the latest incarnation of each. */
   public static List<Member> of(Configuration configuration) {
     TreeMap<Long, Member> members = new TreeMap<>();
     for (Address each : configuration.addresses()) {
@@ -27,17 +27,17 @@ public record MemberNumbers(MembershipTarget members) {
     return List.copyOf(members.values());
   }
 
-  /** The members as a program knows them. */
+  /** Returns the membership with member numbers in place of IDs. */
   public MembershipTarget shown() {
     return translated(members, MemberId::number);
   }
 
-  /** The same members with their ids; new ones have none but their number. */
+  /** Translates member numbers to IDs. A new member's ID is its number. */
   public MembershipTarget meant(MembershipTarget change) {
     return translated(change, this::id);
   }
 
-  /** The id of the member with a number, or the number itself if there is none. */
+  /** Returns the ID of the member with the given number, or the number itself if there is none. */
   public long id(long number) {
     for (List<Long> some : List.of(members.voters(), members.learners())) {
       for (long id : some) {

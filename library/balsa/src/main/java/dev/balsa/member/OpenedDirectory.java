@@ -19,16 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The data of a member that is about to start.
+ * The opened data of a member that is about to start.
  *
- * @param isBlank whether there are none yet, and no known peers
+ * @param isBlank whether the log is empty and no peers are known
  */
 public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean isBlank) {
   private static final System.Logger LOG = AsyncLogger.of(OpenedDirectory.class);
 
   /**
-   * Opens the data directory. If its data is damaged, old or missing, and members may rejoin by
-   * themselves, the data is set aside and the member begins again.
+   * Opens the data directory. If the data is corrupt, outdated or missing and rejoining is enabled,
+   * moves it aside and starts empty.
    *
    * @throws BalsaStartException if the directory cannot be used
    */
@@ -37,7 +37,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
       return open(cluster, member);
     } catch (BalsaStartException lost) {
       Path path = cluster.directory();
-      // The only voter has no peer to get its data from.
+      // A sole voter has no peer to recover its data from.
       if (path == null
           || !(cluster.part().rejoins() || reusesNumber(cluster, path, lost))
           || cluster.members().size() == 1
@@ -48,9 +48,9 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
           lost.getMessage()
               + " Member "
               + member
-              + " now begins anew, as cluster "
+              + " is rejoining cluster "
               + cluster.name()
-              + " allows; its former data are in ";
+              + " with an empty directory; its previous data was moved to ";
       try {
         LOG.log(Level.WARNING, text + DataDirectory.setAside(path));
       } catch (IOException e) {
@@ -61,9 +61,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
     }
   }
 
-  /**
-   * The voters with which the cluster began. Only their addresses come from the list of this start.
-   */
+  /** Returns the initial configuration. Only the addresses come from the current member list. */
   Configuration initial(Cluster cluster) {
     List<Long> voters = directory.bootstrap().voters();
     List<Address> addresses = new ArrayList<>();
@@ -75,7 +73,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
     return new Configuration(voters, List.of(), List.of(), List.of(), addresses);
   }
 
-  /** Whether the log or a snapshot names members, so that they were changed since the beginning. */
+  /** Returns whether the log or a snapshot records a membership change since bootstrap. */
   public boolean hasChangedMembers() {
     Recovered recovered = log.recovered();
     return !recovered.configurations().isEmpty()
@@ -87,7 +85,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
                 .equals(directory.bootstrap().voters()));
   }
 
-  /** The configurations that this member knows, the newest last. */
+  /** Returns the configurations stored on this member, oldest first. */
   public List<Configuration> configurations(Cluster cluster) {
     Recovered recovered = log.recovered();
     SnapshotMeta snapshot = recovered.snapshot();
@@ -112,7 +110,8 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
   }
 
   /**
-   * Whether a new member was rejected, before it got an entry, because its number was once used.
+   * Returns whether a joining member with an empty log was rejected because its number was used
+   * before.
    */
   private static boolean reusesNumber(Cluster cluster, Path path, BalsaStartException failure) {
     if (!cluster.part().joins() || failure.kind() != Kind.RETIRED) {
@@ -126,7 +125,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
     }
   }
 
-  /** Whether the data were lost, and not only in use by another process. */
+  /** Returns whether the failure indicates data loss, as opposed to a directory that is in use. */
   private static boolean hasLostItsPast(BalsaStartException failure) {
     return failure.kind() == Kind.DAMAGED || failure.kind() == Kind.RETIRED;
   }

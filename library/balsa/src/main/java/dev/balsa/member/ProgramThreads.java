@@ -10,53 +10,55 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of the program around a member: how its calls wait, where its callbacks run, and
- * which clock they read. In production these are real threads and real time; a test kit brings
- * those of a simulation. Safe for use by many threads.
+ * The threading environment of the application: how calls wait, where callbacks run, and which
+ * clock they read. Production uses real threads and time; the test kit supplies simulated ones.
+ * Thread-safe.
  */
 public interface ProgramThreads extends NanoClock {
   /*
-   * The node's futures end on its own threads, whether well or not, and so do functions that a
-   * program chains to them. One that takes long would hold up the state machine, and one that waits
-   * for another answer would wait for itself. So a program never gets such a future, but one that
-   * ends on a thread of this executor. There is a thread for each answer: one that blocks for ever
-   * holds up no other.
-   *
-   * CompletableFuture.thenApplyAsync is not enough, because it passes a failure on at once, on the
-   * thread that ends the source.
+   * The node's futures complete on its own threads, and so do any stages chained to them. A slow
+   * stage would stall the state machine, and one that waits for another response would deadlock.
+   * Applications therefore only get futures that complete on the callback executor, which uses one
+   * thread per response so that a blocked callback delays no other.
+   * CompletableFuture.thenApplyAsync is not sufficient, because it propagates failures on the
+   * thread that completes the source.
    */
 
   /**
-   * Waits until a future has ended, well or not.
+   * Waits until a future completes, normally or exceptionally.
    *
-   * @param nanos how long at most
-   * @return whether it has ended
+   * @param nanos the maximum time to wait
+   * @return whether the future has completed
    */
   boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
 
-  /** The wall clock, in milliseconds. It may jump, and goes on while the machine is suspended. */
+  /**
+   * Returns the wall-clock time in milliseconds. It may jump, and it advances while the machine is
+   * suspended.
+   */
   long wallMillis();
 
-  /** A random number of 63 bits, above 0. */
+  /** Returns a positive random 63-bit number. */
   long randomId();
 
-  /** Runs each task on a thread of its own, which may block. */
+  /** Returns an executor that runs each task on a dedicated thread, so tasks may block. */
   Executor callbacks();
 
-  /** Starts a thread that may block. It does not keep the program alive. */
+  /** Starts a daemon thread that may block. */
   Thread start(String name, Runnable task);
 
-  /** A future for the program, which may wait for it in any way. */
+  /** Returns a new future that the application can safely block on. */
   <T extends @Nullable Object> CompletableFuture<T> future();
 
-  /** Runs a short task again and again, on a thread with this name. */
+  /** Returns a ticker that runs a short task periodically on a thread with the given name. */
   SessionTicker ticker(String name, int pauseMillis);
 
   /**
-   * The meaning of an answer, computed and handed on by a thread of {@link #callbacks}.
+   * Maps a result on a thread of {@link #callbacks}.
    *
-   * @param meaning may throw; the future fails with that
-   * @return ends as the answer does, and fails with the same exception
+   * @param meaning the mapping function; if it throws, the returned future fails with that
+   * exception
+   * @return a future for the mapped result, which fails with the same exception as the source
    */
   default <A extends @Nullable Object, T extends @Nullable Object> CompletableFuture<T> after(
       CompletableFuture<A> answer, Function<A, T> meaning) {
@@ -78,12 +80,12 @@ public interface ProgramThreads extends NanoClock {
     return handedOn;
   }
 
-  /** Runs a task that takes several requests on a thread of {@link #callbacks}. */
+  /** Runs a multi-request task on a thread of {@link #callbacks}. */
   default <T extends @Nullable Object> CompletableFuture<T> run(Supplier<T> work) {
     return after(CompletableFuture.completedFuture(true), begin -> work.get());
   }
 
-  /** The cause of a failed future, without its wrappers. */
+  /** Unwraps a {@link CompletionException}. */
   private static Throwable cause(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause == null ? failure : cause;

@@ -6,26 +6,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on the requests that keep the members' quotas in the replicated state up to date. Each
+ * Generates the requests that keep the members' quotas in the replicated state up to date. Each
  * member records its own quota, and the leader deletes the records of former members. Reads no
- * clock and needs no responses. For one thread at a time.
+ * clock and needs no responses. Not thread-safe.
  */
 final class QuotaRecords {
-  /** Every member can hold a smaller store, so a first record waits until it has this size. */
+  /**
+   * The store size at which the first record is written. Every member can hold a smaller store.
+   */
   private static final long FIRST_RECORD_BYTES = 1 << 20;
 
-  /** A member that is catching up does not see its request take effect for some time. */
+  /** The retry delay, which gives a lagging member time to apply its own request. */
   private static final long RETRY_NANOS = 1_000_000_000;
 
   private final QuotaRequest own;
   private @Nullable Long sentNanos;
 
-  /** Creates the duty of the member that the given request describes. */
   QuotaRecords(QuotaRequest own) {
     this.own = own;
   }
 
-  /** Returns whether polling has to begin. For any thread. */
+  /** Returns whether polling must start. May be called from any thread. */
   boolean isNeeded(StoreView view) {
     return view.sizeBytes() >= FIRST_RECORD_BYTES || view.quotaBytes() != QuotaRequest.NONE;
   }

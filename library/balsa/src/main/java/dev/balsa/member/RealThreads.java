@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Threads of this process, in real time. */
+/** An implementation that uses real threads and the system clock. */
 public final class RealThreads implements ProgramThreads {
   public static final RealThreads INSTANCE = new RealThreads();
 

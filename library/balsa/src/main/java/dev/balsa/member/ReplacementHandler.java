@@ -22,7 +22,7 @@ final class ReplacementHandler implements NetListener, ReplicaReplacement.Listen
     this.replacement = new ReplicaReplacement(consensus, System::nanoTime, this);
   }
 
-  /** From now on there is a node to change the members with. */
+  /** Sets the node that performs membership changes, once it has started. */
   void of(RaftNode started) {
     node = started;
   }
@@ -39,15 +39,15 @@ final class ReplacementHandler implements NetListener, ReplicaReplacement.Listen
   public void begins(long former, long successor) {
     LOG.log(
         Level.WARNING,
-        name(former) + " has lost its data directory and rejoins as " + MemberId.text(successor));
+        name(former) + " has lost its data directory and is rejoining as " + MemberId.text(successor));
   }
 
   @Override
   public void ended(long former, long successor, @Nullable Throwable failure) {
     if (failure == null) {
-      LOG.log(Level.INFO, name(former) + " is back as " + MemberId.text(successor));
+      LOG.log(Level.INFO, name(former) + " has rejoined as " + MemberId.text(successor));
     } else {
-      LOG.log(Level.WARNING, name(former) + " is not back yet: " + failure.getMessage());
+      LOG.log(Level.WARNING, name(former) + " has not rejoined yet: " + failure.getMessage());
     }
   }
 

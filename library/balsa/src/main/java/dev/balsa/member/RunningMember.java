@@ -9,32 +9,33 @@ import dev.balsa.node.driver.RaftNode;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A member that runs, with the parts that {@link dev.balsa.Balsa} uses. */
+/** The components of a running member that {@link dev.balsa.Balsa} uses. */
 public interface RunningMember extends AutoCloseable {
   RaftNode node();
 
-  /** The state of the node. */
   Store store();
 
-  /** The state machines of the program, beside the store. */
   CombinedMachine machines();
 
-  /** The identity of its data directory. */
+  /** Returns the identity of the data directory. */
   Identity identity();
 
-  /** The threads of the program around it. */
   ProgramThreads threads();
 
-  /** The connections to the other members. */
   TcpTransport transport();
 
-  /** Whether another member runs, as far as the connections show. */
+  /** Returns whether this member has a connection to or from another member. */
   boolean isConnected(long other);
 
-  /** Whether this member has been connected with another one, now or in an earlier run. */
+  /**
+   * Returns whether this member has ever connected to another member, including in earlier runs.
+   */
   boolean hasMet(long other);
 
-  /** Fails when the member must stop for good: other members have refused it, for example. */
+  /**
+   * Returns a future that fails when the member must stop permanently, for example when it is
+   * fenced.
+   */
   CompletableFuture<@Nullable Void> retired();
 
   /** Fences the data directory: the member has lost entries that it had acknowledged. */

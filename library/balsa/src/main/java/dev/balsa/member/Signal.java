@@ -6,15 +6,15 @@ import java.util.concurrent.CompletableFuture;
 public final class Signal {
   private volatile CompletableFuture<Boolean> raised = new CompletableFuture<>();
 
-  /** Ends the present wait, or else the next one. Never blocks. */
+  /** Wakes the current waiter, or makes the next wait return immediately. Never blocks. */
   public void raise() {
     raised.complete(true);
   }
 
-  /** Waits until the signal is raised or the time is over. */
+  /** Waits until the signal is raised or the deadline passes. */
   public void await(Deadline deadline) throws InterruptedException {
     deadline.threads().await(raised, deadline.leftNanos());
-    // A raise before this line is not missed: the caller checks its condition afterwards.
+    // A signal raised before this line is not lost, because the caller rechecks its condition.
     raised = new CompletableFuture<>();
   }
 }

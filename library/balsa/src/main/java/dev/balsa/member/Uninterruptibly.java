@@ -1,8 +1,8 @@
 package dev.balsa.member;
 
-/** Waits that an interrupt must not end. */
+/** Runs waits that must not be interrupted. */
 public final class Uninterruptibly {
-  /** A wait that can begin again; it says whether it succeeded. */
+  /** A wait that can be retried and returns whether it succeeded. */
   @FunctionalInterface
   public interface Wait {
     boolean run() throws InterruptedException;
@@ -10,7 +10,7 @@ public final class Uninterruptibly {
 
   private Uninterruptibly() {}
 
-  /** Begins the wait again after each interrupt, and sets the thread's flag at the end. */
+  /** Retries the wait after each interrupt, and restores the interrupt status before returning. */
   public static boolean await(Wait wait) {
     boolean wasInterrupted = false;
     try {

@@ -1,4 +1,4 @@
-/** The parts of a member, and the data that they keep in its directory. */
+/** The components of an embedded member, and their startup and shutdown. */
 @NullMarked
 package dev.balsa.member;
 

@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DistributedBarrier {
   /*
-   * The key of a dead party stays until its lease ends, so counting keys is not enough. When the
-   * group is complete, each party confirms by writing its key again. So all of them waited at the
-   * moment when the last one arrived. The party that confirms last writes the round into all keys of
-   * the group in one transaction, and each party deletes its own key.
+   * The key of a crashed party remains until its lease expires, so counting keys is not enough.
+   * Once the group is complete, each party confirms by rewriting its key, which proves that all
+   * were waiting when the last one arrived. The last party to confirm writes the round to all keys
+   * of the group in one transaction, and each party then deletes its own key.
    */
 
   private static final String PASSED = "round ";
@@ -49,7 +49,7 @@ public final class DistributedBarrier {
   public DistributedBarrier(WaitQueue queue, int parties, int txnOpsMax) {
     if (parties < 1 || parties >= txnOpsMax) {
       throw new IllegalArgumentException(
-          "a barrier has 1 to %d parties, not %d; txnOpsMax of the store raises the limit"
+          "a barrier must have 1 to %d parties, not %d; raise the store's txnOpsMax to allow more"
               .formatted(txnOpsMax - 1, parties));
     }
     this.context = queue.context();
@@ -123,7 +123,9 @@ public final class DistributedBarrier {
     }
   }
 
-  /** A party's confirmation, the end of the round, or null if the party has to wait. */
+  /**
+   * Returns the request that confirms this party or completes the round, or null if it must wait.
+   */
   private @Nullable TxnRequest nextStep(KeyValue own, List<KeyValue> group, StoreView view) {
     if (group.size() < parties || !group.contains(own)) {
       return null;
@@ -169,7 +171,7 @@ public final class DistributedBarrier {
                 round.key().utf8(),
                 group.size(),
                 parties,
-                group.size() == parties ? ", but not all of them answered" : "",
+                group.size() == parties ? ", but not all of them responded" : "",
                 group.stream().map(each -> each.value().utf8()).toList()));
   }
 }

@@ -21,7 +21,7 @@ import java.time.Duration;
 public final class DistributedLatch {
   private final RecipeContext context;
 
-  /** Falls below 0 if programs count down too often, so that one request is enough. */
+  /** May become negative, so that counting down needs only one request. */
   private final StoredNumber count;
 
   /** Programs call {@link Balsa#latch}. */

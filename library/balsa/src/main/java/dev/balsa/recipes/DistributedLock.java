@@ -100,7 +100,7 @@ public final class DistributedLock implements Lock {
   @Override
   public Condition newCondition() {
     throw new UnsupportedOperationException(
-        "a distributed lock has no conditions; use a latch or a queue");
+        "distributed locks do not support conditions; use a latch or a queue");
   }
 
   private boolean enter(Deadline deadline) throws InterruptedException {

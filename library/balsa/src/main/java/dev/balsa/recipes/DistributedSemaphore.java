@@ -42,7 +42,7 @@ public final class DistributedSemaphore {
 
   private @Nullable Hold acquire(int permits, Deadline deadline) throws InterruptedException {
     if (permits < 1) {
-      throw new IllegalArgumentException("acquire 1 permit or more, not " + permits);
+      throw new IllegalArgumentException("permits must be at least 1: " + permits);
     }
     total.create(deadline);
     return queue.acquire(
@@ -54,7 +54,10 @@ public final class DistributedSemaphore {
     return acquire(permits, context.deadline(atMost));
   }
 
-  /** The newest older keys that alone leave too few permits, and the key of the total. */
+  /**
+   * Returns the key of the total and the newest earlier requests that together leave too few
+   * permits, or an empty list if enough are available.
+   */
   private List<Bytes> blockers(int permits, List<KeyValue> older, StoreView view) {
     List<Bytes> blockers = new ArrayList<>(List.of(total.key()));
     long left = total.in(view) - permits;

@@ -134,7 +134,10 @@ public final class Election implements AutoCloseable {
     context.elections().remove(this);
   }
 
-  /** Only the return of onFollower shows that a leader has stopped its work. */
+  /**
+   * Closes the election with its member. Only the return of onFollower proves that a leader has
+   * stopped working, so without that callback the key is left to expire.
+   */
   private void closeWithMember() {
     synchronized (this) {
       isClosed = true;
@@ -163,7 +166,7 @@ public final class Election implements AutoCloseable {
       if (!isClosed) {
         LOGGER.log(
             System.Logger.Level.WARNING,
-            "this member leaves the election " + queue.name().utf8() + ": " + failure.getMessage());
+            "leaving election " + queue.name().utf8() + ": " + failure.getMessage());
         close();
       }
     }

@@ -80,7 +80,8 @@ public final class ReplicatedQueue<T> {
   private QueueConsumer consumer() {
     if (consumer == null) {
       throw new IllegalStateException(
-          "a transaction cannot wait: receive the element before it, and call done(delivery) in it");
+          "cannot wait within a transaction: receive the element first, then call "
+              + "done(delivery) in the transaction");
     }
     return consumer;
   }

@@ -10,9 +10,9 @@ import dev.balsa.recipes.holds.Retries;
 import dev.balsa.requests.KeyHandle;
 
 /**
- * The count of a latch, the permits of a semaphore or the round of a barrier, as text under a key.
+ * A number stored as text: a latch's count, a semaphore's permits, or a barrier's round.
  *
- * @param initial applies while the key does not exist; from 0
+ * @param initial the value while the key does not exist; must not be negative
  */
 record StoredNumber(RecipeContext context, Bytes key, long initial) {
   private static final Codec<Long> TEXT = Codec.text(Long.class);
@@ -23,7 +23,7 @@ record StoredNumber(RecipeContext context, Bytes key, long initial) {
 
   private static void check(Bytes key, long number) {
     if (number < 0) {
-      throw new IllegalArgumentException(key.utf8() + " needs a number from 0, not " + number);
+      throw new IllegalArgumentException(key.utf8() + " must not be negative: " + number);
     }
   }
 
@@ -43,7 +43,7 @@ record StoredNumber(RecipeContext context, Bytes key, long initial) {
     }
   }
 
-  /** The same, again and again until the cluster answers or the time is over. */
+  /** Writes the initial number, retrying until the cluster responds or the deadline passes. */
   void create(Deadline deadline) throws InterruptedException {
     Retries.until(
         deadline,

@@ -1,6 +1,6 @@
 /**
- * Locks, semaphores, elections, latches, barriers and queues. {@link dev.balsa.Balsa} makes them,
- * and {@link dev.balsa.recipes.Hold} is the contract that they share.
+ * Locks, semaphores, elections, latches, barriers and queues. They are created by {@link
+ * dev.balsa.Balsa} and share the contract of {@link dev.balsa.recipes.Hold}.
  */
 @NullMarked
 package dev.balsa.recipes;

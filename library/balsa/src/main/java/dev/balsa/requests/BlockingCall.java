@@ -8,17 +8,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets calling threads wait for answers.
+ * Blocks the calling thread until a response arrives.
  *
- * @param longestMillis the longest time for one answer
+ * @param longestMillis the maximum time to wait for one response
  */
 public record BlockingCall(ProgramThreads threads, long longestMillis) {
-  /** The answer, or the exception the request ended with. */
+  /** Returns the response, or throws the exception with which the request failed. */
   public <A> A join(CompletableFuture<A> answer) {
     return result(answer, () -> hasEnded(answer));
   }
 
-  /** The same, but an interrupt only leaves the thread's flag set. */
+  /**
+   * Like {@link #join}, but keeps waiting after an interrupt and restores the interrupt status.
+   */
   <A> A joinUninterruptibly(CompletableFuture<A> answer) {
     return result(answer, () -> Uninterruptibly.await(() -> hasEnded(answer)));
   }
@@ -31,9 +33,9 @@ public record BlockingCall(ProgramThreads threads, long longestMillis) {
     try {
       if (!wait.run()) {
         throw new RequestException.Unknown(
-            "no answer within "
+            "no response within "
                 + longestMillis
-                + " ms; read the state to learn whether it happened");
+                + " ms; read the state to find out whether the request was applied");
       }
       return answer.join();
     } catch (CompletionException e) {
@@ -45,7 +47,8 @@ public record BlockingCall(ProgramThreads threads, long longestMillis) {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RequestException.Unknown(
-          "interrupted while waiting for the answer; read the state to learn whether it happened");
+          "interrupted while waiting for the response; read the state to find out "
+              + "whether the request was applied");
     }
   }
 }

@@ -14,14 +14,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the changes of some keys from the history, batch by batch. For one thread; any thread may
- * close it.
+ * Reads the changes to a key range from the history, in batches. Not thread-safe, except that any
+ * thread may close it.
  */
 public final class ChangeCursor implements AutoCloseable {
   /**
-   * The changes of whole revisions, or a gap.
+   * The changes of complete revisions, or a gap.
    *
-   * @param gapRevision changes up to this revision are left out, because some are compacted; or 0
+   * @param gapRevision the revision up to which changes were skipped because of compaction, or 0
    */
   public record Batch(List<Change> changes, long gapRevision) {
     private static final Batch EMPTY = new Batch(List.of(), 0);
@@ -32,7 +32,7 @@ public final class ChangeCursor implements AutoCloseable {
   private final Signal arrived = new Signal();
   private final WatchStream stream;
 
-  /** The hub sends no further batch while one is here. Guarded by the watches. */
+  /** The hub sends no further batch until this one is read. Guarded by the watches. */
   private @Nullable Batch unread;
 
   public ChangeCursor(KeyWatches watches, KeyRange keys, long afterRevision) {
@@ -46,7 +46,8 @@ public final class ChangeCursor implements AutoCloseable {
   }
 
   /**
-   * Waits for the next batch. It is empty at the deadline, after a close, and sometimes before.
+   * Waits for the next batch. The batch is empty at the deadline, after a close, or on a spurious
+   * wakeup.
    *
    * @throws NotDone if the member has stopped
    */
@@ -80,7 +81,7 @@ public final class ChangeCursor implements AutoCloseable {
     @Override
     public void send(WatchResponse response) {
       StoreView view = watches.hub().view();
-      // The changes of the compacted revision itself have lost the values that they replaced.
+      // Changes at the compaction revision itself no longer have their previous values.
       if (response instanceof WatchResponse.Events events
           && events.changes().getFirst().revision() > view.compactRevision()) {
         unread = new Batch(events.changes(), 0);

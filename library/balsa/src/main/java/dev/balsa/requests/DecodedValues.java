@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The values that a near map has decoded, by key and revision. Safe for use by many threads.
+ * Caches the decoded values of a near map by key and revision. Thread-safe.
  *
- * @param <V> immutable, because all readers get the same object
+ * @param <V> the value type; must be immutable, because all readers share the same objects
  */
 public final class DecodedValues<V> {
-  /** With one more value all are dropped, so that a read needs no lock and no bookkeeping. */
+  /** The cache is cleared when it exceeds this size, so that reads need no lock or bookkeeping. */
   private static final int VALUES_MAX = 10_000;
 
   private record Decoded<V>(long revision, V value) {}
@@ -24,7 +24,7 @@ public final class DecodedValues<V> {
     this.codec = codec;
   }
 
-  /** The value of a pair. */
+  /** Returns the decoded value of a pair. */
   public V of(KeyValue pair) {
     Decoded<V> known = values.get(pair.key());
     if (known != null && known.revision() == pair.modRevision()) {
@@ -34,7 +34,7 @@ public final class DecodedValues<V> {
     if (known == null && values.size() >= VALUES_MAX) {
       values.clear();
     }
-    // The key of a pair shares its array with the value.
+    // Copy the key, which shares its array with the value.
     values.put(Bytes.wrap(pair.key().toArray()), new Decoded<>(pair.modRevision(), value));
     return value;
   }

@@ -7,12 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The leases that end entries with a time to live. Safe for use by many threads. */
+/** Manages the leases that expire entries with a TTL. Thread-safe. */
 final class ExpiryLeases {
   /*
-   * A lease for each put would double the entries in the log, and a key that is written often would
-   * leave a lease behind each time. So a lease gets up to a second more than was asked for, and later
-   * puts share it for as long as it outlives them. It is never renewed.
+   * One lease per put would double the number of log entries, and a frequently written key would
+   * leave a lease behind each time. A lease therefore lasts up to a second longer than requested,
+   * and later puts share it as long as it covers their TTL. It is never renewed.
    */
 
   private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(36_500);
@@ -22,18 +22,18 @@ final class ExpiryLeases {
 
   private final Requests requests;
 
-  /** By their seconds to live, oldest first. */
+  /** The recent leases by TTL in seconds, oldest first. */
   private final LinkedHashMap<Long, Shared> recent = new LinkedHashMap<>();
 
   ExpiryLeases(Requests requests) {
     this.requests = requests;
   }
 
-  /** The id of a lease that lives at least so long from now. */
+  /** Returns the ID of a lease that lasts at least the given time from now. */
   long outliving(Duration timeToLive) {
     if (!timeToLive.isPositive() || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
       throw new IllegalArgumentException(
-          "a time to live is above zero and at most 100 years, not " + timeToLive);
+          "time to live must be positive and at most 100 years: " + timeToLive);
     }
     Shared shared = share(timeToLive);
     return requests.result(shared::answer).await().id();

@@ -28,8 +28,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key with values of one type: a {@link Replicated} is one, and so is each entry of a {@link
- * ReplicatedMap}.
+ * A key with a typed value. Backs a {@link Replicated} and each entry of a {@link ReplicatedMap}.
  */
 public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   public PendingResult<?, @Nullable T> get() {
@@ -44,7 +43,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     return requests.write(PutRequest.of(key, codec.encode(value)), PutResponse.class);
   }
 
-  /** Puts a value that the cluster removes after a time. */
+  /** Puts a value that expires after the given time. */
   public void put(T value, Duration timeToLive) {
     PutRequest put = PutRequest.of(key, codec.encode(value));
     try {
@@ -53,18 +52,20 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
       refused.throwUnless(KvError.LEASE_NOT_FOUND);
       throw new NotDone(
           NotDone.Reason.LOST,
-          "the time to live of " + key + " ended before the put arrived; it is safe to try again");
+          "the time to live of " + key + " elapsed before the put was applied; it is safe to retry");
     }
   }
 
-  /** Puts a value if there is none; answers with the one that is there, or null if it was put. */
+  /**
+   * Puts a value if the key is absent. The result is the existing value, or null if there was none.
+   */
   public PendingResult<?, @Nullable T> putIfAbsent(T value) {
     return requests
         .write(ifUnchanged(null, PutRequest.of(key, codec.encode(value))), TxnResponse.class)
         .as(response -> response.succeeded() ? null : value(pair(response)));
   }
 
-  /** Deletes the key; answers whether it was there. */
+  /** Deletes the key. The result is whether it existed. */
   public PendingResult<?, Boolean> delete() {
     return requests
         .write(DeleteRangeRequest.of(key), DeleteRangeResponse.class)
@@ -72,8 +73,8 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   }
 
   public boolean compareAndSet(@Nullable T expected, T update) {
-    // Two codecs or programs may write the same value differently, so values are compared, not
-    // bytes; and the expected one is compared as it would be read.
+    // Compare values rather than bytes, because different codecs may encode the same value
+    // differently. Round-trip the expected value so that it matches what a read would return.
     T wanted = expected == null ? null : codec.decode(codec.encode(expected));
     PutRequest put = PutRequest.of(key, codec.encode(update));
     long deadlineNanos = requests.deadlineNanos();
@@ -91,7 +92,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     }
   }
 
-  /** Replaces the value by the result of a function; null stands for no value, on both sides. */
+  /** Replaces the value with the result of a function. Null means absent in both directions. */
   public @Nullable T update(UnaryOperator<@Nullable T> function) {
     long deadlineNanos = requests.deadlineNanos();
     try (Turns.Turn turn = requests.turn(key)) {
@@ -137,11 +138,11 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     if (requests.isOver(deadlineNanos)) {
       throw new NotDone(
           NotDone.Reason.OVERLOADED,
-          "others kept changing the key " + key + " before this could; it is safe to try again");
+          "too many concurrent writes to key " + key + "; it is safe to retry");
     }
   }
 
-  /** The pair of the key in a state, or null. */
+  /** Returns this key's pair in the given state, or null. */
   public @Nullable KeyValue pair(StoreRequests.Reader view) {
     return first(view.range(RangeRequest.of(key)));
   }
@@ -162,7 +163,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     return pair == null ? null : decode(codec, pair);
   }
 
-  /** The value of a pair; an unreadable one is named by its key. */
+  /** Decodes the value of a pair, and adds the key to any error message. */
   public static <T> T decode(Codec<T> codec, KeyValue pair) {
     try {
       return codec.decode(pair.value());

@@ -16,15 +16,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link WatchHub} for the structures of a member. The applier turns it, and only wakes
- * threads; a member that has never watched a key pays nothing. Safe for use by many threads: this
- * object is the lock of the hub and its streams.
+ * The {@link WatchHub} for a member's data structures. The applier thread drives it and only wakes
+ * other threads. The hub is created on first use. Thread-safe: this object is the lock for the hub
+ * and its streams.
  */
 public final class KeyWatches {
-  /** Only the member's own program makes these watchers, so the hub refuses none. */
+  /** Unlimited, because only the embedding application creates these watchers. */
   private static final WatchLimits LIMITS = WatchLimits.DEFAULT.withWatcherBytesMax(Long.MAX_VALUE);
 
-  /** Runs an action after changes of some keys, until it is closed. */
+  /** Runs an action after each change to a key range, until it is closed. */
   public final class Watch implements AutoCloseable {
     private final KeyRange keys;
     private final Runnable action;
@@ -60,18 +60,16 @@ public final class KeyWatches {
     this.store = store;
   }
 
-  /**
-   * The present state of this member. A caller that watches first and then reads misses nothing.
-   */
+  /** Returns the current local state. A caller that watches before reading misses no change. */
   public StoreView view() {
     return store.view();
   }
 
   /**
-   * Watches keys from now on.
+   * Starts watching a key range.
    *
-   * @param action also runs if they only may have changed, and when the member stops; must not
-   *     block
+   * @param action runs after a change, possibly spuriously, and when the member stops; must not
+   * block
    */
   public synchronized Watch watch(KeyRange keys, Runnable action) {
     Watch watch = new Watch(keys, action);
@@ -112,7 +110,7 @@ public final class KeyWatches {
   }
 
   /**
-   * Checks that changes can still come.
+   * Checks that the member is still running.
    *
    * @throws NotDone if the member has stopped
    */

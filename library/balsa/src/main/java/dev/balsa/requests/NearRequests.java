@@ -10,9 +10,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from this member's memory while it is fresh enough; everything else asks the cluster.
+ * Serves reads locally while the state is fresh enough, and sends all other requests to the
+ * cluster.
  *
- * @param staleMillisMax how old an answer may be
+ * @param staleMillisMax the maximum staleness of a read
  */
 public record NearRequests(Requests cluster, long staleMillisMax) implements StoreRequests {
   @Override

@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that has not been sent yet, and the meaning of its answer. Sent now by {@link #await},
- * or by {@link #later}.
+ * An unsent request, and a function that maps its response. {@link #await} and {@link #later} send
+ * the request.
  *
- * @param <A> the answer
- * @param <T> its meaning
+ * @param <A> the response type
+ * @param <T> the mapped result type
  */
 public final class PendingResult<A, T extends @Nullable Object> {
   private final Supplier<CompletableFuture<A>> request;
@@ -25,28 +25,31 @@ public final class PendingResult<A, T extends @Nullable Object> {
     this.blockingCall = blockingCall;
   }
 
-  /** The same request with another meaning. */
+  /** Returns the same request with an additional mapping of its result. */
   public <U extends @Nullable Object> PendingResult<A, U> as(Function<T, U> next) {
     return new PendingResult<>(request, answer -> next.apply(meaning.apply(answer)), blockingCall);
   }
 
-  /** Makes the request and waits; the meaning is found out on the calling thread. */
+  /** Sends the request and waits. The mapping runs on the calling thread. */
   public T await() {
     return meaning.apply(blockingCall.join(request.get()));
   }
 
-  /** As {@link #await}, for an answer that an interrupt must not lose. */
+  /** Like {@link #await}, for a response that must not be lost to an interrupt. */
   public T awaitUninterruptibly() {
     return meaning.apply(blockingCall.joinUninterruptibly(request.get()));
   }
 
-  /** Sends the request. The future ends on a thread of the node, so programs never get it. */
+  /**
+   * Sends the request. The future completes on a node thread, so it must not be exposed to
+   * applications.
+   */
   public CompletableFuture<T> send() {
     return request.get().thenApply(meaning);
   }
 
   /**
-   * Sends the request; the meaning and the caller's callbacks run on {@link
+   * Sends the request. The mapping and the caller's callbacks run on {@link
    * ProgramThreads#callbacks}.
    */
   public CompletableFuture<T> later() {

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the {@link RequestObserver}s of a member how its requests progress. Without an observer a
- * request costs nothing more. Safe for use by many threads.
+ * Reports the progress of requests to a member's {@link RequestObserver}s. Adds no overhead if
+ * there are no observers. Thread-safe.
  */
 public final class RequestObservers implements NodeObserver {
   private static final System.Logger LOG = AsyncLogger.of(RequestObservers.class);
@@ -39,22 +39,24 @@ public final class RequestObservers implements NodeObserver {
   private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
   private final AtomicBoolean logged = new AtomicBoolean();
 
-  /** The open writes by the payloads of their entries, which session and number make unique. */
+  /**
+   * The in-flight writes by entry payload, which the session ID and sequence number make unique.
+   */
   private final Map<Bytes, List<Observation>> writes = new ConcurrentHashMap<>();
 
-  /** When the commit index reached an index, for entries that are not applied yet. */
+  /** The commit times of entries that have not been applied yet, by commit index. */
   private final NavigableMap<Long, Long> commitNanos = new ConcurrentSkipListMap<>();
 
   public RequestObservers(NanoClock clock) {
     this.clock = clock;
   }
 
-  /** Has an observer see the requests that begin from now on. */
+  /** Adds an observer for subsequent requests. */
   public void add(RequestObserver observer) {
     observers.add(observer);
   }
 
-  /** Begins a read. */
+  /** Starts an observed read. */
   <T extends @Nullable Object> CompletableFuture<T> read(Supplier<CompletableFuture<T>> read) {
     if (observers.isEmpty()) {
       return read.get();
@@ -63,7 +65,7 @@ public final class RequestObservers implements NodeObserver {
     return read.get().whenComplete((answer, failure) -> ended(observations, failure));
   }
 
-  /** Begins a write to the store. */
+  /** Starts an observed write to the store. */
   CompletableFuture<Bytes> write(ClientSession session, Request request, Bytes command) {
     if (observers.isEmpty()) {
       return session.propose(command);
@@ -75,7 +77,7 @@ public final class RequestObservers implements NodeObserver {
             (result, failure) -> ended(observations, result == null ? failure : refusal(result)));
   }
 
-  /** Begins a command for a state machine of the program. */
+  /** Starts an observed command for an application state machine. */
   CompletableFuture<Bytes> command(ClientSession session, Bytes command) {
     if (observers.isEmpty()) {
       return session.propose(command);
@@ -125,7 +127,7 @@ public final class RequestObservers implements NodeObserver {
     commitNanos.headMap(entry.index()).clear();
     List<Observation> observations = writes.isEmpty() ? null : writes.get(entry.payload());
     if (observations != null) {
-      // The applier can overtake the end of the turn that committed the entry.
+      // The entry may be applied before the turn that committed it is reported.
       Map.Entry<Long, Long> commit = commitNanos.ceilingEntry(entry.index());
       long sinceNanos = commit == null ? 0 : clock.nanos() - commit.getValue();
       tell(observations, each -> each.applied(entry.index(), sinceNanos));
@@ -151,7 +153,7 @@ public final class RequestObservers implements NodeObserver {
         if (!logged.getAndSet(true)) {
           LOG.log(
               System.Logger.Level.WARNING,
-              "an observer of requests failed; further failures are not logged",
+              "a request observer failed; further failures will not be logged",
               thrown);
         }
       }

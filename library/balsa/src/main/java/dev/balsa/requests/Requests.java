@@ -27,14 +27,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the requests of all structures of one member to its node. Safe for use by many threads. */
+/** Sends the requests of a member's data structures to its node. Thread-safe. */
 public final class Requests implements StoreRequests {
   /*
-   * Writes belong to a session of this member, so each is applied once although it is sent again
-   * when its outcome is unknown, and they take effect in the order of the calls.
+   * Writes go through this member's session, so they are applied in call order and exactly once,
+   * even if they are retried after an unknown outcome.
    */
 
-  /** How long closing waits until the cluster knows that the session is over. */
+  /** The maximum time that closing waits for the cluster to close the session. */
   private static final long SESSION_END_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final RaftNode node;
@@ -49,7 +49,10 @@ public final class Requests implements StoreRequests {
   private final KeyWatches watches;
   private final ExpiryLeases expiryLeases = new ExpiryLeases(this);
 
-  /** The store has every write that was answered before this time; saves asking the applier. */
+  /**
+   * The local store contains every write acknowledged before this time, so near reads can skip the
+   * applier.
+   */
   private final AtomicLong freshNanos = new AtomicLong(Long.MIN_VALUE);
 
   public Requests(RunningMember member, MemberSettings memberSettings, RequestObservers observers) {
@@ -76,13 +79,12 @@ public final class Requests implements StoreRequests {
     this.watches = new KeyWatches(store);
   }
 
-  /** The longest command that leaves room for the bytes of a session. */
+  /** Returns the maximum command size after subtracting the session overhead. */
   private static int room(int commandBytesMax) {
     return Math.max(
         StoreLimits.COMMAND_BYTES_LEAST, commandBytesMax - SessionCommand.OVERHEAD_BYTES);
   }
 
-  /** A request that goes through the log. */
   @Override
   public <R extends Response> PendingResult<Bytes, R> write(Request request, Class<R> kind) {
     return new PendingResult<>(
@@ -91,7 +93,10 @@ public final class Requests implements StoreRequests {
         blockingCall);
   }
 
-  /** A request that may be applied twice. It bypasses the session, so it waits behind no write. */
+  /**
+   * Creates a write that may be applied twice. It bypasses the session, so it does not wait for
+   * other writes.
+   */
   public <R extends Response> PendingResult<Bytes, R> writeIdempotent(
       Request request, Class<R> kind) {
     return new PendingResult<>(
@@ -100,24 +105,29 @@ public final class Requests implements StoreRequests {
         blockingCall);
   }
 
-  /** A command for a state machine of the program. */
+  /** Creates a command for an application state machine. */
   public <R> PendingResult<Bytes, R> command(MachineCommand command, Codec<R> answers) {
     return new PendingResult<>(
         () -> observers.command(session, command.encode()), answers::decode, blockingCall);
   }
 
-  /** A linearizable read of a state machine of the program, by the thread that applies commands. */
+  /**
+   * Creates a linearizable read of an application state machine, which runs on the applier thread.
+   */
   public <T extends @Nullable Object> PendingResult<T, T> ask(Supplier<T> question) {
     return new PendingResult<>(
         () -> observers.read(() -> node.read(question)), answer -> answer, blockingCall);
   }
 
-  /** A write without an answer, which a witness can begin, too. Applied once or more often. */
+  /**
+   * Proposes a write that returns no result, which also works on a witness. It is applied at least
+   * once.
+   */
   public void writeUnanswered(Request request) {
     blockingCall.join(node.proposeUnanswered(Commands.encode(request, limits)));
   }
 
-  /** Ends the session, so that the others need not wait until it expires. */
+  /** Closes the session, so that the cluster does not have to wait for it to expire. */
   public void close() {
     try {
       threads.await(session.end(), SESSION_END_NANOS);
@@ -126,26 +136,27 @@ public final class Requests implements StoreRequests {
     }
   }
 
-  /** A linearizable read. */
   @Override
   public <T extends @Nullable Object> PendingResult<StoreView, T> read(
       Function<Reader, T> question) {
     return state().as(view -> question.apply(view::range));
   }
 
-  /** A request that is done on the calling thread. */
+  /** Wraps work that is started on the calling thread. */
   public <T extends @Nullable Object> PendingResult<T, T> result(
       Supplier<CompletableFuture<T>> work) {
     return new PendingResult<>(work, value -> value, blockingCall);
   }
 
-  /** The whole state, linearizably. */
+  /** Creates a linearizable read of the whole state. */
   public PendingResult<StoreView, StoreView> state() {
     return new PendingResult<>(
         () -> observers.read(() -> node.read(store::view)), view -> view, blockingCall);
   }
 
-  /** The state as it was at most so long ago; without a message, if this member is as fresh. */
+  /**
+   * Creates a read with bounded staleness, which is served locally if this member is fresh enough.
+   */
   public PendingResult<?, StoreView> state(long staleMillisMax) {
     Consistency bounded = Consistency.bounded(staleMillisMax);
     return result(() -> {
@@ -163,7 +174,10 @@ public final class Requests implements StoreRequests {
     });
   }
 
-  /** A witness has an empty store, which would look like an empty cluster. Its node refuses. */
+  /**
+   * Fails on a witness, whose empty store would look like an empty cluster. Its node rejects the
+   * read.
+   */
   public void refuseIfWitness() {
     if (node.status().witness()) {
       blockingCall.join(node.read(Consistency.LOCAL, store::view));
@@ -179,7 +193,6 @@ public final class Requests implements StoreRequests {
     return expiryLeases.outliving(timeToLive);
   }
 
-  /** A read of this member's own memory. */
   @Override
   public <T extends @Nullable Object> LocalRead<T> local(Function<Reader, T> question) {
     NodeStatus status = node.status();

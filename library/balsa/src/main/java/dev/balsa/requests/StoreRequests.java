@@ -11,35 +11,34 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Where a structure sends its requests: to the cluster, or into a transaction. */
+/** The destination of a data structure's requests: the cluster or a transaction. */
 public interface StoreRequests {
-  /** Reads keys of one state of the store. */
+  /** Reads keys from one consistent state of the store. */
   @FunctionalInterface
   interface Reader {
     RangeResponse range(RangeRequest request);
   }
 
-  /** A request that writes. */
+  /** Creates a write request. */
   <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind);
 
-  /** A read of the present state. */
+  /** Creates a read of the current state. */
   <T extends @Nullable Object> PendingResult<?, T> read(Function<Reader, T> question);
 
-  /** A read of this member's own memory. */
+  /** Reads the local state, which may be stale. */
   <T extends @Nullable Object> LocalRead<T> local(Function<Reader, T> question);
 
-  /** The id of a lease that lives at least so long from now, and is not renewed. */
+  /** Returns the ID of a lease that lasts at least the given time and is not renewed. */
   long expiryLease(Duration timeToLive);
 
-  /** Waits until a call may read a key and then change it. */
+  /** Waits until the caller may start a read-modify-write of a key. */
   Turns.Turn turn(Bytes key);
 
-  /** The threads of the program around this member. */
   ProgramThreads threads();
 
-  /** When something that is begun now must be over, for {@link #isOver}. */
+  /** Returns the deadline for a request that starts now; see {@link #isOver}. */
   long deadlineNanos();
 
-  /** Whether a deadline has passed. */
+  /** Returns whether a deadline has passed. */
   boolean isOver(long deadlineNanos);
 }

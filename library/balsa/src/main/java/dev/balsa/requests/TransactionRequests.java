@@ -35,14 +35,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The reads and writes of one transaction, until it is committed. For one thread. */
+/** Buffers the reads and writes of a transaction until it commits. Not thread-safe. */
 public final class TransactionRequests implements StoreRequests {
   /*
-   * The body works on a copy of one state of the store, where it sees its own writes. Every key that
-   * it has read becomes a condition, and every key that it has written an operation, of one request
-   * of etcd's kind. So the cluster does all of it, or nothing if another write came first.
-   *
-   * A read of many keys depends on each key that it found, and on no key of the range being newer.
+   * The body runs against a private copy of the store, in which it sees its own writes. The commit
+   * is a single etcd transaction with a condition for every key read and an operation for every key
+   * written, so it fails as a whole if another write intervened. A range read adds a condition for
+   * each key found, and one that no key in the range is newer.
    */
 
   private final Requests cluster;
@@ -91,11 +90,11 @@ public final class TransactionRequests implements StoreRequests {
     return trial;
   }
 
-  /** Notes what a request that was done has read and written. */
+  /** Records the keys that a completed request has read and written. */
   private void note(Request request, Response response) {
     switch (request) {
       case ControlRequest control ->
-          throw new IllegalArgumentException("a transaction cannot hold " + control);
+          throw new IllegalArgumentException("not supported in a transaction: " + control);
       case RangeRequest range -> noteRead(range);
       case PutRequest put -> {
         if (put.prevKv() || put.ignoreValue() || put.ignoreLease()) {
@@ -104,7 +103,7 @@ public final class TransactionRequests implements StoreRequests {
         written.add(put.key());
       }
       case TakeRequest take ->
-          throw new IllegalArgumentException("a transaction cannot hold " + take);
+          throw new IllegalArgumentException("not supported in a transaction: " + take);
       case AddRequest add -> {
         noteRead(RangeRequest.of(add.key()));
         written.add(add.key());
@@ -184,7 +183,7 @@ public final class TransactionRequests implements StoreRequests {
 
   private void requireOpen() {
     if (isOver) {
-      throw new IllegalStateException("the transaction is over");
+      throw new IllegalStateException("the transaction has already completed");
     }
   }
 
@@ -197,12 +196,12 @@ public final class TransactionRequests implements StoreRequests {
   @Override
   public long expiryLease(Duration timeToLive) {
     long id = cluster.expiryLease(timeToLive);
-    // The copy may be older than the lease, and would refuse the put.
+    // The copy may predate the lease, and would then reject the put.
     now = now.attempt(new LeaseGrantRequest(id, 1)).after();
     return id;
   }
 
-  /** Does all of it, or nothing; returns whether it is done. */
+  /** Commits atomically and returns whether the commit succeeded. */
   public boolean commit() {
     isOver = true;
     List<RequestOp> writes = new ArrayList<>();
@@ -221,7 +220,7 @@ public final class TransactionRequests implements StoreRequests {
               .await()
               .succeeded();
     } catch (KvException refused) {
-      // A time to live has ended while the body ran. The next run gets a new lease.
+      // A TTL elapsed while the body was running. The retry gets a new lease.
       refused.throwUnless(KvError.LEASE_NOT_FOUND);
       return false;
     }

@@ -13,23 +13,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives every member its turn where several change the same key by reading it and writing it back.
- */
+/** Provides fairness among members that contend for a key with read-modify-write operations. */
 public final class Turns {
   /*
-   * The leader has the shortest way to the log. If its threads began again at once after each
-   * success, the other members would lose every round until their time is over. So the threads of a
-   * member wait for each other, and after a success the member leaves the key alone for a random
-   * time, about as long as a call takes, if other members want the key too. It knows that from the
-   * key's revision, which is not the one that this member wrote last: a call that loses its first
-   * round raises the revision.
-   *
-   * Only fairness depends on this. A call that has waited for long goes on without its turn, so
-   * functions that change other keys cannot block each other.
+   * The leader has the lowest latency to the log. If its threads retried immediately after each
+   * success, the other members would lose every round and time out. The threads of a member
+   * therefore take turns, and after a contended success the member backs off for a random time of
+   * about one call's duration. It detects contention when the key's revision differs from the one
+   * it last wrote, because a call that loses its first round bumps the revision. Only fairness
+   * depends on this. A call that waits too long proceeds without its turn, so functions that modify
+   * other keys cannot deadlock.
    */
 
-  /** Keys that share a slot wait for each other, which costs time only. */
+  /** Keys that share a slot wait for each other, which affects only latency. */
   private static final int SLOTS = 64;
 
   private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -44,10 +40,10 @@ public final class Turns {
     private volatile @Nullable Thread holder;
     private volatile long writtenRevision;
 
-    /** Until then this member leaves the keys to the others. */
+    /** The time until which this member backs off. */
     private volatile long restUntilNanos;
 
-    /** Ends when the turn has come. */
+    /** Returns a future that completes when the caller acquires the slot. */
     synchronized CompletableFuture<Slot> enter() {
       if (!isTaken) {
         isTaken = true;
@@ -58,12 +54,12 @@ public final class Turns {
       return turn;
     }
 
-    /** Waits no longer; false if the turn has come meanwhile. */
+    /** Cancels a wait. Returns false if the slot was acquired concurrently. */
     synchronized boolean leave(CompletableFuture<Slot> turn) {
       return turn.cancel(false);
     }
 
-    /** The turn is over, and that of the next call that still waits has come. */
+    /** Releases the slot to the next waiter. */
     synchronized void next() {
       CompletableFuture<Slot> turn = waiting.poll();
       while (turn != null && !turn.complete(this)) {
@@ -80,12 +76,12 @@ public final class Turns {
     }
   }
 
-  /** Waits for the turn of a call. A call within another one of the same thread has its turn. */
+  /** Waits for the key's slot. A nested call on the same thread proceeds immediately. */
   public Turn take(Bytes key) {
     return new Turn(slots[Math.floorMod(key.hashCode(), SLOTS)], threads);
   }
 
-  /** One call, from its first read to its end. */
+  /** One read-modify-write call, including its retries. */
   public static final class Turn implements AutoCloseable {
     private final Slot slot;
     private final ProgramThreads threads;
@@ -121,14 +117,14 @@ public final class Turns {
       return true;
     }
 
-    /** An attempt begins after the key was read, with this revision; 0 if there was none. */
+    /** Records the revision that an attempt has read, or 0 if the key was absent. */
     public void begins(long revision) {
       isContended |= lost > 0 || (slot.writtenRevision != 0 && revision != slot.writtenRevision);
     }
 
     /**
-     * What the next attempt does if it is lost, before it reads the key again: raise the revision,
-     * so that the member that wrote last sees that others want the key too.
+     * Returns the operations to run if the next attempt fails. They bump the key's revision, so
+     * that the last writer detects the contention.
      */
     public List<RequestOp> ifLost(Bytes key) {
       if (lost != 0) {
@@ -141,7 +137,7 @@ public final class Turns {
       return List.of(new TxnRequest(List.of(exists), List.of(touch), List.of()));
     }
 
-    /** The attempt has ended. */
+    /** Records the outcome of an attempt. */
     public void ended(boolean succeeded, long revision) {
       if (succeeded) {
         slot.writtenRevision = revision;
@@ -158,7 +154,8 @@ public final class Turns {
       if (isContended) {
         long nowNanos = threads.nanos();
         long longest = Math.min(2 * (nowNanos - beganNanos), PAUSE_NANOS_MAX);
-        // The time makes the pauses of the members differ, and those of a simulation the same.
+        // Seeding with the time varies the backoff between members but keeps simulations
+        // deterministic.
         slot.restUntilNanos = nowNanos + new SplittableRandom(nowNanos).nextLong(longest + 1);
       }
       slot.holder = null;

@@ -1,4 +1,4 @@
-/** How structures reach the store: by the log, from memory, or within a transaction. */
+/** Routes the requests of data structures to the log, the local state, or a transaction. */
 @NullMarked
 package dev.balsa.requests;
 

@@ -12,22 +12,22 @@ import dev.balsa.node.NodeStatus;
  * and Micrometer publish them under the same names.
  */
 public enum MemberGauge {
-  UP("1 if the member runs."),
-  LEADS("1 if it leads."),
-  KNOWS_LEADER("1 if it knows a leader."),
-  TERM("Its current term."),
-  LAST_INDEX("Last entry of its log."),
-  DURABLE_INDEX("Last entry that is on its disk."),
-  COMMIT_INDEX("Last entry it knows to be committed."),
-  APPLIED_INDEX("Last entry it has applied."),
-  SNAPSHOT_INDEX("Last entry of its newest snapshot."),
-  LEADER_CONTACT_MILLIS("Milliseconds since it heard from the leader, -1 if never."),
-  DISK_IS_FULL("1 if its disk takes no more entries."),
-  MEMBERS_CHANGING("1 while a change of the members is going on."),
-  STORE_KEYS("Keys in its store."),
-  STORE_BYTES("Bytes of its store that count against the quota."),
-  STORE_BYTES_MAX("Its quota."),
-  STORE_REVISION("Revision of its store.");
+  UP("1 if the member is running."),
+  LEADS("1 if the member is the leader."),
+  KNOWS_LEADER("1 if the member has a leader."),
+  TERM("The current term."),
+  LAST_INDEX("Index of the last log entry."),
+  DURABLE_INDEX("Index of the last entry synced to disk."),
+  COMMIT_INDEX("Index of the last entry known to be committed."),
+  APPLIED_INDEX("Index of the last applied entry."),
+  SNAPSHOT_INDEX("Index of the last entry in the latest snapshot."),
+  LEADER_CONTACT_MILLIS("Milliseconds since the last contact with the leader, or -1 if there has been none."),
+  DISK_IS_FULL("1 if the disk is full and writes are rejected."),
+  MEMBERS_CHANGING("1 while a membership change is in progress."),
+  STORE_KEYS("Number of keys in the store."),
+  STORE_BYTES("Bytes in the store that count against the quota."),
+  STORE_BYTES_MAX("The store quota in bytes."),
+  STORE_REVISION("The current revision of the store.");
 
   private final String description;
 

@@ -1,4 +1,4 @@
-/** The numbers of a member and the progress of its requests, for metrics and traces. */
+/** Member gauges and request observers, for metrics and tracing. */
 @NullMarked
 package dev.balsa.telemetry;
 

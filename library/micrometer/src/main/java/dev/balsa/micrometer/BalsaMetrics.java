@@ -14,19 +14,19 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the metrics of a member: each {@link Counter}, each {@link MemberGauge}, and the timer
+ * Publishes a member's metrics: each {@link Counter}, each {@link MemberGauge}, and the timer
  * {@code balsa.requests} with the tags {@code operation} and {@code outcome} ({@code done}, {@code
- * not-done}, {@code unknown}). Prometheus shows counters and gauges under the names that the server
- * has. Spring Boot binds this when it is a bean. Safe for use by many threads.
+ * not-done}, {@code unknown}). In Prometheus, counters and gauges have the same names as the
+ * server's. Spring Boot binds this automatically if it is a bean. Thread-safe.
  */
 public final class BalsaMetrics implements MeterBinder {
   private final Balsa balsa;
   private final Tags tags;
 
   /**
-   * The metrics of a member.
+   * Creates a binder for the given member.
    *
-   * @param tags names and values in turn, for a program with several members
+   * @param tags alternating tag names and values, for an application with several members
    * @throws IllegalArgumentException if the last name has no value
    */
   public BalsaMetrics(Balsa balsa, String... tags) {
@@ -34,7 +34,9 @@ public final class BalsaMetrics implements MeterBinder {
     this.tags = Tags.of(tags);
   }
 
-  /** Call it once for each registry; a second call would count each request twice. */
+  /**
+   * Registers the metrics. Call it once per registry; a second call would count each request twice.
+   */
   @Override
   public void bindTo(MeterRegistry registry) {
     for (Counter counter : Counter.values()) {
@@ -52,7 +54,7 @@ public final class BalsaMetrics implements MeterBinder {
     }
     var timers =
         Timer.builder("balsa.requests")
-            .description("Requests of the structures, from the call to the answer.")
+            .description("Latency of data structure requests.")
             .tags(tags)
             .withRegistry(registry);
     balsa.observe(operation -> {

@@ -1,4 +1,4 @@
-/** The metrics of an embedded member in Micrometer. */
+/** Micrometer metrics for an embedded member. */
 @NullMarked
 package dev.balsa.micrometer;
 

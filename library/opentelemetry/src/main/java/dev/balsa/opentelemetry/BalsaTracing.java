@@ -10,16 +10,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a span for each request: {@code balsa.observe(new BalsaTracing(openTelemetry))}. Its parent
- * is the current span of the calling thread. A write has the events {@code sent}, {@code committed}
- * and {@code applied}, again for each repetition, and the attribute {@code balsa.log.index}. Keys
- * and values are never recorded. The other attributes follow OpenTelemetry's conventions for
- * databases. Safe for use by many threads.
+ * Creates a span for each request. Register it with {@code balsa.observe(new
+ * BalsaTracing(openTelemetry))}. The parent is the calling thread's current span. A write has the
+ * events {@code sent}, {@code committed} and {@code applied}, repeated for each retry, and the
+ * attribute {@code balsa.log.index}. Keys and values are never recorded. The other attributes
+ * follow OpenTelemetry's database conventions. Thread-safe.
  */
 public final class BalsaTracing implements RequestObserver {
   private final Tracer tracer;
 
-  /** Uses the tracer {@code dev.balsa}. */
+  /** Creates an observer that uses the tracer {@code dev.balsa}. */
   public BalsaTracing(OpenTelemetry openTelemetry) {
     this.tracer = openTelemetry.getTracer("dev.balsa");
   }
@@ -36,7 +36,10 @@ public final class BalsaTracing implements RequestObserver {
             .startSpan());
   }
 
-  /** The commit is reported afterwards and needs a time; so all times come from that one clock. */
+  /**
+   * The commit event is recorded after the fact with an explicit timestamp, so all timestamps use
+   * the same clock.
+   */
   private record RequestSpan(Span span) implements Observation {
     @Override
     public void sent() {

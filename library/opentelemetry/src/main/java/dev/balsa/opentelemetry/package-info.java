@@ -1,4 +1,4 @@
-/** The requests of an embedded member as spans of OpenTelemetry. */
+/** OpenTelemetry tracing for the requests of an embedded member. */
 @NullMarked
 package dev.balsa.opentelemetry;
 

@@ -19,13 +19,13 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one member at a time run a scheduled task. A lock is the entry {@code shedlock/NAME} with a
- * time to live, so it ends by the cluster's time, and the clocks of the members need not agree. As
- * ShedLock demands, it outlives its holder until {@code lockAtMostFor} is over. Both of ShedLock's
- * times may last up to 2 s longer.
+ * A ShedLock provider that lets one member at a time run a scheduled task. A lock is the entry
+ * {@code shedlock/NAME} with a TTL, so it expires in cluster time and the members' clocks need not
+ * agree. As ShedLock requires, a lock outlives a crashed holder until {@code lockAtMostFor}
+ * elapses. Both ShedLock durations may be exceeded by up to 2 s.
  *
- * <p>Every method throws a {@link RequestException} if the cluster does not answer; the task then
- * does not run. Safe for use by many threads.
+ * <p>Every method throws a {@link RequestException} if the cluster does not respond, in which case
+ * the task does not run. Thread-safe.
  */
 public final class BalsaLockProvider implements ExtensibleLockProvider {
   private static final Duration SHORTEST = Duration.ofMillis(1);
@@ -33,7 +33,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
   private final Balsa balsa;
   private final ReplicatedMap<String, String> owners;
 
-  /** Sends no request, and never closes the member. */
+  /** Creates a provider. It sends no request, and never closes the member. */
   public BalsaLockProvider(Balsa balsa) {
     this.balsa = balsa;
     this.owners = balsa.map("shedlock", Codec.utf8(), Codec.utf8());
@@ -53,7 +53,10 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
         : Optional.empty();
   }
 
-  /** A task that has outlasted its lock must not touch the lock of the next one. */
+  /**
+   * Writes only if the owner matches, so that a task that outlasted its lock cannot affect the next
+   * holder.
+   */
   private boolean ifOwnedBy(
       String name, @Nullable String owner, Consumer<ReplicatedMap<String, String>> write) {
     return balsa.transaction(transaction -> {

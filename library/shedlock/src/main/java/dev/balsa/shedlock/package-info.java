@@ -1,4 +1,4 @@
-/** The locks of ShedLock, kept by an embedded member. */
+/** A ShedLock lock provider backed by an embedded member. */
 @NullMarked
 package dev.balsa.shedlock;
 

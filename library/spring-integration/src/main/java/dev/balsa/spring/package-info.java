@@ -1,4 +1,4 @@
-/** The locks of Spring Integration, kept by an embedded member. */
+/** A Spring Integration lock registry backed by an embedded member. */
 @NullMarked
 package dev.balsa.spring;
 

@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** One lease of a member, from its grant until it is lost. Safe for use by many threads. */
+/** A member's lease, from its grant until it is lost. Thread-safe. */
 final class GrantedLease {
-  private static final String NOT_FOUND = "the lease of the member was revoked or has expired";
+  private static final String NOT_FOUND = "the member's lease was revoked or has expired";
   private static final int RENEWALS_PER_TTL = 3;
 
-  /** A renewal without an answer is repeated so often within one time to live. */
+  /** How often an unacknowledged renewal is retried per TTL. */
   private static final int REPEATS_PER_TTL = 20;
 
   private final Requests requests;
@@ -37,7 +37,7 @@ final class GrantedLease {
   private final Signal lost = new Signal();
   private final Set<LeasedKey> keys = new LinkedHashSet<>();
 
-  /** The keys that were granted to the program and not yet released, with the acquiring thread. */
+  /** The keys held by the application, each with the thread that acquired it. */
   private final Map<LeasedKey, Thread> holders = new HashMap<>();
 
   private volatile Renewal answered;
@@ -59,12 +59,12 @@ final class GrantedLease {
     return id;
   }
 
-  /** A name that no other attempt of any member gets: {@code LEASE.17}. */
+  /** Returns a name that is unique across all members and attempts, such as {@code LEASE.17}. */
   String nextName() {
     return Long.toHexString(id) + "." + names.incrementAndGet();
   }
 
-  /** Whether the lease certainly exists. Once false, it stays false. */
+  /** Returns whether the lease is guaranteed to exist. Once false, it stays false. */
   boolean isValid() {
     if (lossReason == null && !answered.covers(threads.wallMillis(), threads.nanos())) {
       lose("the member could not renew its lease in time");
@@ -76,7 +76,7 @@ final class GrantedLease {
     return lossReason;
   }
 
-  /** Ends all holds on the lease. Never blocks. */
+  /** Marks the lease and all its holds as lost. Never blocks. */
   void lose(String reason) {
     List<LeasedKey> ended;
     synchronized (this) {
@@ -92,9 +92,9 @@ final class GrantedLease {
   }
 
   /**
-   * Sends a request that names this lease, and waits for the answer.
+   * Sends a request that refers to this lease, and waits for the response.
    *
-   * @throws RequestException as every request, and if the cluster does not know the lease
+   * @throws RequestException if the request fails, or the lease no longer exists
    */
   <R extends Response> R write(Request request, Class<R> kind) {
     try {
@@ -102,7 +102,7 @@ final class GrantedLease {
     } catch (KvException refused) {
       refused.throwUnless(KvError.LEASE_NOT_FOUND);
       lose(NOT_FOUND);
-      throw new NotDone(NotDone.Reason.SESSION_EXPIRED, NOT_FOUND + "; it is safe to try again");
+      throw new NotDone(NotDone.Reason.SESSION_EXPIRED, NOT_FOUND + "; it is safe to retry");
     }
   }
 
@@ -122,7 +122,7 @@ final class GrantedLease {
     return !isClosing;
   }
 
-  /** Makes the calling thread the holder of a key that is held already. */
+  /** Transfers a key that is already held to the calling thread. */
   synchronized void replaceHolder(LeasedKey key) {
     holders.replace(key, Thread.currentThread());
   }
@@ -149,7 +149,7 @@ final class GrantedLease {
     return isClosing;
   }
 
-  /** Grants no further hold, and removes this member's waiters from their queues. */
+  /** Stops granting holds, and removes this member's waiters from their queues. */
   void beginClose() {
     List<LeasedKey> waiters;
     synchronized (this) {
@@ -159,7 +159,10 @@ final class GrantedLease {
     waiters.forEach(LeasedKey::abandon);
   }
 
-  /** Whether a revocation is safe. A loss removes the holders, although they may still run. */
+  /**
+   * Returns whether the lease can be revoked safely. This is false after a loss, which removes the
+   * holders although they may still be running.
+   */
   synchronized boolean isUnused() {
     return lossReason == null && holders.isEmpty();
   }

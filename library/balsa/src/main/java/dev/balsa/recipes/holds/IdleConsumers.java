@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The threads of a member that wait at empty queues. Only the first one of each queue asks for a
- * new element, so a put costs one request of each member, not of each thread. Safe for use by many
- * threads.
+ * The threads of a member that are waiting on empty queues. Only the first thread of each queue
+ * requests a new element, so a put costs one request per member rather than per thread.
+ * Thread-safe.
  */
 public final class IdleConsumers {
   private final Map<Bytes, ArrayDeque<Signal>> waiting = new HashMap<>();
@@ -23,7 +23,7 @@ public final class IdleConsumers {
     return Objects.requireNonNull(waiting.get(queue)).getFirst().equals(consumer);
   }
 
-  /** Also wakes the consumer that is first afterwards. */
+  /** Removes a consumer and wakes the one that is now first. */
   synchronized void remove(Bytes queue, Signal consumer) {
     ArrayDeque<Signal> consumers = Objects.requireNonNull(waiting.get(queue));
     consumers.remove(consumer);

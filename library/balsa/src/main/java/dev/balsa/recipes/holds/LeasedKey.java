@@ -30,8 +30,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key on the member's lease: a waiter at first, and a hold once its turn has come. Its create
- * revision is the token. Safe for use by many threads.
+ * A key attached to the member's lease. It starts as a waiter and becomes a hold when it is
+ * granted. Its create revision is the fencing token. Thread-safe.
  */
 public sealed class LeasedKey implements Hold permits ReceivedElement {
   private static final System.Logger LOGGER = AsyncLogger.of(LeasedKey.class);
@@ -44,12 +44,14 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   private final Signal changed;
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  /** Ends with the reason of the loss, and never if the key is closed first. */
+  /** Completes with the reason for the loss. Never completes if the key is closed first. */
   private final CompletableFuture<String> loss = new CompletableFuture<>();
 
   private volatile KeyWatches.@Nullable Watch watch;
 
-  /** While this program deletes the key together with other writes, its absence is no loss. */
+  /**
+   * Set while the key is being deleted along with other writes, so that this is not seen as a loss.
+   */
   private volatile boolean isDeleting;
 
   LeasedKey(Requests requests, GrantedLease lease, Bytes key, long token, Signal changed) {
@@ -61,11 +63,11 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   /**
-   * Writes a new key below a prefix. Tries again until the deadline, but at least once; a failed
-   * attempt leaves no key behind.
+   * Creates a key under a prefix. Makes at least one attempt and retries until the deadline; a
+   * failed attempt leaves no key behind.
    *
-   * @param changed is raised when the key changes or is lost
-   * @throws RequestException if the cluster does not answer in time
+   * @param changed raised when the key changes or is lost
+   * @throws RequestException if the cluster does not respond in time
    */
   public static LeasedKey create(
       RecipeContext context, Bytes prefix, String value, Deadline deadline, Signal changed)
@@ -87,7 +89,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     try {
       return lease.write(put, PutResponse.class).revision();
     } catch (Unknown unknown) {
-      // The session applies the put before this deletion, or never.
+      // The session guarantees that the put is applied before this deletion or not at all.
       Retries.inBackground(
           requests.threads(),
           lease::isValid,
@@ -96,7 +98,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     }
   }
 
-  /** From now on the end of the lease, or a deletion of the key, is a loss. */
+  /** Starts treating lease expiry or deletion of the key as a loss. */
   final void watch() {
     watch = requests.watches().watch(KeyRange.of(key, Bytes.EMPTY), this::check);
     lease.attach(this);
@@ -109,9 +111,9 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   /**
-   * Turns a waiter into a hold of the calling thread, which closing the member does not release.
+   * Turns a waiter into a hold of the calling thread. Closing the member does not release it.
    *
-   * @return false if the key has ended or the member is closing
+   * @return false if the key is no longer held or the member is closing
    */
   final boolean grant() {
     if (lease.addHolder(this) && isHeld()) {
@@ -122,7 +124,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     return false;
   }
 
-  /** Makes the calling thread the holder, so that it does not wait for this key in a close. */
+  /** Makes the calling thread the holder, so that it does not wait for this key when closing. */
   public final void adopt() {
     lease.replaceHolder(this);
   }
@@ -159,7 +161,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     return key;
   }
 
-  /** The condition that this very key exists, and not a later one with its name. */
+  /** Returns the condition that this key exists and has not been recreated. */
   final Compare exists() {
     return Compare.of(key, Compare.Target.CREATE, Compare.Relation.EQUAL, token);
   }
@@ -178,20 +180,20 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   /**
-   * Checks that this is held.
+   * Checks that the key is still held.
    *
-   * @throws LockLostException if not
+   * @throws LockLostException if it is not
    */
   public final void requireHeld() {
     if (!isHeld()) {
-      throw ended(loss.getNow("the program has released it"));
+      throw ended(loss.getNow("it was released by the application"));
     }
   }
 
   /**
-   * Lets a transaction commit only while this key exists.
+   * Makes a transaction conditional on the existence of this key.
    *
-   * @throws LockLostException if it has ended already
+   * @throws LockLostException if the key is no longer held
    */
   public final void requireIn(TransactionRequests transaction) {
     check();
@@ -200,7 +202,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   final LockLostException ended(String reason) {
-    return new LockLostException(this + " has ended: " + reason);
+    return new LockLostException(this + " is no longer valid: " + reason);
   }
 
   @Override
@@ -213,21 +215,24 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
               try {
                 action.run();
               } catch (Throwable thrown) {
-                LOGGER.log(System.Logger.Level.WARNING, "onLost of " + this + " threw", thrown);
+                LOGGER.log(System.Logger.Level.WARNING, "onLost callback of " + this + " threw an exception", thrown);
               }
             }));
     return this;
   }
 
-  /** As {@link #onLost}, but on the thread that notices the loss; the action must not block. */
+  /**
+   * Like {@link #onLost}, but runs the action on the thread that detects the loss. It must not
+   * block.
+   */
   public final void whenLost(Runnable action) {
     var unused = loss.thenRun(action);
   }
 
   /**
-   * Runs a request that deletes the key if it succeeds, and then closes this without a request.
+   * Runs a request that deletes the key on success, and then marks this hold as closed.
    *
-   * @return whether it succeeded
+   * @return whether the request succeeded
    */
   public final boolean closeBy(BooleanSupplier request) {
     isDeleting = true;
@@ -252,7 +257,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     }
   }
 
-  /** As {@link #close}, but returns false in place of the exception. */
+  /** Like {@link #close}, but returns false instead of throwing. */
   private boolean release() {
     boolean wasHeld = isHeld();
     if (isClosed.getAndSet(true)) {
@@ -265,16 +270,16 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
       Retries.inBackground(requests.threads(), lease::isValid, deletion()::await);
       return true;
     } finally {
-      // Not earlier: a closing member would revoke the lease, and the deletion would find no key.
+      // Must come last, or a closing member could revoke the lease before the deletion is applied.
       lease.removeHolder(this);
     }
   }
 
-  /** Deletes the key in the background, unless it was closed or lost before. */
+  /** Deletes the key in the background, unless it is already closed or lost. */
   public final void abandon() {
     if (isHeld() && !isClosed.getAndSet(true)) {
       unwatch();
-      // Sent by this thread, so that its next attempt does not find the key.
+      // Send from this thread, so that its next attempt is ordered after the deletion.
       var unused =
           deletion()
               .send()

@@ -29,14 +29,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one lease for all holds of a member. It is granted when a recipe first needs it, and again
- * after it was lost. Safe for use by many threads.
+ * The lease shared by all holds of a member. It is granted when a recipe first needs it, and again
+ * after a loss. Thread-safe.
  */
 public final class MemberLease {
   /*
-   * Each lease carries the key /lease/MEMBER/LEASE, so that the member's next process finds it. That
-   * process has the lock on the data directory, which proves that the one before it has ended. So it
-   * revokes the old lease, and waiters need not wait until it expires.
+   * Each lease has the key /lease/MEMBER/LEASE, so that the member can find it after a restart. The
+   * new process holds the lock on the data directory, which proves that the previous one has
+   * exited. It can therefore revoke the old lease, and waiters do not have to wait for it to
+   * expire.
    */
 
   private static final System.Logger LOGGER = AsyncLogger.of(MemberLease.class);
@@ -54,7 +55,7 @@ public final class MemberLease {
   private volatile boolean isClosing;
   private volatile boolean isStopped;
 
-  /** Sends nothing yet. The prefix is that of the keys that name this member's leases. */
+  /** Creates the lease without sending a request. Its key is stored under the given prefix. */
   public MemberLease(Requests requests, Bytes prefix, int ttlSeconds) {
     this.requests = requests;
     this.threads = requests.threads();
@@ -63,9 +64,9 @@ public final class MemberLease {
   }
 
   /**
-   * The lease, after a grant if there is no valid one.
+   * Returns a valid lease, requesting a new one if necessary.
    *
-   * @throws RequestException if the cluster does not answer
+   * @throws RequestException if the cluster does not respond
    */
   GrantedLease get() {
     GrantedLease present = granted;
@@ -84,7 +85,7 @@ public final class MemberLease {
     if (granting == null || (granting.isDone() && Objects.equals(granted, lost))) {
       CompletableFuture<GrantedLease> next = new CompletableFuture<>();
       granting = next;
-      // A virtual thread would not renew while those of the program keep all carriers busy.
+      // A virtual thread could miss renewals while the application keeps all carrier threads busy.
       threads.start("balsa-lease", () -> run(next));
     }
     return granting;
@@ -106,12 +107,12 @@ public final class MemberLease {
     try {
       lease.keepAlive();
     } catch (InterruptedException e) {
-      lease.lose("the thread that renews the lease was interrupted");
+      lease.lose("the lease renewal thread was interrupted");
     }
     if (!isStopped && !isClosing) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "all holds on lease %x are lost: %s".formatted(lease.id(), lease.lossReason()));
+          "lost all holds on lease %x: %s".formatted(lease.id(), lease.lossReason()));
       revokeInBackground(lease.id());
     }
   }
@@ -154,9 +155,9 @@ public final class MemberLease {
   }
 
   /**
-   * Revokes the leases of this member's earlier processes, in the background. Sends nothing if
-   * there are none: a process used a lease only after it had applied the lease's key, so the
-   * member's own log has that key.
+   * Revokes the leases of this member's previous processes in the background. Sends no request if
+   * there are none: a process uses a lease only after applying its key, so the key is in the local
+   * log.
    */
   public void revokeEarlier(RaftNode node) {
     long lastIndex = node.status().core().lastIndex();
@@ -185,7 +186,7 @@ public final class MemberLease {
     return status.appliedIndex() < Math.min(lastIndex, status.core().lastIndex());
   }
 
-  /** Ends all holds, and grants no further lease. Never blocks. */
+  /** Marks all holds as lost and stops granting leases. Never blocks. */
   public void stop() {
     isStopped = true;
     GrantedLease last = granted;
@@ -195,9 +196,8 @@ public final class MemberLease {
   }
 
   /**
-   * Grants no further hold, and waits up to the lease's time to live for the holds of other
-   * threads. If all were released, the lease is revoked. Otherwise it expires, as if the process
-   * had crashed.
+   * Stops granting holds, and waits up to the lease's TTL for other threads to release theirs. If
+   * all are released, the lease is revoked. Otherwise it expires, as if the process had crashed.
    */
   public void close() {
     if (isStopped) {
@@ -237,7 +237,10 @@ public final class MemberLease {
     return false;
   }
 
-  /** A holder can outlive the member's lock on the directory, so a restart must not revoke. */
+  /**
+   * Deletes the lease's key so that a restart does not revoke the lease, because a holder can
+   * outlive the member's lock on the directory.
+   */
   private CompletableFuture<Boolean> hideFromNextStart(GrantedLease lease) {
     CompletableFuture<Boolean> hidden = new CompletableFuture<>();
     var deletion =

@@ -23,13 +23,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes elements from a queue.
+ * Consumes elements from a queue.
  *
- * @param prefix of the elements
- * @param takenPrefix of the keys that mark elements as handed out
+ * @param prefix the key prefix of the elements
+ * @param takenPrefix the key prefix of the markers for delivered elements
  */
 public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPrefix) {
-  /** Removes the first free element; null if the time is over. */
+  /** Removes and returns the first available element, or null if the deadline passes. */
   public @Nullable KeyValue take(Deadline deadline) throws InterruptedException {
     return await(
         () ->
@@ -38,7 +38,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
         deadline);
   }
 
-  /** Marks the first free element as handed out; null if the time is over. */
+  /** Marks and returns the first available element, or null if the deadline passes. */
   public <T> @Nullable Delivery<T> receive(Codec<T> codec, Deadline deadline)
       throws InterruptedException {
     while (true) {
@@ -79,10 +79,11 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     return delivery.grant() ? delivery : null;
   }
 
-  /** Gives back the element that an unanswered request may have marked. */
+  /** Releases any element that was marked by a request with an unknown outcome. */
   private void unmark(GrantedLease lease, Bytes holder) {
     Requests requests = context.requests();
-    // The session applies the unanswered request before this empty one, or never.
+    // The session guarantees that the earlier request is applied before this empty one or not at
+    // all.
     requests.write(new TxnRequest(List.of(), List.of(), List.of()), TxnResponse.class).await();
     for (KeyValue marker : context.view().range(RangeRequest.prefix(takenPrefix)).kvs()) {
       if (marker.value().equals(holder)) {
@@ -98,7 +99,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     while (true) {
       Retries.throwIfInterrupted();
       try {
-        // Only the cluster can tell that the queue is empty.
+        // Only a linearizable read can confirm that the queue is empty.
         boolean mayHave =
             hasFree(context.view()) || hasFree(context.requests().state().awaitUninterruptibly());
         R result = mayHave ? attempt.get() : null;
@@ -140,7 +141,8 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
   }
 
   private boolean hasFree(StoreView view) {
-    // Counting is quick, but a marker outlives an element that a client has deleted by hand.
+    // Comparing counts is fast but not sufficient, because a marker outlives a manually deleted
+    // element.
     return view.count(prefix, KeyRange.prefixEnd(prefix))
             > view.count(takenPrefix, KeyRange.prefixEnd(takenPrefix))
         || view.range(RangeRequest.prefix(prefix)).kvs().stream()

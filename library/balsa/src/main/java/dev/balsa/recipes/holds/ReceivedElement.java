@@ -17,7 +17,7 @@ import dev.balsa.requests.StoreRequests;
 import dev.balsa.requests.TransactionRequests;
 import java.util.List;
 
-/** An element of a queue, and the key that marks it as handed out to this program. */
+/** A queue element, and the key that marks it as delivered to this member. */
 public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   private static final String CHANGED = "a client has changed or deleted its keys";
 
@@ -50,9 +50,9 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   }
 
   /**
-   * Lets a transaction remove the element.
+   * Removes the element as part of a transaction.
    *
-   * @throws LockLostException if the delivery has ended
+   * @throws LockLostException if the delivery is no longer held
    */
   public void doneIn(TransactionRequests transaction) {
     requireIn(transaction);

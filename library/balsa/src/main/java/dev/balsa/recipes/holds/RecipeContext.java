@@ -13,12 +13,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The state that all recipes of one member share. So two objects for one name behave as one.
+ * The state shared by all recipes of a member, which makes two objects with the same name behave as
+ * one.
  *
- * @param address of the member; keys carry it, so that people see who holds or waits
- * @param elections those in which the member stands, oldest first, each with the action that closes
- *     it together with the member
- * @param inTransaction the threads that run the body of a transaction
+ * @param address the member's address, stored in keys so that operators can identify holders and
+ * waiters
+ * @param elections the member's elections, oldest first, each with the action that closes it when
+ * the member closes
+ * @param inTransaction the threads that are running a transaction body
  */
 public record RecipeContext(
     Requests requests,
@@ -39,21 +41,25 @@ public record RecipeContext(
         ConcurrentHashMap.newKeySet());
   }
 
-  /** The state of this member, which has every write that was answered here. */
+  /** Returns the local state, which includes every write acknowledged by this member. */
   public StoreView view() {
     return requests.watches().view();
   }
 
-  /** A body may run again: it would wait for its own lock, or drop the element that it took. */
+  /**
+   * Rejects blocking calls in a transaction body. A retried body would wait for its own lock, or
+   * lose the element that it took.
+   */
   public void refuseInTransaction() {
     if (inTransaction.contains(Thread.currentThread())) {
       throw new IllegalStateException(
-          "a transaction cannot wait, because its body may run again: make this call before it,"
-              + " and call require(hold) or done(delivery) in it");
+          "cannot wait within a transaction, because its body may be retried: make "
+              + "this call first, then call require(hold) or done(delivery) in the "
+              + "transaction");
     }
   }
 
-  /** Begins a wait; see {@link #refuseInTransaction}. */
+  /** Returns the deadline for a blocking call; see {@link #refuseInTransaction}. */
   public Deadline deadline(Duration time) {
     refuseInTransaction();
     return Deadline.after(requests.threads(), time);
@@ -64,16 +70,13 @@ public record RecipeContext(
     return Deadline.never(requests.threads());
   }
 
-  /** Ends all holds, waits and listeners, because the node has stopped. Never blocks. */
+  /** Terminates all holds, waits and listeners after the node has stopped. Never blocks. */
   public void stop() {
     lease.stop();
     requests.watches().close();
   }
 
-  /**
-   * Tells leaders that they lead no more, and then waits for the holds; see {@link
-   * MemberLease#close}.
-   */
+  /** Closes all elections, then waits for the remaining holds; see {@link MemberLease#close}. */
   public void close() {
     List.copyOf(elections.values()).forEach(Runnable::run);
     lease.close();

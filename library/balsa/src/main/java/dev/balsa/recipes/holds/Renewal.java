@@ -4,16 +4,16 @@ import dev.balsa.member.ProgramThreads;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The moment at which a grant or a renewal of a lease was sent, by both clocks of the member.
+ * The time at which a lease grant or renewal was sent, on both of the member's clocks.
  *
- * @param sentNanos by the monotonic clock
- * @param sentWallMillis by the wall clock
+ * @param sentNanos the monotonic time
+ * @param sentWallMillis the wall-clock time
  */
 record Renewal(long sentNanos, long sentWallMillis, int ttlSeconds) {
   /*
-   * The cluster counts the time to live from a later moment, in log time, which never runs ahead of
-   * the leaders' clocks. So the lease exists for that long after the sending. One percent is taken
-   * off for clocks that run at different rates.
+   * The cluster starts the TTL after the request was sent, and measures it in log time, which never
+   * runs ahead of the leaders' clocks. The lease therefore lasts at least one TTL from the send
+   * time. One percent is subtracted to allow for clock drift.
    */
   private static final long CERTAIN_NANOS_PER_SECOND = 990_000_000;
 
@@ -23,16 +23,17 @@ record Renewal(long sentNanos, long sentWallMillis, int ttlSeconds) {
     return new Renewal(threads.nanos(), threads.wallMillis(), ttlSeconds);
   }
 
-  /** For how long after the sending the lease certainly exists. */
+  /** Returns how long after the send time the lease is guaranteed to exist. */
   long certainNanos() {
     return ttlSeconds * CERTAIN_NANOS_PER_SECOND;
   }
 
   /**
-   * Whether the lease certainly exists at a moment, if this renewal was answered. The monotonic
-   * clock of a suspended machine may stand still; the wall clock shows that.
+   * Returns whether this renewal, if acknowledged, guarantees the lease at the given time. The wall
+   * clock detects suspension, during which the monotonic clock may stop.
    *
-   * @param wallMillis read first, so that a pause between the readings looks like no suspension
+   * @param wallMillis must be read first, so that a pause between the readings is not mistaken for
+   * a suspension
    */
   boolean covers(long wallMillis, long nanos) {
     long passedNanos = nanos - sentNanos;

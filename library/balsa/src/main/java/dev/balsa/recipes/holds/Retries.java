@@ -9,16 +9,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Repeats requests while the cluster does not answer. */
+/** Retries requests while the cluster is unavailable. */
 public final class Retries {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private Retries() {}
 
   /**
-   * Runs requests at least once, and again until they are answered.
+   * Runs requests at least once, and retries until they succeed.
    *
-   * @throws RequestException as {@link #pauseOrThrow}
+   * @throws RequestException under the conditions of {@link #pauseOrThrow}
    */
   public static <T> T until(Deadline deadline, Supplier<T> requests) throws InterruptedException {
     throwIfInterrupted();
@@ -34,7 +34,7 @@ public final class Retries {
   /**
    * Pauses before the next attempt.
    *
-   * @throws RequestException the failure itself, if the time is over or no attempt can succeed
+   * @throws RequestException the given failure, if it is permanent or the deadline has passed
    */
   public static void pauseOrThrow(RequestException failure, Deadline deadline)
       throws InterruptedException {
@@ -47,7 +47,7 @@ public final class Retries {
         .await(new CompletableFuture<>(), Math.min(PAUSE_NANOS, deadline.leftNanos()));
   }
 
-  /** A request that was interrupted ends as unknown and leaves the thread's flag set. */
+  /** Throws if the interrupt status is set, as it is after an interrupted request. */
   public static void throwIfInterrupted() throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -63,8 +63,8 @@ public final class Retries {
   }
 
   /**
-   * Runs requests on a thread of their own until they are answered, they are needed no more, or the
-   * member stops.
+   * Retries requests on a dedicated thread until they succeed, are no longer needed, or the member
+   * stops.
    */
   static void inBackground(ProgramThreads threads, BooleanSupplier isNeeded, Runnable requests) {
     threads
@@ -80,7 +80,7 @@ public final class Retries {
                   return true;
                 });
           } catch (InterruptedException | RequestException stopped) {
-            // The lease of a stopped member expires, and takes its keys along.
+            // The lease of a stopped member expires, which deletes its keys.
           }
         });
   }

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 
-/** The locks that threads have taken as {@link Lock}s. Each method is about the calling thread. */
+/**
+ * Tracks the locks acquired through the {@link Lock} interface. All methods apply to the calling
+ * thread.
+ */
 public final class ThreadHolds {
   private record Owner(Bytes prefix, Thread thread) {}
 
@@ -27,12 +30,12 @@ public final class ThreadHolds {
     return new Owner(prefix, Thread.currentThread());
   }
 
-  /** Notes the first entry. The mode tells the two sides of a read-write lock apart. */
+  /** Records the first acquisition. The mode distinguishes read locks from write locks. */
   public void enter(Bytes prefix, String mode, LeasedKey hold) {
     entered.put(owner(prefix), new Entered(hold, mode));
   }
 
-  /** Enters once more; false if the thread does not have the lock. */
+  /** Increments the hold count, or returns false if the thread does not hold the lock. */
   public boolean reenter(Bytes prefix, String mode) {
     Entered found = entered.get(owner(prefix));
     if (found == null) {
@@ -40,16 +43,16 @@ public final class ThreadHolds {
     }
     if (!found.mode.equals(mode)) {
       throw new IllegalStateException(
-          "this thread has the other side of "
+          "this thread holds the other side of "
               + prefix.utf8()
-              + " and would wait for itself; unlock that first");
+              + " and would deadlock; unlock it first");
     }
     found.hold.requireHeld();
     found.count++;
     return true;
   }
 
-  /** Leaves once, and closes the hold with the last time. */
+  /** Decrements the hold count, and releases the lock when it reaches zero. */
   public void leave(Bytes prefix, String mode) {
     Entered found = find(prefix, mode);
     if (--found.count == 0) {

@@ -16,37 +16,38 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys below a prefix, served in the order of their create revisions. This is etcd's recipe for
- * locks, with a rule that says which older keys a waiter has to wait for.
+ * A queue of the keys under a prefix, ordered by create revision. This is etcd's lock recipe,
+ * generalized with a rule that selects the older keys for which a waiter must wait.
  */
 public record WaitQueue(RecipeContext context, Bytes prefix) {
   /*
-   * A waiter reads this member's own state and sends no read. That state has the waiter's key, and so
-   * every older key that still exists. Older keys only vanish, so a stale state can delay a waiter
+   * A waiter reads only the local state. That state contains the waiter's key, and therefore every
+   * older key that still exists. Older keys can only disappear, so a stale state can delay a waiter
    * but cannot admit it early.
    */
 
-  /** Decides whether the turn of a waiter has come. */
+  /** Determines whether a waiter may proceed. */
   @FunctionalInterface
   public interface Rule {
     /**
-     * The keys of which one must change before the waiter's turn can come; none if it has come.
+     * Returns the keys of which one must change before the waiter may proceed, or an empty list if
+     * it may proceed now.
      *
-     * @param older the keys before the waiter, newest first
+     * @param older the keys ahead of the waiter, newest first
      */
     List<Bytes> blockers(List<KeyValue> older, StoreView view);
   }
 
-  /** One holder at a time. Each waiter watches the key before it, so a release wakes one waiter. */
+  /** Mutual exclusion. Each waiter watches its predecessor, so a release wakes only one waiter. */
   public static final Rule EXCLUSIVE =
       (older, view) -> older.stream().limit(1).map(KeyValue::key).toList();
 
-  /** The prefix without its last slash: a key outside the queue. */
+  /** Returns the prefix without its trailing slash, which is a key outside the queue. */
   public Bytes name() {
     return prefix.slice(0, prefix.length() - 1);
   }
 
-  /** All keys, oldest first. */
+  /** Returns all keys, oldest first. */
   public List<KeyValue> keys(StoreView view) {
     List<KeyValue> keys = new ArrayList<>(view.range(RangeRequest.prefix(prefix)).kvs());
     keys.sort(Comparator.comparingLong(KeyValue::createRevision));
@@ -54,10 +55,10 @@ public record WaitQueue(RecipeContext context, Bytes prefix) {
   }
 
   /**
-   * Queues and waits. A waiter whose key is lost queues again.
+   * Joins the queue and waits. A waiter whose key is lost joins again.
    *
-   * @return null if the time is over
-   * @throws RequestException if the cluster does not answer in time, or the member stops
+   * @return the hold, or null if the deadline passes
+   * @throws RequestException if the cluster does not respond in time, or the member stops
    */
   public @Nullable LeasedKey acquire(String value, Rule rule, Deadline deadline)
       throws InterruptedException {
@@ -72,10 +73,10 @@ public record WaitQueue(RecipeContext context, Bytes prefix) {
   }
 
   /**
-   * Waits until the turn of a key has come; in every other case the key is deleted.
+   * Waits until a key is granted, and deletes the key on any other outcome.
    *
    * @param changed the signal that the key was created with
-   * @return false if the time is over or the key has ended
+   * @return false if the deadline passes or the key is lost
    */
   public boolean awaitTurn(LeasedKey own, Rule rule, Deadline deadline, Signal changed)
       throws InterruptedException {

@@ -1,4 +1,4 @@
-/** The lease of a member and the keys on it, from which the recipes are made. */
+/** The member's lease and the keys attached to it, on which the recipes are built. */
 @NullMarked
 package dev.balsa.recipes.holds;
 
