@@ -349,7 +349,7 @@
   </build>
 
   <profiles>
-    <!-- Brings JUnit and AssertJ. It is a profile so that the launcher's build does not download them. -->
+    <!-- Adds JUnit and AssertJ. This is a profile so that the launcher's build does not download them. -->
     <profile>
       <id>tests</id>
       <activation>

@@ -1,6 +1,6 @@
-// Checks manifests for Kubernetes by the schemas of its interface: node acceptance-manifests.mjs <FILE
-// The schemas allow unknown fields. So each object here notes which of its fields the check has read: one that it never
-// read is misspelt.
+// Validates Kubernetes manifests against the API schemas: node acceptance-manifests.mjs <FILE
+// The schemas allow unknown fields, so each object tracks which of its fields the validator has read. A field that is never
+// read is misspelled.
 import { readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 

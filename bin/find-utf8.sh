@@ -1,8 +1,8 @@
 #!/bin/sh
-# Prints a UTF-8 locale of this machine if the present one only knows ASCII, as LC_ALL=C or an empty environment have it.
-# Prints nothing if the present one can stay, or if there is no other.
+# Prints an installed UTF-8 locale if the current locale is ASCII-only, as with LC_ALL=C or an empty environment.
+# Prints nothing if the current locale is usable or there is no alternative.
 if ! command -v locale >/dev/null 2>&1; then
-  echo C.UTF-8 # a C library without this command knows no other encoding
+  echo C.UTF-8 # a C library without this command supports only UTF-8
   exit
 fi
 case $(locale charmap 2>/dev/null) in

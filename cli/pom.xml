@@ -10,7 +10,7 @@
 
   <artifactId>balsa-cli</artifactId>
   <name>Balsa cli</name>
-  <description>The command line: one executable jar with every subcommand.</description>
+  <description>The command-line interface: one executable jar with all subcommands.</description>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
@@ -68,7 +68,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Error messages point to it, so it travels with the program. -->
+      <!-- Bundled because error messages refer to it. -->
       <resource>
         <directory>${project.basedir}/../docs</directory>
         <targetPath>dev/balsa/cli/output</targetPath>
@@ -90,7 +90,7 @@
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <!-- Shade writes into an existing file, under the feet of programs that run from it. -->
+          <!-- Shade overwrites an existing file in place, which would break processes running from it. -->
           <execution>
             <id>unlink-jar</id>
             <phase>prepare-package</phase>
@@ -170,7 +170,7 @@
   </build>
 
   <profiles>
-    <!-- The launcher always builds into an empty directory, which saves it a plug-in. -->
+    <!-- The launcher always builds into an empty directory, so it does not need this plug-in. -->
     <profile>
       <id>launcher</id>
       <activation>
@@ -193,7 +193,7 @@
       </build>
     </profile>
 
-    <!-- The list of all libraries in the program. See bin/release. -->
+    <!-- Generates the software bill of materials. See bin/release. -->
     <profile>
       <id>components</id>
       <build>

@@ -1,4 +1,4 @@
-# Each kind of run of etcd's benchmark tool that uses a server. The runs are short: they show faults, not speed.
+# Runs every mode of etcd's benchmark tool that uses a server. The runs are short: they detect errors rather than measure speed.
 
 prepare() {
   [ -x "$cache/benchmark" ] && return
@@ -7,7 +7,7 @@ prepare() {
     cp -r "$cache/etcd/tools/benchmark" "$tools" && debian_go build -o "$cache/benchmark" go.etcd.io/etcd/tools/benchmark
 }
 
-# The tool ends with code 0 even if every request failed, so its report decides.
+# The tool exits with code 0 even if every request failed, so check its report instead.
 reports_no_error() {
   local report
   report=$(timeout 120 "$cache/benchmark" --endpoints "$endpoints" "$@" 2>&1) &&

@@ -1,4 +1,4 @@
-"""Fits the suite of python-etcd3 0.12 to the newer libraries of Debian."""
+"""Adapts the python-etcd3 0.12 test suite to Debian's newer libraries."""
 
 import pytest
 from hypothesis import HealthCheck, settings

@@ -1,4 +1,4 @@
-# The end-to-end tests of etcd 3.4 for version 3 of the API. Each starts its own members and drives them with etcdctl or curl.
+# etcd 3.4's end-to-end tests for the v3 API. Each starts its own members and drives them with etcdctl or curl.
 
 etcd_sources=/usr/share/gocode/src/go.etcd.io/etcd
 
@@ -7,12 +7,12 @@ prepare() {
   local tests=$cache/go/src/go.etcd.io/etcd/tests
   packages golang-go golang-etcd-server-dev golang-github-{creack-pty,stretchr-testify}-dev && mkdir -p "$tests" &&
     cp -r $etcd_sources/tests/e2e "$tests" || return
-  # The only change: the tests wait for the log line that the tests of later versions wait for. Etcd 3.4 writes it too.
+  # The only patch: wait for the same log line as the tests of later versions. etcd 3.4 also writes it.
   sed -i 's/\(etcdServerReadyLines = \).*/\1[]string{"ready to serve client requests"}/' "$tests/e2e/etcd_process.go" &&
     debian_go test -vet=off -c -o "$cache/e2e" go.etcd.io/etcd/tests/e2e
 }
 
-# The tests share their ports, so the members that a failed test leaves must end with it.
+# The tests share ports, so members left behind by a failed test must be stopped.
 run_test() {
   TMPDIR=$work/data EXPECT_DEBUG=1 unshare --pid --fork --mount-proc --kill-child \
     "$cache/e2e" -bin-dir "$work/bin" -test.v -test.timeout 120s -test.run "^$1$" >"$work/$1.log" 2>&1

@@ -1,4 +1,4 @@
-# The commands of Debian's etcdctl against three members. Left out: "migrate" (version 2) and "check" (minutes of load).
+# Runs the commands of Debian's etcdctl against three members, except "migrate" (v2 only) and "check" (minutes of load).
 
 prepare() { :; }
 
@@ -6,7 +6,7 @@ prepare() { :; }
 says() { check "${*:2}" prints "$1" timeout 60 etcdctl "${@:2}"; }
 fails() { check "${*:2} is refused" refuses "$1" timeout 60 etcdctl "${@:2}"; }
 
-# For a command that does not end by itself: streams REGEX ARGUMENT ...
+# streams REGEX ARGUMENT ...: checks a command that never exits.
 streams() {
   etcdctl "${@:2}" <&0 >stream.log 2>&1 &
   check "${*:2}" within 30 prints "$1" cat stream.log
@@ -100,7 +100,7 @@ maintenance() {
   from=$(leader)
   to=$(((from + 1) % 3))
   says 'Leadership transferred' --endpoints "$(client_url "$from")" move-leader "$(member_id $to)"
-  check 'the chosen member leads' within 10 prints "^$to$" leader
+  check 'the chosen member is the leader' within 10 prints "^$to$" leader
   etcdctl make-mirror --prefix a --dest-prefix copy/a "$(client_url 1)" >/dev/null &
   check 'make-mirror copies a key' within 30 prints '^copy/a 2$' etcdctl get copy/a
   etcdctl put a2 5 >/dev/null
@@ -125,7 +125,7 @@ members() {
   says 'updated in cluster' member update "$id" --peer-urls http://localhost:2386
   says "$id, started, member3, http://localhost:2386, $(client_url 3), false" member list
   says 'removed from cluster' member remove "$id"
-  check 'the removed member ends with code 0' ends_well "${pids[3]}"
+  check 'the removed member exits with code 0' ends_well "${pids[3]}"
   fails 'member not found' member remove "$id"
 }
 

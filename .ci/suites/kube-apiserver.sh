@@ -1,4 +1,4 @@
-# The API server of Kubernetes stores its objects in three members, and kubectl uses it.
+# Runs the Kubernetes API server on three members, and exercises it with kubectl.
 
 version=1.34.3
 programs=$cache/kubernetes-$version/bin
@@ -39,7 +39,7 @@ events() { api "$configmaps?watch=1&timeoutSeconds=3&$1" | jq -r .type; }
 
 objects() {
   check 'create' kubectl create configmap first --from-literal n=1
-  check 'create refuses a second object of the name' refuses 'already exists' create first
+  check 'create rejects a duplicate name' refuses 'already exists' create first
   api $configmaps/first >first.json
   check 'patch' kubectl patch configmap first -p '{"data": {"n": "2"}}'
   check 'get' prints '^2$' value first
@@ -48,7 +48,7 @@ objects() {
   check 'watch' prints '^MODIFIED DELETED$' events "resourceVersion=$(jq -r .metadata.resourceVersion first.json)"
 }
 
-# Deletes and creates an object after each page. The pages must show the state at the first one.
+# Deletes and creates an object after each page. All pages must reflect the state at the first page.
 pages_are_one_state() {
   local n token='' names=''
   for n in {10..29}; do create "p$n" >/dev/null || return; done
@@ -90,7 +90,7 @@ event_expires() {
     api /api/v1/namespaces/suite/events/e && within 30 refuses NotFound api /api/v1/namespaces/suite/events/e
 }
 
-# The write to another resource leaves the cache of config maps behind. Only a progress notification brings it up to date.
+# A write to another resource makes the ConfigMap cache lag. Only a progress notification brings it up to date.
 lists_from_the_cache() {
   kubectl create secret generic other && api $configmaps &&
     api /metrics | grep 'apiserver_watch_cache_consistent_read_total{fallback="false".*"configmaps".*success="true"'
@@ -125,5 +125,5 @@ run() {
   check 'paging under writes, without the watch cache' pages_are_one_state
   check 'an old page is gone after a compaction' old_page_is_gone
   kill -KILL "${pids[$(leader)]}"
-  check 'a write succeeds after the death of the Raft leader' within 60 api $configmaps -d '{"metadata": {"generateName": "n"}}'
+  check 'a write succeeds after the Raft leader is killed' within 60 api $configmaps -d '{"metadata": {"generateName": "n"}}'
 }

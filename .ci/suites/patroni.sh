@@ -1,10 +1,10 @@
-# Patroni keeps two PostgreSQL servers available. It speaks JSON to three members.
+# Runs Patroni with two PostgreSQL servers. It uses the JSON gateway of three members.
 
 data=/var/lib/postgresql
 
 prepare() { packages patroni python3-etcd postgresql; }
 
-# Sets patronis[N]: start_patroni N
+# start_patroni N: starts a server and sets patronis[N].
 start_patroni() {
   cat >"$data/pg$1.yaml" <<YAML
 scope: suite
@@ -37,7 +37,7 @@ has_role() { curl -fsS -m 5 "http://127.0.0.1:800$1/$2"; }
 replicates() { sql "$1" "insert into numbers values ($3)" && within 60 prints "^$3$" sql "$2" 'select count(*) from numbers'; }
 
 run() {
-  # The user postgres may have no access to the checkout. Only this suite sees the mount.
+  # The postgres user may not have access to the checkout. The mount is private to this suite.
   mount -t tmpfs tmpfs $data && start_cluster member || return
   start_patroni 1
   check 'the first server becomes the primary' within 90 has_role 1 primary
@@ -47,7 +47,7 @@ run() {
   check 'a row reaches the replica' replicates 1 2 1
   check 'list' within 30 prints 'pg1.*Leader.*running.*pg2.*Replica.*running' control list
   check 'edit-config' control edit-config --force --pg work_mem=7MB
-  check 'the replica takes the new setting' within 30 prints '^7MB$' sql 2 'show work_mem'
+  check 'the replica applies the new setting' within 30 prints '^7MB$' sql 2 'show work_mem'
   check 'pause' prints Success control pause --wait
   check 'resume' prints Success control resume --wait
   check 'switchover' prints 'Successfully switched over' control switchover --master pg1 --candidate pg2 --force
@@ -61,6 +61,6 @@ run() {
   check 'the killed primary returns as a replica' within 90 has_role 2 replica
   check 'a row reaches it' replicates 1 2 3
   kill -KILL "${pids[$(leader)]}"
-  check 'the primary outlasts the death of the Raft leader by more than a lease' not within 25 not has_role 1 primary
-  check 'history has two changes of the primary' prints '^2$' jq length < <(control history -f json 2>history.log)
+  check 'the primary survives the loss of the Raft leader for longer than a lease' not within 25 not has_role 1 primary
+  check 'history has two primary changes' prints '^2$' jq length < <(control history -f json 2>history.log)
 }

@@ -1,4 +1,4 @@
-# The pytest suite of python-etcd3. It wants three members named pifpaf0 to pifpaf2, and pauses two of them.
+# The pytest suite of python-etcd3. It expects three members named pifpaf0 to pifpaf2, and pauses two of them.
 
 prepare() { packages procps python3-{etcd3,pytest,hypothesis,mock,tenacity} && sources python-etcd3; }
 

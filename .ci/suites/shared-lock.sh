@@ -1,5 +1,5 @@
-# etcdctl lock (Go's package concurrency), Python's client and a Java program that embeds Balsa take one lock. Each of them
-# is paused for 30 seconds and killed while it has the lock. All three members are embedded, so --server does not apply.
+# etcdctl lock (Go's concurrency package), a Python client and a Java application that embeds Balsa contend for one lock. Each
+# is paused for 30 seconds and killed while holding it. All three members are embedded, so --server does not apply.
 
 prepare() {
   packages python3-etcd3 &&
@@ -12,7 +12,7 @@ member() {
     -cp "$root/target/launcher/balsa.jar:." dev.balsa.server.process.LockContender "$@"
 }
 
-# Becomes a client that runs a shell command under the lock: locked CLIENT COMMAND
+# locked CLIENT COMMAND: execs a client that runs a shell command under the lock.
 locked() {
   case $1 in
     java) member 3 1 sh -c "$2" ;;
@@ -24,7 +24,7 @@ locked() {
 has_keys() { [ "$(etcdctl get --prefix /lock/nightly/ -w json | jq '.count // 0')" = "$1" ]; }
 holders_are() { prints "^$1\$" ls holders; }
 
-# Queues a client, which makes a file when it has the lock and holds it until the file is gone: join CLIENT PLACE
+# join CLIENT PLACE: queues a client that creates a file when it acquires the lock, and holds it until the file is deleted.
 join() {
   locked "$1" "touch holders/$1; while [ -e holders/$1 ]; do sleep 0.2; done" >"$1.log" 2>&1 &
   process[$1]=$!
@@ -32,7 +32,7 @@ join() {
   within 120 has_keys "$2"
 }
 
-# Signals the holder, and lets it queue again afterwards: fault STOP|KILL HOLDER NEXT
+# fault STOP|KILL HOLDER NEXT: signals the holder, and queues it again afterward.
 fault() {
   local began=$SECONDS
   check "$2 has the lock, and two clients wait" holders_are "$2"
@@ -51,7 +51,7 @@ fault() {
   join "$2" 3
 }
 
-# All clients raise a number in a file, slowly. An overlap would lose a step. They start behind a holder, so they do contend.
+# All clients slowly increment a number in a file, so any overlap loses an update. They start behind a holder to force contention.
 count_together() {
   local raise='n=$(cat count); sleep 0.3; echo $((n + 1)) >count' client counting=()
   echo 0 >count && join etcdctl 1 || return

@@ -11,7 +11,7 @@
 
   <artifactId>balsa</artifactId>
   <name>Balsa</name>
-  <description>What programs depend on: replicated structures, with all that a member needs.</description>
+  <description>The embedded library: replicated data structures and everything needed to run a member.</description>
 
   <dependencies>
     <dependency>
@@ -36,7 +36,7 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
-              <!-- The same classes on the versions that Spring Boot 3.5 manages. It does not manage Jackson 3, only its annotations. -->
+              <!-- Runs the same tests against the versions that Spring Boot 3.5 manages. It does not manage Jackson 3, only its annotations. -->
               <execution>
                 <id>spring-boot-3.5</id>
                 <goals>
@@ -76,7 +76,7 @@
                   </additionalClasspathDependencies>
                 </configuration>
               </execution>
-              <!-- The same classes on the Jackson that Spring Boot 4 manages. -->
+              <!-- Runs the same tests against the Jackson version that Spring Boot 4 manages. -->
               <execution>
                 <id>spring-boot-4</id>
                 <goals>

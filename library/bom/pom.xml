@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  No parent: programs that import this would get its versions of Netty and others, too, instead of those of their framework.
+  No parent POM, because its managed versions of Netty and other libraries would override those of the application's framework.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Balsa versions</name>
-  <description>One version for all libraries of Balsa in a program.</description>
+  <description>Bill of materials that aligns the versions of all Balsa libraries.</description>
   <url>https://balsa.dev</url>
   <licenses>
     <license>

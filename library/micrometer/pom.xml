@@ -11,7 +11,7 @@
 
   <artifactId>balsa-micrometer</artifactId>
   <name>Balsa for Micrometer</name>
-  <description>The metrics of an embedded member as a MeterBinder.</description>
+  <description>Micrometer metrics for an embedded member.</description>
 
   <dependencies>
     <dependency>

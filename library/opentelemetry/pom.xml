@@ -11,7 +11,7 @@
 
   <artifactId>balsa-opentelemetry</artifactId>
   <name>Balsa for OpenTelemetry</name>
-  <description>A span for each request of an embedded member.</description>
+  <description>OpenTelemetry tracing for an embedded member.</description>
 
   <dependencies>
     <dependency>

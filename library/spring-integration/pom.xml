@@ -11,7 +11,7 @@
 
   <artifactId>balsa-spring-integration</artifactId>
   <name>Balsa for Spring Integration</name>
-  <description>A LockRegistry of Spring Integration on an embedded member.</description>
+  <description>A Spring Integration LockRegistry backed by an embedded member.</description>
 
   <dependencies>
     <dependency>

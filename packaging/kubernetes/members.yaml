@@ -9,7 +9,7 @@ spec:
   replicas: 3
   ordinals:
     start: 1 # the pod balsa-1 is member 1
-  podManagementPolicy: Parallel # one alone would never be ready
+  podManagementPolicy: Parallel # a single pod would never become ready
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -46,8 +46,8 @@ spec:
             - --client=0.0.0.0:2379
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --data-dir=/data/member
-            - --rejoin # Kubernetes has no other numbers: a member that lost its volume, or was removed, returns with the same one
-            # Every pod that reaches a port is trusted. For certificates see docs/server/security.md.
+            - --rejoin # ordinals are fixed, so a member that lost its volume or was removed returns with the same ID
+            # Any pod that can reach a port is trusted. To enable TLS, see docs/server/security.md.
             - --unsafe-without-tls
           ports:
             - name: client

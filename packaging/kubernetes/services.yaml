@@ -1,4 +1,4 @@
-# For clients: any member that is ready.
+# Routes clients to any ready member.
 apiVersion: v1
 kind: Service
 metadata:
@@ -10,7 +10,7 @@ spec:
     - name: client
       port: 2379
 ---
-# For the members, who must find each other before they are ready.
+# Lets members find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,5 +1,5 @@
-# Alarms for Prometheus: name this file under rule_files. They expect the job "balsa" with all members of one cluster;
-# for several clusters, give each a label "cluster" and add it to every "by" and "on".
+# Prometheus alerts; list this file under rule_files. The rules expect a job "balsa" with all members of one cluster.
+# For several clusters, give each a "cluster" label and add it to every "by" and "on" clause.
 groups:
   - name: balsa
     rules:
@@ -9,30 +9,30 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No member leads, so clients cannot write.
-          action: "Run 'balsa explain': it says which members are missing."
+          summary: The cluster has no leader, so clients cannot write.
+          action: "Run 'balsa explain' to see which members are missing."
       - alert: BalsaMemberDown
         expr: up{job="balsa"} == 0 or balsa_up == 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "The member at {{ $labels.instance }} does not answer, or has stopped."
-          action: Read its last log lines and its exit code.
+          summary: "The member at {{ $labels.instance }} is unreachable or has stopped."
+          action: Check its log and exit code.
       - alert: BalsaDiskFull
         expr: balsa_disk_is_full == 1
         labels:
           severity: critical
         annotations:
           summary: "The disk of the member at {{ $labels.instance }} is full."
-          action: Free some space; the member goes on by itself.
+          action: Free disk space; the member resumes automatically.
       - alert: BalsaStoreNearlyFull
         expr: balsa_store_bytes > 0.8 * balsa_store_bytes_max
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The store at {{ $labels.instance }} has used {{ $value | humanize1024 }}B, over 80 % of its quota."
+          summary: "The store at {{ $labels.instance }} has used {{ $value | humanize1024 }}B, over 80% of its quota."
           action: Delete keys, or give all members more memory.
       - alert: BalsaPeerUnreachable
         expr: balsa_peer_connected == 0
@@ -41,7 +41,7 @@ groups:
           severity: warning
         annotations:
           summary: "The member at {{ $labels.instance }} has no connection to member {{ $labels.peer }}."
-          action: Check the network and the certificates; the logs of both members name the cause.
+          action: Check the network and the certificates; both members log the cause.
       - alert: BalsaMemberBehind
         expr: max by (job) (balsa_commit_index) - on (job) group_right () balsa_applied_index > 10000
         for: 5m
@@ -49,21 +49,21 @@ groups:
           severity: warning
         annotations:
           summary: "The member at {{ $labels.instance }} is {{ $value }} entries behind."
-          action: Look for a slow disk or network there.
+          action: Check that member for a slow disk or network.
       - alert: BalsaLeaderChangesOften
         expr: max by (job) (max_over_time(balsa_term[15m]) - min_over_time(balsa_term[15m])) > 3
         labels:
           severity: warning
         annotations:
-          summary: The members have elected a leader more than three times in 15 minutes.
-          action: "Look for an overloaded machine, a slow disk or lost packets: 'balsa faq the-leader-changes-often'."
+          summary: The leader has changed more than three times in 15 minutes.
+          action: "Check for an overloaded machine, a slow disk or packet loss; see 'balsa faq the-leader-changes-often'."
       - alert: BalsaMembersChangeHangs
         expr: max by (job) (balsa_members_changing) == 1
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: A change of the members has not finished for 30 minutes.
+          summary: A membership change has been in progress for 30 minutes.
           action: "Run 'balsa member list' and 'balsa explain'."
       - alert: BalsaClientsRefused
         expr: >-
@@ -73,5 +73,5 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "The member at {{ $labels.instance }} refuses requests of clients that are over their limits."
-          action: Its log names the clients.
+          summary: "The member at {{ $labels.instance }} is rejecting requests from clients that exceed their rate limits."
+          action: Check its log to identify the clients.

@@ -1,6 +1,6 @@
 """Runs a command under etcd's lock recipe: NAME COMMAND ...
 
-python-etcd3 has a Lock of its own, but that is a single key below /locks/, which excludes no other client.
+python-etcd3 has its own Lock, but it uses a single key under /locks/ and does not exclude other clients.
 """
 import subprocess
 import sys
@@ -14,7 +14,7 @@ prefix = sys.argv[1] + "/"
 
 
 def answered(call):
-    """Repeats a call while the cluster elects a leader."""
+    """Retries a call while the cluster elects a leader."""
     while True:
         try:
             return call()
@@ -34,7 +34,7 @@ answered(lambda: client.put(key, "python", lease))
 token = answered(lambda: client.get(key))[1].create_revision
 while True:
     queue = answered(lambda: client.get_prefix_response(prefix, sort_target="create", sort_order="ascend"))
-    place = [pair.create_revision for pair in queue.kvs].index(token)  # fails if the lease has ended
+    place = [pair.create_revision for pair in queue.kvs].index(token)  # fails if the lease has expired
     if place == 0:
         break
     client.watch_once(queue.kvs[place - 1].key, start_revision=queue.header.revision + 1)

@@ -1,9 +1,9 @@
-# Judges commands, and writes one line for each test into $work/results.
+# Checks commands, and writes one line per test to $work/results.
 
 # record passed|failed|skipped NAME
 record() { echo "$1 $2" | tee -a "$work/results"; }
 
-# Passes if the command succeeds: check NAME COMMAND ...
+# check NAME COMMAND ...: passes if the command succeeds.
 check() {
   if "${@:2}" >"$work/check.log" 2>&1; then
     record passed "$1"
@@ -13,7 +13,7 @@ check() {
   fi
 }
 
-# Succeeds if the command does and its output, with spaces between the lines, matches: prints REGEX COMMAND ...
+# prints REGEX COMMAND ...: succeeds if the command succeeds and its output, joined with spaces, matches.
 prints() {
   local output code
   output=$("${@:2}" 2>&1)
@@ -23,10 +23,10 @@ prints() {
 
 not() { ! "$@"; }
 
-# Succeeds if the command fails and its output matches: refuses REGEX COMMAND ...
+# refuses REGEX COMMAND ...: succeeds if the command fails and its output matches.
 refuses() { prints "$1" not "${@:2}"; }
 
-# Repeats a command until it succeeds: within SECONDS COMMAND ...
+# within SECONDS COMMAND ...: retries a command until it succeeds.
 within() {
   local deadline=$((SECONDS + $1))
   while [ $SECONDS -lt $deadline ]; do

@@ -3,7 +3,7 @@
 client_url() { echo "http://127.0.0.1:$((2379 + 2 * $1))"; }
 peer_url() { echo "http://127.0.0.1:$((2380 + 2 * $1))"; }
 
-# Sets pids[N]: start_member PREFIX N FLAG ...
+# start_member PREFIX N FLAG ...: starts a member and sets pids[N].
 start_member() {
   "$server" --name "$1$2" --data-dir "$work/$1$2.etcd" \
     --listen-client-urls "$(client_url "$2")" --advertise-client-urls "$(client_url "$2")" \
@@ -13,17 +13,17 @@ start_member() {
 
 await_member() { within 120 prints '"health":"true"' curl -sS -m 10 "$(client_url "$1")/health"; }
 
-# Starts three members, and sets $endpoints and $initial_cluster: start_cluster PREFIX FLAG ...
+# start_cluster PREFIX FLAG ...: starts three members, and sets $endpoints and $initial_cluster.
 start_cluster() {
   local n
   endpoints=$(client_url 0),$(client_url 1),$(client_url 2)
   initial_cluster=${1}0=$(peer_url 0),${1}1=$(peer_url 1),${1}2=$(peer_url 2)
   for n in 0 1 2; do start_member "$1" $n --initial-cluster "$initial_cluster" "${@:2}"; done
-  disown -a # or the shell reports each member that a suite kills
+  disown -a # otherwise the shell reports each member that a suite kills
   await_member 0 && await_member 1 && await_member 2
 }
 
-# Prints N of the member that leads.
+# Prints the leader's N.
 leader() { etcdctl --endpoints "$endpoints" endpoint status | awk -F ', ' '$5 == "true" { print NR - 1 }'; }
 
 revision() { etcdctl get any -w json | jq .header.revision; }

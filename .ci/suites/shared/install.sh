@@ -1,14 +1,14 @@
-# Installs the programs of a suite. After a failure the last line of the output names the missing one.
+# Installs a suite's dependencies. On failure, the last line of the output names the missing one.
 
 # packages DEBIAN-PACKAGE ...
 packages() {
   [ "$(dpkg-query -Wf '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" = installed ] && return
   apt-get -q update
   DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "$@" ||
-    { echo "Debian's packages cannot be installed: $*"; return 1; }
+    { echo "Cannot install Debian packages: $*"; return 1; }
 }
 
-# Unpacks the upstream archive of a Debian source package into $cache/NAME, and leaves apt's own lists alone: sources NAME
+# sources NAME: unpacks the upstream archive of a Debian source package into $cache/NAME, without changing apt's lists.
 sources() (
   [ -d "$cache/$1" ] && exit
   mkdir -p apt/lists/partial apt/unpacked && cd apt || exit
@@ -17,8 +17,8 @@ sources() (
   apt-get "${options[@]}" update
   apt-get "${options[@]}" source --download-only "$1" # may fail on Debian's patches, which the suites do not use
   tar -xf "$1"_*.orig.tar.?z -C unpacked --strip-components=1 && mv unpacked "$cache/$1" ||
-    { echo "Debian's source package $1 cannot be had"; exit 1; }
+    { echo "Cannot download Debian source package $1"; exit 1; }
 )
 
-# Runs Go with the libraries of Debian's packages, and those in $cache/go.
+# Runs Go with the libraries from Debian packages and from $cache/go.
 debian_go() { GO111MODULE=off CGO_ENABLED=0 GOPATH=$cache/go:/usr/share/gocode /usr/bin/go "$@"; }
