@@ -102,7 +102,7 @@ final class PurityTest {
           values.parallelStream(),
           new HashMap<Long, Long>(),
           Set.of(1, 2),
-          Comparator.comparing(Object::hashCode),
+          Comparator.comparingInt(Object::hashCode),
           "%d".formatted(1),
           HexFormat.of(),
           TimeUnit.valueOf("DAYS"),
