@@ -22,14 +22,16 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Each command in a page or a help text is one that the real command line understands. */
+/**
+ * Checks that every command in the documentation and help texts is accepted by the real parser.
+ */
 @LintTest
 class CommandsInTextsTest {
   private static final int COLUMNS = 80;
   private static final Pattern CODE_SPAN = Pattern.compile("(?<!`)`([^`]+)`(?!`)");
   private static final Pattern OPTION = Pattern.compile("--[a-z][a-z0-9-]+");
 
-  /** A word that stands for what the reader fills in: FILE, K, nodeK. */
+  /** A placeholder that the reader fills in, such as FILE or K. */
   private static final Pattern PLACEHOLDER = Pattern.compile("[A-Z][A-Z_:]*");
 
   private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|\\S+");
@@ -41,7 +43,7 @@ class CommandsInTextsTest {
   private final CommandLine commandLine = Main.commandLine("");
 
   @Test
-  void everyCommandOfThePagesIsUnderstood() throws IOException {
+  void documentedCommandsParse() throws IOException {
     List<String> wrong = new ArrayList<>();
     int commands = 0;
     for (Path page : pages()) {
@@ -64,7 +66,7 @@ class CommandsInTextsTest {
   }
 
   @Test
-  void everyOptionThatAPageNamesExists() throws IOException {
+  void documentedOptionsExist() throws IOException {
     Set<String> known = new TreeSet<>(FOREIGN);
     for (CommandLine command : all()) {
       for (OptionSpec option : command.getCommandSpec().options()) {
@@ -87,7 +89,7 @@ class CommandsInTextsTest {
   }
 
   @Test
-  void everyExampleOfAHelpTextCanBeCopied() {
+  void helpExamplesParse() {
     List<String> wrong = new ArrayList<>();
     int examples = 0;
     for (CommandLine command : all()) {
@@ -103,7 +105,7 @@ class CommandsInTextsTest {
   }
 
   @Test
-  void helpTextsAreWholeSentencesAtEightyColumns() {
+  void helpTextsAreSentencesAndFitEightyColumns() {
     for (CommandLine command : all()) {
       String name = command.getCommandSpec().qualifiedName();
       assertThat(help(command)).as(name).doesNotContain("null", "${");
@@ -119,7 +121,7 @@ class CommandsInTextsTest {
   }
 
   @Test
-  void whatIsNoCommandIsFound() {
+  void checkDetectsInvalidCommands() {
     List<String> wrong = new ArrayList<>();
     Path page = Path.of("page.md");
     assertThat(check(page, "./balsa get --local greeting", true, wrong)).isOne();
@@ -137,8 +139,8 @@ class CommandsInTextsTest {
   /**
    * Parses a line if it is a command.
    *
-   * @param mention whether it may leave out what a sentence about a command leaves out
-   * @return how many commands it was
+   * @param mention whether the command appears in prose, where required arguments may be omitted
+   * @return the number of commands found
    */
   private int check(Path page, String line, boolean mention, List<String> wrong) {
     List<String> words = new ArrayList<>();
@@ -186,12 +188,12 @@ class CommandsInTextsTest {
     }
   }
 
-  /** What a reader might put in the place of a word: a number suits most options. */
+  /** Replaces a placeholder with a number, which suits most options. */
   private static String filled(String word) {
     return PLACEHOLDER.matcher(word).matches() ? "1" : word.replace("\"", "");
   }
 
-  /** The lines, with those that end in a backslash joined with the next. */
+  /** Joins lines that end in a backslash with the next line. */
   private static List<String> joined(List<String> lines) {
     return String.join("\n", lines).replaceAll("\\\\\n\\s*", "").lines().toList();
   }

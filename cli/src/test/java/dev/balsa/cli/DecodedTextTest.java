@@ -16,15 +16,15 @@ class DecodedTextTest {
   @TempDir Path folder;
 
   @Test
-  void whatTheJvmReplacedIsRefused() {
+  void rejectsReplacementCharacters() {
     assertThat(DecodedText.refusal(List.of("set", "name", "caf\uFFFD\uFFFD"), "/tmp"))
-        .contains("caf\uFFFD\uFFFD", "Nothing was done");
-    assertThat(DecodedText.refusal(List.of("node"), "/tmp/\uFFFD")).contains("folder");
+        .contains("caf\uFFFD\uFFFD", "No changes were made");
+    assertThat(DecodedText.refusal(List.of("node"), "/tmp/\uFFFD")).contains("working directory");
     assertThat(DecodedText.refusal(List.of("set", "name", "café", "名前"), "/tmp/ü")).isNull();
   }
 
   @Test
-  void anArgumentFileIsLookedAtAsWell() throws Exception {
+  void checksArgumentFiles() throws Exception {
     Path file = folder.resolve("arguments");
     Files.write(file, "set name caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
     Run run = Run.of("@" + file);
@@ -34,13 +34,13 @@ class DecodedTextTest {
 
   @Test
   @SystemTest
-  void withoutAUtf8LocaleTextsOutsideAsciiAreRefusedAndNoFolderIsMade() throws Exception {
+  void rejectsNonAsciiWithoutUtf8LocaleAndCreatesNoDirectory() throws Exception {
     // The shell produces the UTF-8 bytes, because this JVM's locale may not be able to.
     assertThat(underC("exec \"$@\" \"$(printf 'caf\\303\\251')\"", "set", "name"))
         .startsWith("2\n")
-        .contains("cannot be read", "Nothing was done");
+        .contains("cannot be read", "No changes were made");
     String inNamed = "d=$(printf '\\303\\274'); mkdir -p \"$d\" && cd \"$d\" && exec \"$@\"";
-    assertThat(underC(inNamed, "log", "cat", "data")).startsWith("2\n").contains("of this folder");
+    assertThat(underC(inNamed, "log", "cat", "data")).startsWith("2\n").contains("of the working directory");
     assertThat(underC(inNamed, "--help")).startsWith("0\n").contains("Usage: balsa");
     try (var files = Files.list(folder)) {
       assertThat(files).hasSize(1);

@@ -41,13 +41,13 @@ class DoctorCommandTest {
   }
 
   @Test
-  void lc01AFitMachineIsReady() throws IOException {
+  void lc01ReportsReady() throws IOException {
     Run run = doctor(folder, BASE_PORT);
     assertThat(run.code()).as(run.out()).isZero();
     assertThat(run.out())
         .contains(
             "java       found " + Runtime.version(),
-            "needed: 25 or newer",
+            "required: 25 or newer",
             "chosen",
             folder.toString(),
             "fsync",
@@ -62,7 +62,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aBusyPortIsNotReady() throws IOException {
+  void busyPortIsNotReady() throws IOException {
     int base = BASE_PORT;
     try (ServerSocket busy = new ServerSocket(base, 1, InetAddress.getLoopbackAddress())) {
       Run run = doctor(folder, base);
@@ -73,11 +73,11 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aFolderThatIsAFileIsNotReady() throws IOException {
+  void fileInPlaceOfDirectoryIsNotReady() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "x");
     Run run = doctor(file, BASE_PORT);
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.out()).contains("cannot write here").contains("Not ready: see disk.");
+    assertThat(run.out()).contains("cannot write to the directory").contains("Not ready: see disk.");
   }
 
   @Test

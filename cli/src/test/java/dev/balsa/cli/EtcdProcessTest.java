@@ -14,11 +14,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real process, started and stopped as the suites of etcd's clients do it. */
+/** Starts and stops a real process, as the test suites of etcd clients do. */
 @SystemTest
 class EtcdProcessTest {
   @Test
-  void itSaysWhenItServesAndEndsOnSigterm(@TempDir Path folder) throws Exception {
+  void logsReadinessAndExitsOnSigterm(@TempDir Path folder) throws Exception {
     List<Integer> ports = Ports.reserve(3);
     List<String> command =
         Launch.java(Main.class)
@@ -43,14 +43,14 @@ class EtcdProcessTest {
           .isZero();
       process.toHandle().destroy();
       assertThat(process.waitFor()).isEqualTo(143);
-      assertThat(log).content().contains("this member stops");
+      assertThat(log).content().contains("received a signal; shutting down");
       assertThat(folder.resolve("default.etcd")).isNotEmptyDirectory();
     } finally {
       process.destroyForcibly();
     }
   }
 
-  /** Returns the first JSON line of the log, or fails with the threads of the silent process. */
+  /** Returns the first JSON line of the log, or fails with a thread dump if none appears. */
   private static String awaitFirstLine(Process process, Path log) throws IOException {
     try {
       Await.until("the member logs a line", () -> Files.readString(log).contains("}\n"));

@@ -20,13 +20,13 @@ class ExitCodeTest {
   }
 
   @Test
-  void everyCodeHasItsSection() {
+  void everyCodeHasFaqSection() {
     assertThat(ExitCode.values()).allSatisfy(code -> assertThat(Faq.of(code)).isNotNull());
     assertThat(ExitCode.of(99)).isEqualTo(ExitCode.FAILED);
   }
 
   @Test
-  void lc54EveryErrorPointsToASectionThatTravelsWithTheProgram() throws Exception {
+  void lc54EveryErrorRefersToBundledFaqSection() throws Exception {
     assertThat(Faq.sections().keySet()).isNotEmpty();
     for (Faq faq : Faq.values()) {
       assertThat(Faq.sections()).containsKey(faq.anchor());

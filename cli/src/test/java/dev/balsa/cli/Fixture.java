@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A cluster of one, with its client port, in this process. */
+/** An in-process single-member cluster with a client port. */
 public final class Fixture implements AutoCloseable {
   public final Path directory;
   public final List<Integer> ports;

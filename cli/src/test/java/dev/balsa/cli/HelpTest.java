@@ -42,7 +42,7 @@ class HelpTest {
   }
 
   @Test
-  void aCommandWithoutItsArgumentsPrintsWhatIsMissingAndTwoValidExamples() {
+  void missingArgumentsPrintErrorAndTwoValidExamples() {
     List<CommandSpec> commands =
         below(ROOT.getCommandSpec()).filter(HelpTest::needsArguments).toList();
     assertThat(commands).extracting(HelpTest::name).contains("put", "member add", "log cat");
@@ -64,7 +64,7 @@ class HelpTest {
 
   @ParameterizedTest
   @CsvSource({"node --id 1, --members", "import --data-dir new, --from"})
-  void anArgumentThatAnotherOneRequiresIsReportedWithExamples(String line, String missing) {
+  void missingDependentArgumentIsReportedWithExamples(String line, String missing) {
     Run run = Run.of(line.split(" "));
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).containsSubsequence(missing, "Examples:", "balsa help ");
@@ -104,7 +104,7 @@ class HelpTest {
 
   @ParameterizedTest
   @CsvSource({"''", "get", "set", "etcd", "member add"})
-  void theHelpCommandEqualsTheHelpOption(String command) {
+  void helpCommandEqualsHelpOption(String command) {
     Run run = Run.of(("help " + command).strip().split(" "));
     assertThat(run.out()).startsWith("Usage: balsa");
     assertThat(run).isEqualTo(Run.of((command + " --help").strip().split(" ")));
@@ -112,7 +112,7 @@ class HelpTest {
   }
 
   @Test
-  void theVersionCommandEqualsTheVersionOption() {
+  void versionCommandEqualsVersionOption() {
     Run run = Run.of("version");
     assertThat(run).isEqualTo(Run.of("--version"));
     String version =
@@ -136,7 +136,7 @@ class HelpTest {
     "get --prefx a, --prefix",
     "get --endpoint=x a, --endpoints"
   })
-  void aTypoGetsOneSuggestion(String line, String suggestion) {
+  void typoGetsOneSuggestion(String line, String suggestion) {
     Run run = Run.of(line.split(" "));
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("Did you mean '" + suggestion + "'?");
@@ -144,7 +144,7 @@ class HelpTest {
 
   @ParameterizedTest
   @CsvSource({"hello", "x", "upgrade"})
-  void anUnrelatedWordGetsNoSuggestion(String word) {
+  void unrelatedWordGetsNoSuggestion(String word) {
     assertThat(Run.of(word).err().lines())
         .containsExactly(
             "balsa: Unknown command '" + word + "'", "Run 'balsa help' for more information.");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reading and writing over the client port of a real member. */
+/** Reads and writes keys through the client port of a real member. */
 @SystemTest
 class KeyCommandsTest {
   @TempDir static Path folder;
@@ -34,7 +34,7 @@ class KeyCommandsTest {
   }
 
   @Test
-  void whatIsSetCanBeGotAndDeleted() {
+  void putsGetsAndDeletesKey() {
     assertThat(fixture.run("set", "greeting", "hello wörld")).isEqualTo(new Run(0, "OK\n", ""));
     assertThat(fixture.run("get", "greeting")).isEqualTo(new Run(0, "hello wörld\n", ""));
     assertThat(fixture.run("del", "greeting")).isEqualTo(new Run(0, "1\n", ""));
@@ -46,7 +46,7 @@ class KeyCommandsTest {
   }
 
   @Test
-  void aPrefixShowsKeysAndValues() {
+  void prefixPrintsKeysAndValues() {
     fixture.run("set", "p/1", "one");
     fixture.run("set", "p/2", "two");
     assertThat(fixture.run("get", "--prefix", "p/").out()).isEqualTo("p/1\tone\np/2\ttwo\n");
@@ -55,7 +55,7 @@ class KeyCommandsTest {
   }
 
   @Test
-  void jsonHasEverything() {
+  void jsonIncludesAllFields() {
     assertThat(fixture.run("set", "--json", "j", "\"v\"").out())
         .matches("\\{\"revision\":\\d+,\"term\":\\d+\\}\n");
     assertThat(fixture.run("get", "--json", "j").out())
@@ -69,33 +69,33 @@ class KeyCommandsTest {
   }
 
   @Test
-  void lc35ALocalReadSaysHowOldItMayBe() {
+  void lc35SerializableReadReportsStaleness() {
     fixture.run("set", "old", "v");
     Run run = fixture.run("get", "--serializable", "old");
     assertThat(run.code()).isZero();
     assertThat(run.out()).isEqualTo("v\n");
     assertThat(run.err())
         .matches(
-            "May be old: this node had applied up to entry \\d+, knew of 0 more, and heard from the"
-                + " leader 0 ms before.\n");
+            "May be stale: this member had applied up to entry \\d+, was 0 entries "
+                + "behind, and last had contact with the leader 0 ms ago.\n");
   }
 
   @Test
-  void whatIsNoTextIsShownAsBase64() {
+  void binaryValueIsPrintedAsBase64() {
     assertThat(KeyValueFormat.text(dev.balsa.core.Bytes.wrap(new byte[] {(byte) 0xff, 1})))
         .isEqualTo("base64:/wE=");
   }
 
   @Test
-  void aRefusedRequestEndsWith1AndSaysWhy() {
+  void rejectedRequestExitsWith1AndReportsReason() {
     Run run = fixture.run("set", "", "v");
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())
-        .contains("Refused: ", "key is not provided", "balsa faq the-request-was-refused");
+        .contains("Rejected: ", "key is not provided", "balsa faq the-request-was-refused");
   }
 
   @Test
-  void statusShowsEveryNodeAndWhoDoesNotAnswer() throws IOException {
+  void statusListsReachableAndUnreachableMembers() throws IOException {
     String silent = "127.0.0.1:" + Ports.reserve();
     fixture.run("set", "s", "v");
     Run run = Run.client("status", "--endpoints", fixture.endpoint() + "," + silent);
@@ -118,7 +118,7 @@ class KeyCommandsTest {
   }
 
   @Test
-  void nobodyThereEndsWith7() throws IOException {
+  void unreachableEndpointExitsWith7() throws IOException {
     String silent = "127.0.0.1:" + Ports.reserve();
     for (String[] line :
         new String[][] {
@@ -130,13 +130,13 @@ class KeyCommandsTest {
       Run run = Run.of(line);
       assertThat(run.code()).as(run.err()).isEqualTo(7);
       assertThat(run.err())
-          .startsWith("balsa: No")
+          .matches("(?s)balsa: (No member responds|The request was not executed).*")
           .endsWith("More: balsa faq nobody-answers-or-nobody-leads\n");
     }
   }
 
   @Test
-  void aWriteWhoseAnswerIsCutOffEndsWithUnknown() throws Exception {
+  void writeWithLostResponseExitsWithUnknown() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread cutter = Thread.ofPlatform().daemon().start(() -> closeAfterFirstRequest(server));
       Run run =

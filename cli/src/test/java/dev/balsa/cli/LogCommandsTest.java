@@ -37,7 +37,7 @@ class LogCommandsTest {
         Commands.encode(PutRequest.of(Bytes.utf8("k"), Bytes.utf8(value)), StoreLimits.STANDARD));
   }
 
-  /** A log that was truncated twice, the second time deeper. */
+  /** Creates a log that was truncated twice, the second time at a lower index. */
   private Path cutLog() throws IOException {
     Path directory = folder.resolve("data");
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
@@ -88,7 +88,7 @@ class LogCommandsTest {
   }
 
   @Test
-  void aCommandThatOnlyKeepsASessionIsNoCommandOfAClient() throws IOException {
+  void sessionCommandIsNotClientCommand() throws IOException {
     Path directory = folder.resolve("sessions");
     Bytes open = new SessionCommand.Open(SessionLimits.STANDARD).encode();
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
@@ -102,21 +102,21 @@ class LogCommandsTest {
   }
 
   @Test
-  void verifyFindsAWholeLogSound() throws IOException {
+  void verifyAcceptsIntactLog() throws IOException {
     String directory = cutLog().toString();
     Run run = Run.of("log", "verify", directory);
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
         .startsWith("SEGMENT")
         .contains("whole")
-        .endsWith("Sound: last entry 3, term 3, vote for node 1.\n");
+        .endsWith("Sound: last entry 3, term 3, voted for member 1.\n");
     assertThat(Run.of("log", "verify", "--json", directory).out())
         .startsWith(
             "{\"sound\":true,\"lastIndex\":3,\"term\":3,\"votedFor\":1,\"segments\":[{\"file\":");
   }
 
   @Test
-  void aFlippedBitEndsWith5AndIsNamed() throws IOException {
+  void flippedBitExitsWith5AndIsLocated() throws IOException {
     Path directory = cutLog();
     Path segment;
     try (var files = Files.list(directory)) {
@@ -133,7 +133,7 @@ class LogCommandsTest {
       Run run = Run.of("log", command, directory.toString());
       assertThat(run.code()).as(run.out()).isEqualTo(5);
       assertThat(run.err())
-          .contains("is damaged: " + segment.getFileName() + " at byte ", ", from entry ")
+          .contains("is corrupt: " + segment.getFileName() + " at byte ", ", starting at entry ")
           .endsWith("More: balsa faq a-log-is-damaged\n");
     }
     assertThat(Run.of("log", "verify", directory.toString()).out()).contains("DAMAGED at byte ");
@@ -150,13 +150,13 @@ class LogCommandsTest {
             "127.0.0.1:1",
             "--data-dir",
             directory.toString());
-    // The directory was made for cluster 1, so that is noticed first.
+    // The directory belongs to cluster 1, and that mismatch is detected first.
     assertThat(start.code()).as(start.err()).isEqualTo(6);
   }
 
   @Test
   @SystemTest
-  void theLogOfARunningMemberCanBeRead() throws IOException {
+  void readsLogOfRunningMember() throws IOException {
     try (Fixture fixture = Fixture.start(folder.resolve("live"))) {
       for (int i = 0; i < 5; i++) {
         assertThat(fixture.run("set", "n", String.valueOf(i)).code()).isZero();
@@ -172,7 +172,7 @@ class LogCommandsTest {
   }
 
   @Test
-  void aFolderWithoutALogEndsWith2() {
+  void directoryWithoutLogExitsWith2() {
     for (String[] line :
         new String[][] {
           {"log", "cat", folder.resolve("nothing").toString()},
@@ -186,7 +186,7 @@ class LogCommandsTest {
   }
 
   @Test
-  void aLogThatBeginsAfterASnapshotSaysSo() throws IOException {
+  void reportsStartOfCompactedLog() throws IOException {
     Path directory = cutLog();
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
         SegmentedLog log = data.openLog(LogSettings.STANDARD)) {
@@ -201,13 +201,13 @@ class LogCommandsTest {
     assertThat(Run.of("log", "cat", "--all", directory.toString()).out())
         .isEqualTo(
             """
-                   2  term 1       start    the log begins after this entry; a snapshot stands for it
+                   2  term 1       start    the log begins after this entry, which is covered by a snapshot
                    3  term 3       command  {"k": "f"}
             """);
     assertThat(Run.of("log", "cat", directory.toString()).out())
         .isEqualTo("{\"term\": 3, \"command\": {\"k\": \"f\"}}\n");
     assertThat(Run.of("log", "verify", directory.toString()).out())
-        .contains("The log begins after entry 2 of term 1; a snapshot stands for what came before.")
+        .contains("The log begins after entry 2 of term 1; earlier entries are covered by a snapshot.")
         .contains("snapshot-0000000000000002-0000000000000001.snap")
         .contains("whole snapshot, 684 bytes");
   }

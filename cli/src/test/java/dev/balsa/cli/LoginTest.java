@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Balsa's own commands against a member with authentication. */
+/** Runs client commands against a member with authentication enabled. */
 @SystemTest
 final class LoginTest {
   @Test

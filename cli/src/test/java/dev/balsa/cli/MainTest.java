@@ -24,7 +24,7 @@ class MainTest {
   @TempDir Path folder;
 
   @Test
-  void withoutACommandItSaysWhatThereIs() {
+  void missingCommandPrintsUsage() {
     Run run = Run.of();
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("balsa: Missing command", "Usage: balsa");
@@ -32,14 +32,14 @@ class MainTest {
   }
 
   @Test
-  void aLogLineHasItsDate() {
+  void logLineIncludesDate() {
     ZonedDateTime time = ZonedDateTime.of(2026, 3, 9, 7, 5, 2, 3_000_000, ZoneOffset.UTC);
     assertThat(String.format(Locale.ROOT, Main.LOG_FORMAT, time, "", "", "WARNING", "text"))
         .isEqualTo("2026-03-09 07:05:02.003 WARNING text%n".formatted());
   }
 
   @Test
-  void benchPointsToItsOwnProgram() {
+  void benchPointsToSeparateScript() {
     Run run = Run.of("bench", "library", "--seconds", "1");
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).hasLineCount(1).contains("bin/bench library --seconds 1");
@@ -62,14 +62,14 @@ class MainTest {
         "faq",
         "completion"
       })
-  void everyCommandExplainsItselfWithExamples(String command) {
+  void everyCommandHasHelpWithExamples(String command) {
     Run run = Run.of((command + " --help").split(" "));
     assertThat(run.code()).isZero();
     assertThat(run.out()).contains("Usage: balsa " + command, "Examples:");
   }
 
   @Test
-  void helpIsTheSameWhetherAllCommandsWereMadeOrOne() {
+  void helpIsIndependentOfLoadedCommands() {
     CommandLine all = Main.commandLine("");
     String inAll = all.getSubcommands().get("get").getUsageMessage(Ansi.OFF);
     assertThat(Run.of("get", "--help").out()).isEqualTo(inAll);
@@ -113,7 +113,7 @@ class MainTest {
         "check-history",
         "--unknown"
       })
-  void wrongUsageEndsWith2AndSaysWhatIsWrongWithoutAStackTrace(String line) {
+  void usageErrorExitsWith2WithoutStackTrace(String line) {
     Run run = Run.of(line.split(" "));
     assertThat(run.code()).as(run.err()).isEqualTo(2);
     assertThat(run.err()).startsWith("balsa: ").doesNotContain("\tat ");
@@ -121,7 +121,7 @@ class MainTest {
   }
 
   @Test
-  void coloursAreForTerminalsOnly() {
+  void usesColorsOnlyOnTerminals() {
     assertThat(Run.of("gte").err()).doesNotContain("\u001b[");
     StringWriter err = new StringWriter();
     Main.run(
@@ -130,7 +130,7 @@ class MainTest {
   }
 
   @Test
-  void debugShowsWhereAnErrorComesFrom() throws Exception {
+  void debugPrintsStackTrace() throws Exception {
     String endpoint = "127.0.0.1:" + Ports.reserve();
     assertThat(Run.of("get", "--endpoints", endpoint, "x").err()).doesNotContain("\tat ");
     Run run = Run.of("get", "--debug", "--endpoints", endpoint, "x");
@@ -139,7 +139,7 @@ class MainTest {
   }
 
   @Test
-  void completionKnowsTheCommands() {
+  void completionIncludesCommands() {
     Run run = Run.of("completion");
     assertThat(run.code()).isZero();
     assertThat(run.out())

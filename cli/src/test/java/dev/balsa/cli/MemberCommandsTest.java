@@ -29,19 +29,19 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Members come, move up, lead and leave by the command line. */
+/** Changes membership and leadership through the command line. */
 @SystemTest
 class MemberCommandsTest {
   private static final int SIZE = 4;
 
   @TempDir Path folder;
 
-  /** Members with their client ports, in this process. */
+  /** In-process members with client ports. */
   private final class Group implements AutoCloseable {
     private final List<Integer> ports = Ports.reserve(2 * SIZE);
     private final Map<Long, Server> running = new TreeMap<>();
 
-    /** With options for the last one. */
+    /** Starts the members, passing the given options to the last one. */
     Group(String... ofTheLast) {
       for (long id = 1; id < SIZE; id++) {
         start(id, SIZE - 1, id == SIZE - 1 ? ofTheLast : new String[0]);
@@ -82,7 +82,7 @@ class MemberCommandsTest {
       return "127.0.0.1:" + ports.get(SIZE + (int) id - 1);
     }
 
-    /** Runs a command against all that were started; its words may have spaces between them. */
+    /** Runs a space-separated command against all running members. */
     Run run(String command, String... more) {
       List<String> line = new ArrayList<>(List.of(command.split(" ", -1)));
       line.add("--endpoints");
@@ -112,7 +112,7 @@ class MemberCommandsTest {
 
   /** Both cases mostly wait, for ten election timeouts, so they run at the same time. */
   @Test
-  void membersReturnWithoutTheirData() throws Exception {
+  void membersRejoinAfterDataLoss() throws Exception {
     try (Group first = new Group("--witness");
         Group second = new Group();
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
@@ -144,11 +144,11 @@ class MemberCommandsTest {
     Run explained = group.run("explain");
     assertThat(explained.code()).as(explained.err()).isZero();
     assertThat(explained.out())
-        .contains("This member is the leader of term", "Member 4, clients at");
+        .contains("This member is the leader of term", "Member 4, client address");
 
     Run transferred = group.run("transfer", "4");
     assertThat(transferred.code()).as(transferred.err()).isZero();
-    assertThat(transferred.out()).isEqualTo("Member 4 leads now.\n");
+    assertThat(transferred.out()).isEqualTo("Member 4 is now the leader.\n");
 
     Run removed = group.run("member remove 4");
     assertThat(removed.code()).as(removed.err()).isZero();
@@ -161,7 +161,7 @@ class MemberCommandsTest {
 
   private void aRemovedNumberReturnsWithANewDirectory(Group group) throws Exception {
     Server third = group.running.get(3L);
-    group.run("transfer", "1"); // refused if it leads already
+    group.run("transfer", "1"); // rejected if member 1 is already the leader
     Run removed = group.run("member remove 3");
     assertThat(removed.code()).as(removed.err()).isZero();
     assertThat(failure(third).code()).isEqualTo(ExitCode.REMOVED);
@@ -205,7 +205,7 @@ class MemberCommandsTest {
     assertThat(back.out()).containsPattern("3~[0-9a-f]{8} +voter +" + group.peer(3));
     assertThat(back.out().lines()).hasSize(4);
     assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
-    group.run("transfer", "1"); // refused if it leads already
+    group.run("transfer", "1"); // rejected if member 1 is already the leader
     Run removed = group.run("member remove 3");
     assertThat(removed.code()).as(removed.err()).isZero();
     assertThat(group.run("member list").out()).doesNotContain("3~");
@@ -215,7 +215,7 @@ class MemberCommandsTest {
     group.run("transfer", "1");
     Run status = group.run("transfer", "2");
     assertThat(status.code()).as(status.err()).isZero();
-    // Whether it can be done is not for a follower to say.
+    // Only the leader can validate a change.
     String[] twice = {"member", "add", "2", group.peer(2), "--endpoints"};
     Run follower = Run.client(with(twice, group.client(1)));
     assertThat(follower.code()).isEqualTo(7);
@@ -241,7 +241,7 @@ class MemberCommandsTest {
   private void aChangeContinuesAfterItsCommandExits(Group group) throws Exception {
     Run late = group.run("member add 6 " + group.peer(4), "--timeout", "5");
     assertThat(late.code()).isEqualTo(8);
-    assertThat(late.err()).contains("it goes on: 'balsa member list' shows it");
+    assertThat(late.err()).contains("it will continue. Run 'balsa member list'");
     assertThat(group.run("explain").out()).contains("Member 6 has not responded to this leader");
 
     List<String> line = new ArrayList<>(Launch.java(Main.class).prefix());
@@ -257,7 +257,7 @@ class MemberCommandsTest {
           () -> !process.isAlive() || group.run("member list").out().contains("5 "));
       process.destroy();
       Await.result(process.onExit());
-      assertThat(output).content().contains("it goes on: 'balsa member list' shows it");
+      assertThat(output).content().contains("it will continue; check with 'balsa member list'");
     } finally {
       process.destroyForcibly();
     }
@@ -266,7 +266,7 @@ class MemberCommandsTest {
   private void invalidChangesAreRejectedWithAReason(Group group) throws Exception {
     Run twice = group.run("member add 2 " + group.peer(2));
     assertThat(twice.code()).isEqualTo(1);
-    assertThat(twice.err()).contains("member 2 is already a voter", "--rejoin", "Nothing happened");
+    assertThat(twice.err()).contains("member 2 is already a voter", "--rejoin", "No changes were made");
     assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
     assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
     assertThat(group.run("member remove 9").err()).contains("member 9 has no place");

@@ -11,14 +11,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the command writes, shows and refuses. */
 class PageCommandTest {
   private static final byte[] PAGE = "<!doctype html>é".getBytes(UTF_8);
 
   @TempDir Path folder;
 
   @Test
-  void thePageIsWrittenToAFileThatIsNotThereYet() throws IOException {
+  void writesPageOnlyToNewFile() throws IOException {
     Path page = Files.write(folder.resolve("finished.html"), PAGE);
     Path copy = folder.resolve("copy.html");
     System.setProperty(BuiltPage.FILE_PROPERTY, page.toString());
@@ -27,27 +26,27 @@ class PageCommandTest {
       assertThat(copy).hasBinaryContent(PAGE);
       Run again = Run.of("page", "--write", copy.toString());
       assertThat(again.code()).isEqualTo(ExitCode.USAGE.number());
-      assertThat(again.err()).contains("exists already");
+      assertThat(again.err()).contains("already exists");
     } finally {
       System.clearProperty(BuiltPage.FILE_PROPERTY);
     }
   }
 
   @Test
-  void whatIsNoRecordingIsRefused() throws IOException {
+  void rejectsInvalidRecording() throws IOException {
     Run none = Run.of("page", folder.resolve("none").toString());
     assertThat(none.code()).isEqualTo(ExitCode.USAGE.number());
-    assertThat(none.err()).contains("There is no file", "./balsa lab --auto");
+    assertThat(none.err()).contains("File not found", "./balsa lab --auto");
     Run directory = Run.of("page", folder.toString());
     assertThat(directory.code()).isEqualTo(ExitCode.USAGE.number());
-    assertThat(directory.err()).contains("is not the directory of a lab");
+    assertThat(directory.err()).contains("is not a lab directory");
     Path file = Files.writeString(folder.resolve("notes.txt"), "hello");
     assertThat(Run.of("page", file.toString()).err())
-        .contains("is no recording that can be shown: its first line is not a recording header.");
+        .contains("is not a valid recording: its first line is not a recording header.");
   }
 
   @Test
-  void withoutThePageItSaysWhereThereIsOne() {
+  void missingPageReportsHowToBuildIt() {
     Run run = Run.of("page");
     assertThat(run.code()).isEqualTo(ExitCode.USAGE.number());
     assertThat(run.err()).contains("Run ./balsa page in a checkout");

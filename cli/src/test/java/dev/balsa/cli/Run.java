@@ -8,11 +8,11 @@ import java.util.List;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * A command line that was run in this process.
+ * The result of a command that was run in this process.
  *
  * @param code the exit code
- * @param out what went to stdout
- * @param err what went to stderr
+ * @param out the standard output
+ * @param err the standard error
  */
 public record Run(int code, String out, String err) {
   /** Runs a client command with a long timeout, unless the arguments specify one. */

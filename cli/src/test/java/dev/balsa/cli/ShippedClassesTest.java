@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** This module's dependencies are the library's and the server's jars, and balsa.jar joins them. */
+/**
+ * Scans this module's dependencies, which are the library and server jars that make up balsa.jar.
+ */
 class ShippedClassesTest {
   private final List<String> classes = new ArrayList<>();
 
   @Test
-  void noShippedClassContainsOrReadsASwitchOfBreakRaft() throws IOException {
+  void shippedClassesContainNoBreakRaftSwitches() throws IOException {
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     for (String name : classPath.split(File.pathSeparator, -1)) {
@@ -47,7 +49,7 @@ class ShippedClassesTest {
       for (Path file : all.filter(each -> each.toString().endsWith(".class")).toList()) {
         String name = root.relativize(file).toString().replace('\\', '/');
         classes.add(name);
-        // A class file names itself, and every class that it uses, in this form.
+        // A class file contains its own name and those of all referenced classes in this form.
         assertThat(Files.readString(file, ISO_8859_1).contains("dev/balsa/page/"))
             .as(name)
             .isFalse();

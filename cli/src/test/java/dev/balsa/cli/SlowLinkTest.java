@@ -20,7 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three server processes, of which the third is behind a link of 40 Mbit/s. */
+/** Runs three server processes, the third behind a 40 Mbit/s link. */
 @SystemTest
 class SlowLinkTest {
   private static final long LINK_BYTES_PER_SECOND = 40_000_000 / 8;
@@ -32,7 +32,7 @@ class SlowLinkTest {
   @TempDir Path directory;
 
   @Test
-  void aFollowerCatchesUpWithoutBeingSentItsEntriesTwice() throws Exception {
+  void followerCatchesUpWithoutDuplicateEntries() throws Exception {
     MemberCommand command =
         MemberCommand.etcd(
             Launch.java(Main.class, "-Xmx384m").with("etcd"), "--election-timeout=3000");

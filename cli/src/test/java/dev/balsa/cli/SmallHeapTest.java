@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member process with a small heap. */
+/** Runs a member process with a small heap. */
 @SystemTest
 class SmallHeapTest {
   /** Under ZGC with a small heap, an array of this length occupies 2 MiB. */
@@ -33,7 +33,7 @@ class SmallHeapTest {
   @TempDir Path directory;
 
   @Test
-  void aMemberAtItsQuotaKeepsServingAndRestarts() throws Exception {
+  void memberAtQuotaKeepsServingAndRestarts() throws Exception {
     try (LocalCluster cluster = start(64, "Serial", 15)) {
       EtcdClient client = cluster.client(1);
       int stored = fill(client);
@@ -135,8 +135,8 @@ class SmallHeapTest {
       throws IOException, InterruptedException {
     LocalCluster cluster = LocalCluster.start(1, command(heapMib, collector), directory);
     Path log = cluster.member(1).output();
-    Await.until("the member logs its quota", () -> Files.readString(log).contains("MiB of them"));
-    assertThat(log).content().contains("the store " + quotaMib + " MiB of them");
+    Await.until("the member logs its quota", () -> Files.readString(log).contains("store quota is "));
+    assertThat(log).content().contains("store quota is " + quotaMib + " MiB;");
     return cluster;
   }
 }

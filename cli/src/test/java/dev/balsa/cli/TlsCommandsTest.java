@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From the command that makes certificates to a key that is read over TLS. */
+/** Tests TLS end to end, from generating certificates to reading a key. */
 class TlsCommandsTest {
   @TempDir Path folder;
 
@@ -49,7 +49,7 @@ class TlsCommandsTest {
 
   @Test
   @SystemTest
-  void aKeyIsWrittenAndReadOverTls() throws IOException {
+  void writesAndReadsKeyOverTls() throws IOException {
     Run made = cert();
     assertThat(made.code()).as(made.err()).isZero();
     assertThat(made.out()).contains("balsa://tls%20test/member/1");
@@ -80,7 +80,7 @@ class TlsCommandsTest {
           Run.client(
               "get", "--endpoints", "localhost:" + ports.get(1), "--cert", path("client.crt"), "a");
       assertThat(untrusting.code()).isEqualTo(ExitCode.USAGE.number());
-      assertThat(untrusting.err()).contains("--cert and --key need --cacert");
+      assertThat(untrusting.err()).contains("--cert and --key require --cacert");
     }
   }
 
@@ -92,12 +92,12 @@ class TlsCommandsTest {
   }
 
   @Test
-  void nothingIsOverwrittenAndKeysAreForTheirUserOnly() throws IOException {
+  void neverOverwritesFilesAndRestrictsKeyPermissions() throws IOException {
     assertThat(cert().code()).isZero();
     String key = Files.readString(Path.of(path("member-1.key")));
     Run again = cert();
     assertThat(again.code()).isEqualTo(ExitCode.FAILED.number());
-    assertThat(again.err()).contains("ca.crt is there already");
+    assertThat(again.err()).contains("ca.crt already exists");
     assertThat(Files.readString(Path.of(path("member-1.key")))).isEqualTo(key);
     if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       assertThat(
@@ -111,7 +111,7 @@ class TlsCommandsTest {
   }
 
   @Test
-  void portsThatOthersCanReachEndWith9() throws IOException {
+  void exposedPlaintextPortsExitWith9() throws IOException {
     List<String> options = Fixture.options(folder.resolve("data"), Ports.reserve(2));
     Run peers = node(options, "--listen", "0.0.0.0:0");
     assertThat(peers.code()).as(peers.err()).isEqualTo(9);
@@ -128,16 +128,16 @@ class TlsCommandsTest {
   }
 
   @Test
-  void optionsOfTlsGoTogether() throws IOException {
+  void rejectsIncompleteTlsOptions() throws IOException {
     List<String> options = Fixture.options(folder.resolve("data"), Ports.reserve(2));
     assertThat(node(options, "--peer-cert-file", "a").err())
-        .contains("TLS needs --peer-cert-file and --peer-key-file");
+        .contains("TLS requires --peer-cert-file and --peer-key-file");
     assertThat(node(options, "--peer-cert-file", "a", "--peer-key-file", "b").err())
-        .contains("--peer-cert-file needs --peer-trusted-ca-file");
+        .contains("--peer-cert-file requires --peer-trusted-ca-file");
     assertThat(node(options, "--cert-file", "a").err())
-        .contains("TLS needs --cert-file and --key-file");
+        .contains("TLS requires --cert-file and --key-file");
     assertThat(node(options, "--client-cert-auth").err())
-        .contains("--client-cert-auth needs --trusted-ca-file");
+        .contains("--client-cert-auth requires --trusted-ca-file");
     assertThat(
             node(options, "--cert-file", "a", "--key-file", "b", "--tls-min-version", "SSL3").err())
         .contains("--tls-min-version is SSL3; it must be TLS1.2 or TLS1.3");

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 class BackupCommandsTest {
   @TempDir Path folder;
 
-  /** A state machine that the command line does not know. */
+  /** A state machine that is not available to the command line. */
   public static final class Sum implements Machine<Long, Long, Long> {
     private long sum;
 
@@ -63,7 +63,7 @@ class BackupCommandsTest {
 
   @Test
   @SystemTest
-  void aRunningProgramWithItsOwnStateMachineIsRestoredAsALargerCluster() throws Exception {
+  void restoresApplicationStateMachineAsLargerCluster() throws Exception {
     List<String> at = Ports.reserve(3).stream().map(port -> "127.0.0.1:" + port).toList();
     long revision;
     try (Balsa former =
@@ -102,7 +102,7 @@ class BackupCommandsTest {
 
   @Test
   @SystemTest
-  void aMistakeIsUndoneAndAnImportKeepsItAtAHigherRevision() throws IOException {
+  void restoreUndoesWriteAndImportBumpsRevision() throws IOException {
     long last;
     try (Fixture member = Fixture.start(folder.resolve("data"))) {
       member.run("set", "k", "right");
@@ -145,15 +145,15 @@ class BackupCommandsTest {
     refused(ExitCode.DAMAGED, "not an etcd snapshot", "import", text, target);
     refused(ExitCode.DAMAGED, "not an etcd snapshot", "restore", text, target);
     refused(ExitCode.DAMAGED, "it is no backup", "restore", path(""), target);
-    refused(ExitCode.USAGE, "There is no " + path("absent"), "import", path("absent"), target);
+    refused(ExitCode.USAGE, "No such file or directory: " + path("absent"), "import", path("absent"), target);
     refused(ExitCode.USAGE, "new or empty folder", "import", text, "--data-dir", path(""));
-    refused(ExitCode.USAGE, "--follow needs --from", "import", text, "--follow", target);
+    refused(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
     refused(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
     refused(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
     refused(ExitCode.USAGE, "There is no log", "backup", path("new"), "--data-dir", path(""));
     refused(
         ExitCode.UNAVAILABLE,
-        "does not answer",
+        "is not responding",
         "import",
         "--from",
         "127.0.0.1:" + Ports.reserve(),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Two of three members are lost for good. */
+/** Recovers a cluster after two of three members are permanently lost. */
 class RecoverCommandTest {
   @TempDir Path folder;
 
@@ -54,7 +54,7 @@ class RecoverCommandTest {
 
   @Test
   @SystemTest
-  void aSurvivorBeginsAnotherClusterWithAllItHolds() throws Exception {
+  void survivorStartsNewClusterWithAllItsData() throws Exception {
     List<Integer> ports = Ports.reserve(8);
     List<String> members = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
@@ -76,9 +76,9 @@ class RecoverCommandTest {
     assertThat(holding.get("lastIndex").asLong()).isPositive();
     assertThat(holding.get("voters")).hasSize(3);
     assertThat(recover(data, address).out())
-        .contains("voters as it knows them  1, 2, 3", "when 2 of 3 voters have it", "last entry");
+        .contains("last known voters        1, 2, 3", "once 2 of 3 voters have stored it", "last entry");
     assertThat(recover(data, address, "--as", "balsa").code()).isEqualTo(2);
-    assertThat(recover(data, address, "--as", "balsa-2").err()).contains("repeat it with --yes");
+    assertThat(recover(data, address, "--as", "balsa-2").err()).contains("again with --yes");
 
     Run done = recover(data, address, "--as", "balsa-2", "--yes");
     assertThat(done.code()).as(done.err()).isZero();
@@ -104,10 +104,10 @@ class RecoverCommandTest {
     }
   }
 
-  /** The steps that docs/server/production.md gives for a backup and for restoring it. */
+  /** Follows the backup and restore steps in docs/server/production.md. */
   @Test
   @SystemTest
-  void aCopyOfAStoppedMemberHoldsAllThatItHadConfirmed() throws Exception {
+  void copyOfStoppedMemberContainsAcknowledgedWrites() throws Exception {
     List<Integer> ports = Ports.reserve(8);
     String all =
         IntStream.rangeClosed(1, 3)
@@ -143,7 +143,7 @@ class RecoverCommandTest {
   }
 
   @Test
-  void anEmptyFolderIsRefusedAndStaysEmpty() throws Exception {
+  void emptyDirectoryIsRejectedAndStaysEmpty() throws Exception {
     Path empty = Files.createDirectory(folder.resolve("empty"));
     for (Path path : List.of(empty, folder.resolve("none"))) {
       Run run = recover(path, "127.0.0.1:1", "--as", "balsa-2", "--yes");
@@ -155,12 +155,11 @@ class RecoverCommandTest {
   }
 
   /**
-   * Member 1 is lost. An operator who recovers both others has two clusters, and the program says
-   * so.
+   * Member 1 is lost. Recovering both survivors creates two clusters, which client commands detect.
    */
   @Test
   @SystemTest
-  void twoSurvivorsBecomeTwoClustersAndClientsAreTold() throws Exception {
+  void twoSurvivorsBecomeTwoClustersThatClientsDetect() throws Exception {
     List<Integer> ports = Ports.reserve(8);
     String all =
         IntStream.rangeClosed(1, 3)
@@ -194,7 +193,7 @@ class RecoverCommandTest {
       for (String command : List.of("status", "explain")) {
         Run told = Run.client(command, "--endpoints", clients);
         assertThat(told.code()).as(told.out()).isEqualTo(1);
-        assertThat(told.err()).contains("These endpoints belong to different clusters");
+        assertThat(told.err()).contains("The endpoints belong to different clusters");
       }
     }
   }

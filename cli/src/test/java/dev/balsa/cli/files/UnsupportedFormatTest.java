@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data that another version wrote is never treated as damaged. */
+/** Checks that data written by another version is never treated as corrupt. */
 class UnsupportedFormatTest {
   private static final int EXIT_CODE = 16;
 
@@ -81,14 +81,14 @@ class UnsupportedFormatTest {
   }
 
   @Test
-  void aSnapshotWithANewerConfigurationIsRejected() throws IOException {
+  void rejectsSnapshotWithNewerConfiguration() throws IOException {
     Path file = data.resolve(SnapshotHeader.fileName(1, 1));
     Files.write(file, ByteBuffer.wrap(Files.readAllBytes(file)).put(52, (byte) 99).array());
     assertRejected("log", "verify", data.toString());
   }
 
   @Test
-  void aLogWithANewerConfigurationIsNotSetAside() throws IOException {
+  void logWithNewerConfigurationIsNotSetAside() throws IOException {
     // Entry rejects such a payload, so it is changed after the check.
     byte[] payload = ConfigurationCodec.encode(new Configuration(List.of(1L))).toArray();
     Entry entry = new Entry(2, 1, EntryKind.CONFIGURATION, Bytes.wrap(payload));
@@ -106,7 +106,7 @@ class UnsupportedFormatTest {
   }
 
   @Test
-  void aNewerBackupIsNotRestored() throws IOException {
+  void newerBackupIsNotRestored() throws IOException {
     Path backup = folder.resolve("backup");
     assertThat(Run.of("backup", backup.toString(), "--data-dir=" + data).code()).isZero();
     Path manifest = backup.resolve("backup.properties");
@@ -119,7 +119,7 @@ class UnsupportedFormatTest {
   }
 
   @Test
-  void aNewerCommandOrStoreSnapshotStopsAMemberWithTheSameExitCode() {
+  void newerCommandOrSnapshotStopsMemberWithSameExitCode() {
     Entry command = new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("c"));
     ByteArrayInputStream snapshot = new ByteArrayInputStream(Bytes.utf8("balsakvc").toArray());
     assertThat(

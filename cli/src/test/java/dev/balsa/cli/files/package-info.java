@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of the commands that operate on a member's files. */
 @NullMarked
 package dev.balsa.cli.files;
 

@@ -51,12 +51,12 @@ final class Checkout {
     this.jdk = jdk;
   }
 
-  /** Adds what a release has: its own Java. */
+  /** Adds a bundled Java runtime, as in a release. */
   void becomeRelease() throws IOException {
     executable(write(root.resolve("runtime/bin/java"), JAVA));
   }
 
-  /** Makes one with a single module, and a JDK beside it. */
+  /** Creates a minimal checkout with a fake JDK next to it. */
   static Checkout make(Path root) throws IOException {
     Path jdk = root.resolveSibling("jdk of a test");
     write(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
@@ -95,7 +95,7 @@ final class Checkout {
     return new Checkout(root, jdk);
   }
 
-  /** The same JDK with another folder as checkout. */
+  /** Returns a checkout in another directory that uses the same JDK. */
   Checkout at(Path other) {
     return new Checkout(other, jdk);
   }

@@ -63,7 +63,7 @@ class HostileEnvironmentTest {
   }
 
   @Test
-  void aFullMemberRejectsNewKeysButKeepsServingAndRestarts() throws Exception {
+  void fullMemberRejectsNewKeysButKeepsServingAndRestarts() throws Exception {
     MemberCommand command = node("export BALSA_JAVA_OPTS=-Xmx64m");
     String value = "v".repeat(50 * KIB);
     try (LocalCluster cluster = LocalCluster.start(1, command, directory)) {
@@ -184,7 +184,7 @@ class HostileEnvironmentTest {
   }
 
   @Test
-  void aReadOnlyCopyStartsEvenWithCdpath() throws Exception {
+  void readOnlyCopyStartsWithCdpath() throws Exception {
     List<String> command = new ArrayList<>();
     if ("root".equals(System.getProperty("user.name"))) {
       // Permissions do not apply to root.

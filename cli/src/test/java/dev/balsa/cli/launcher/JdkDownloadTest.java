@@ -97,7 +97,7 @@ final class JdkDownloadTest {
   }
 
   @Test
-  void withoutHomeItNeedsXdgCacheHome() throws Exception {
+  void requiresXdgCacheHomeWithoutHome() throws Exception {
     sandbox.environment.remove("HOME");
     assertFailed(sandbox.find(), "set HOME or XDG_CACHE_HOME");
     sandbox.environment.put("XDG_CACHE_HOME", sandbox.home.resolve(".cache").toString());
@@ -197,7 +197,7 @@ final class JdkDownloadTest {
   }
 
   @Test
-  void reportsADamagedInstallation() throws Exception {
+  void reportsIncompleteInstallation() throws Exception {
     assertInstalled(sandbox.find());
     Files.delete(jdks.resolve(NAME).resolve("bin/javac"));
     Result result = sandbox.find();
@@ -206,7 +206,7 @@ final class JdkDownloadTest {
   }
 
   @Test
-  void aSignalDuringTheDownloadLeavesNothingBehind() throws Exception {
+  void signalDuringDownloadLeavesNoFiles() throws Exception {
     Run run = startStalledDownload();
     assertThat(list(jdks)).hasSize(1);
     // SIGTERM instead of SIGINT, which the children of a background build ignore.
@@ -225,7 +225,7 @@ final class JdkDownloadTest {
   }
 
   @Test
-  void removesWhatAKilledLauncherLeftLongAgo() throws Exception {
+  void removesStaleWorkDirectories() throws Exception {
     Path leftover = jdks.resolve(".partial.abcdef");
     JdkSandbox.writeJdk(leftover, "true");
     Files.setLastModifiedTime(leftover, FileTime.fromMillis(0));

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher trusts nothing around it. The JDK of these tests only prints how it was called. */
+/**
+ * Checks that the launcher is independent of its environment. The fake JDK only prints its
+ * arguments.
+ */
 @SystemTest
 class LauncherTest {
   private static final String PROGRAM_BUILD = "-B -Dlauncher -pl cli -am package";
@@ -31,7 +34,7 @@ class LauncherTest {
   }
 
   @Test
-  void whatPeopleExportChangesNothing() throws Exception {
+  void exportedVariablesHaveNoEffect() throws Exception {
     Path noise = Checkout.write(folder.resolve("noise.sh"), "echo noise; cd /\n");
     checkout
         .with("CDPATH", ".:" + folder)
@@ -53,7 +56,7 @@ class LauncherTest {
   }
 
   @Test
-  void theSameFromBashWhateverItsShIs() throws Exception {
+  void behavesTheSameUnderBash() throws Exception {
     checkout.with("CDPATH", ".:" + folder).with("BASH_FUNC_cd%%", "() {  echo entered\n}");
     List<String> lines = checkout.run(folder, "bash", "a checkout with ü/balsa", "get", "a key");
     assertThat(lines).contains("<get>", "<a key>").doesNotContain("entered");
@@ -61,7 +64,7 @@ class LauncherTest {
   }
 
   @Test
-  void argumentsArriveAsTheyWereGiven() throws Exception {
+  void passesArgumentsUnchanged() throws Exception {
     List<String> lines =
         checkout.run(
             folder, "a checkout with ü/balsa", "set", "", "*", "two  spaces", "café", "$HOME");
@@ -71,7 +74,7 @@ class LauncherTest {
   }
 
   @Test
-  void aLinkLeadsToTheCheckout() throws Exception {
+  void resolvesSymbolicLinks() throws Exception {
     Path link = Files.createSymbolicLink(folder.resolve("b"), checkout.root.resolve("balsa"));
     Path relative = Files.createSymbolicLink(folder.resolve("c"), Path.of("b"));
     assertThat(checkout.run(folder, link.toString(), "status")).contains("<status>");
@@ -79,14 +82,14 @@ class LauncherTest {
   }
 
   @Test
-  void javaGetsAUtf8LocaleWhereThereIsNone() throws Exception {
+  void setsUtf8LocaleIfMissing() throws Exception {
     assertThat(locale(checkout)).matches("LC_ALL=.*(?i:utf-?8)");
     assertThat(locale(checkout.with("LC_ALL", "C"))).matches("LC_ALL=.*(?i:utf-?8)");
     assertThat(locale(checkout.with("LC_ALL", "xx_YY.UTF-8"))).doesNotContain("xx_YY");
   }
 
   @Test
-  void aUtf8LocaleStays() throws Exception {
+  void keepsExistingUtf8Locale() throws Exception {
     String chosen = locale(checkout).substring("LC_ALL=".length());
     assertThat(locale(checkout.with("LC_CTYPE", chosen))).isEqualTo("LC_ALL=unset");
   }
@@ -99,7 +102,7 @@ class LauncherTest {
   }
 
   @Test
-  void itBuildsWhenContentsChangeAndNotWhenTimesDo() throws Exception {
+  void rebuildsOnContentChangeButNotOnTimestampChange() throws Exception {
     assertThat(built(checkout)).isTrue();
     assertThat(built(checkout)).isFalse();
     Path source = checkout.root.resolve("cli/src/main/java/A.java");
@@ -118,7 +121,7 @@ class LauncherTest {
   }
 
   @Test
-  void aReleaseBringsItsJavaAndIsNeverBuilt() throws Exception {
+  void releaseUsesBundledJavaAndNeverBuilds() throws Exception {
     checkout.becomeRelease();
     Path program = checkout.root.toRealPath().resolve("lib");
     assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "page"))
@@ -128,7 +131,7 @@ class LauncherTest {
   }
 
   @Test
-  void thePageIsBuiltWhenItIsAskedForAndOnlyIfItsSourcesChanged() throws Exception {
+  void buildsPageOnDemandAndOnlyAfterChanges() throws Exception {
     String balsa = checkout.root.resolve("balsa").toString();
     checkout.run(folder, balsa, "page", "--help");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD);
@@ -144,7 +147,7 @@ class LauncherTest {
   }
 
   @Test
-  void theBenchmarksAreBuiltSeparatelyFromTheProgram() throws Exception {
+  void buildsBenchmarksSeparately() throws Exception {
     String bench = checkout.root.resolve("bin/bench").toString();
     Path jar = checkout.root.toRealPath().resolve("target/launcher/bench/bench.jar");
     assertThat(built(checkout)).isTrue();
@@ -158,14 +161,14 @@ class LauncherTest {
   }
 
   @Test
-  void doctorBuildsThePageSoThatAClassNeedsNoNetworkLater() throws Exception {
+  void doctorPrebuildsPage() throws Exception {
     assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "doctor"))
         .endsWith("<doctor>");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
   }
 
   @Test
-  void theProgramAndTheServerEachGetAnAotCache() throws Exception {
+  void commandsAndServerGetSeparateAotCaches() throws Exception {
     String balsa = checkout.root.resolve("balsa").toString();
     Path output = checkout.root.toRealPath().resolve("target/launcher");
     assertThat(checkout.run(folder, balsa, "status"))
@@ -189,8 +192,7 @@ class LauncherTest {
         .contains("<-XX:+UseSerialGC>")
         .noneMatch(word -> word.contains("server.options"));
 
-    // The image has no shell, so it can neither run the launcher nor a command when memory runs
-    // out.
+    // The image has no shell, so it can run neither the launcher nor an out-of-memory command.
     List<String> withoutShell =
         etcd.subList(1, etcd.indexOf("<etcd>")).stream()
             .filter(word -> !word.contains("OnOutOfMemoryError"))
@@ -228,7 +230,7 @@ class LauncherTest {
   }
 
   @Test
-  void aFailedBuildReportsTheErrorAndIsRepeated() throws Exception {
+  void failedBuildReportsErrorAndIsRetried() throws Exception {
     assertThat(built(checkout)).isTrue();
     Path source = checkout.root.resolve("cli/src/main/java/A.java");
     Files.writeString(source, "class A {");
@@ -247,7 +249,7 @@ class LauncherTest {
   }
 
   @Test
-  void aFailedDownloadSuggestsAProxyOrMirror() throws Exception {
+  void failedDownloadSuggestsProxyOrMirror() throws Exception {
     Checkout.write(
         checkout.root.resolve("before-maven.sh"), "echo 'wget: Failed to fetch maven.zip'; exit 1");
     assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
@@ -257,7 +259,7 @@ class LauncherTest {
   }
 
   @Test
-  void theProxyAndTheMirrorReachMaven() throws Exception {
+  void passesProxyAndMirrorToMaven() throws Exception {
     checkout.with("https_proxy", "http://proxy.example:3128/");
     checkout.with("MVNW_REPOURL", "https://mirror.example/maven");
     assertThat(built(checkout)).isTrue();
@@ -267,7 +269,7 @@ class LauncherTest {
   }
 
   @Test
-  void anUnwritableOutputDirectoryIsReported() throws Exception {
+  void reportsUnwritableOutputDirectory() throws Exception {
     Checkout.write(checkout.root.resolve("target"), "a file blocks the directory, even for root");
     assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
         .anyMatch(line -> line.contains("target/launcher is not writable"))
@@ -275,7 +277,7 @@ class LauncherTest {
   }
 
   @Test
-  void aCopyIsAsGoodAsTheFirstOne() throws Exception {
+  void copyOfBuiltCheckoutNeedsNoBuild() throws Exception {
     assertThat(built(checkout)).isTrue();
     Path copy = folder.resolve("copy");
     try (Stream<Path> files = Files.walk(checkout.root)) {
@@ -294,7 +296,7 @@ class LauncherTest {
   }
 
   @Test
-  void withoutAJdkItSaysSo() throws Exception {
+  void reportsMissingJdk() throws Exception {
     Files.delete(folder.resolve("jdk of a test/release"));
     assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
         .anySatisfy(line -> assertThat(line).contains("Balsa needs JDK 25 or newer"))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what {@code ./mvnw} prints, with a script in the place of Maven. */
+/** Tests the output of {@code ./mvnw}, with a script in place of Maven. */
 @SystemTest
 class MavenOutputTest {
   private static final String LOG =
@@ -48,7 +48,7 @@ class MavenOutputTest {
     Path reports = checkout.root.resolve("a/target/surefire-reports");
     Path stale = Checkout.write(reports.resolve("TEST-Stale.xml"), REPORT);
     Files.setLastModifiedTime(stale, FileTime.fromMillis(0));
-    // A real test run ends long after it starts; this one might end within one clock tick.
+    // Unlike a real test run, this one could finish within one clock tick.
     String maven =
         """
         #!/bin/sh
@@ -63,7 +63,7 @@ class MavenOutputTest {
   }
 
   @Test
-  void aBuildKeepsProblemsAndTheExitCodeAndEndsWithTheTotals() throws Exception {
+  void buildKeepsProblemsAndExitCodeAndPrintsTotals() throws Exception {
     List<String> lines = maven("verify");
     assertThat(lines)
         .startsWith(

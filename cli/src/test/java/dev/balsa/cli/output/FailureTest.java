@@ -32,10 +32,10 @@ class FailureTest {
   }
 
   @Test
-  void aMemberThatStoppedByItselfSaysWhy() {
+  void stoppedMemberReportsCause() {
     Failure failed = Failure.stopped(2, new IllegalStateException("the disk broke"));
     assertThat(failed.code()).isEqualTo(ExitCode.NODE_FAILED);
-    assertThat(failed.text()).isEqualTo("Member 2 could not go on and has stopped: the disk broke");
+    assertThat(failed.text()).isEqualTo("Member 2 failed and has stopped: the disk broke");
     Divergence divergence =
         new Divergence(1024, 2048, new TreeMap<>(Map.of(1L, 7L, 2L, 66L, 3L, 7L)), 7L);
     Failure odd = Failure.stopped(2, new DivergedException(2, divergence));
@@ -47,7 +47,7 @@ class FailureTest {
   }
 
   @Test
-  void aMemberThatFoundRotWhileItRanEndsAsOneThatFindsItAtAStart(@TempDir Path folder)
+  void corruptionAtRuntimeHasSameExitCodeAsAtStartup(@TempDir Path folder)
       throws IOException {
     LogSettings settings = LogSettings.STANDARD.withSizes(4096, 1024);
     SegmentedLog.open(FileDisk.at(folder), settings).close();
@@ -58,14 +58,14 @@ class FailureTest {
     DamagedLogException damage =
         catchThrowableOfType(
             DamagedLogException.class, () -> SegmentedLog.open(FileDisk.at(folder), settings));
-    Failure failure = Failure.stopped(2, new UncheckedIOException("read again: rot", damage));
+    Failure failure = Failure.stopped(2, new UncheckedIOException("scrub found corruption", damage));
     assertThat(failure.code()).isEqualTo(ExitCode.DAMAGED);
     assertThat(failure.text())
-        .isEqualTo("Member 2 could not go on and has stopped: read again: rot");
+        .isEqualTo("Member 2 failed and has stopped: scrub found corruption");
   }
 
   @Test
-  void everyExceptionBecomesASentenceWithACode() {
+  void mapsEveryExceptionToMessageAndExitCode() {
     becomes(
         new IllegalArgumentException("port 0; it must be from 1 to 65535"),
         ExitCode.USAGE,
@@ -76,7 +76,7 @@ class FailureTest {
         ExitCode.UNAVAILABLE,
         Faq.UNAVAILABLE,
         "No leader.");
-    becomes(new RequestException.Unknown("who knows"), ExitCode.UNKNOWN, Faq.UNKNOWN, "Who knows.");
+    becomes(new RequestException.Unknown("outcome unknown"), ExitCode.UNKNOWN, Faq.UNKNOWN, "Outcome unknown.");
     becomes(
         new UncheckedIOException(new BindException("in use")),
         ExitCode.ADDRESS_BUSY,
@@ -86,18 +86,18 @@ class FailureTest {
         new NoSuchFileException("a/b"),
         ExitCode.USAGE,
         Faq.DIRECTORY,
-        "There is no a/b. Check the path.");
+        "No such file or directory: a/b. Check the path.");
     becomes(
         new AccessDeniedException("a/b"),
         ExitCode.USAGE,
         Faq.DIRECTORY,
-        "No permission for a/b. Check its owner and permissions.");
+        "Permission denied: a/b. Check its owner and permissions.");
     becomes(new IOException("gone"), ExitCode.FAILED, Faq.FAILED, "Gone.");
     becomes(
         new IllegalStateException("odd"),
         ExitCode.FAILED,
         Faq.UNEXPECTED,
-        "Unexpected: java.lang.IllegalStateException: odd. Repeat it with BALSA_DEBUG=1 to see"
-            + " where it comes from.");
+        "Unexpected error: java.lang.IllegalStateException: odd. Run again with "
+            + "BALSA_DEBUG=1 for a stack trace.");
   }
 }

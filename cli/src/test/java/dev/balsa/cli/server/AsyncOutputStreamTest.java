@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AsyncOutputStreamTest {
 
   @Test
-  void aConsoleThatHangsHoldsUpNobodyAndWholeLinesAreDroppedAndCounted() throws Exception {
+  void blockedConsoleDropsAndCountsWholeLinesWithoutBlocking() throws Exception {
     CountDownLatch moves = new CountDownLatch(1);
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     OutputStream console =
@@ -51,6 +51,6 @@ class AsyncOutputStreamTest {
     assertThat(lines.subList(0, fit)).containsOnly(text);
     assertThat(lines.subList(fit, fit + 2))
         .containsExactly(
-            "balsa: 7 lines were dropped here, since the console took none for a while", "the end");
+            "balsa: dropped 7 log lines: console is blocked", "the end");
   }
 }

@@ -52,11 +52,11 @@ class EtcdClusterTest {
   }
 
   @Test
-  void aClusterGrowsAndShrinksThroughItsFollowers() throws Exception {
+  void clusterGrowsAndShrinksThroughFollowers() throws Exception {
     a.start().ready();
     Member added = a.add(b.peerUrl(), false);
     assertThat(added.getName()).isEmpty();
-    // The new voter does not count before it runs.
+    // The new voter does not count toward the quorum until it is running.
     a.put("k", "v");
     b.start(EXISTING, initialCluster(a, b)).ready();
     assertThat(b.id()).isEqualTo(added.getID());
@@ -83,7 +83,7 @@ class EtcdClusterTest {
   }
 
   @Test
-  void wrongChangesAreRefusedInEtcdsWords() throws Exception {
+  void rejectsInvalidChangesWithEtcdMessages() throws Exception {
     a.start().ready();
     assertThatThrownBy(() -> a.add("localhost:1", false))
         .cause()
@@ -105,7 +105,7 @@ class EtcdClusterTest {
   }
 
   @Test
-  void aMemberThatNeverStartedIsMovedAndRemoved() throws Exception {
+  void updatesAndRemovesMemberThatNeverStarted() throws Exception {
     a.start().ready();
     long id = a.add(b.peerUrl(), false).getID();
     for (List<String> urls :
@@ -124,14 +124,14 @@ class EtcdClusterTest {
   }
 
   @Test
-  void lostDataAreNoticedAndASurvivorGoesOnAlone() throws Exception {
+  void detectsDataLossAndSurvivorContinuesAlone() throws Exception {
     String all = initialCluster(c, a, b);
     a.start(all);
     b.start(all).ready();
     a.ready();
     assertThatThrownBy(() -> remove(a, b.id())).hasMessageEndingWith("unhealthy cluster");
     assertThatThrownBy(() -> c.start(all, "--initial-cluster-token=other"))
-        .hasMessageContaining("another token");
+        .hasMessageContaining("different member list or token");
     c.start(all, EXISTING).ready();
     assertThat(c.id()).isEqualTo(3);
     a.put("k", "v");
@@ -180,7 +180,7 @@ class EtcdClusterTest {
 
   /** The log after the snapshot could also have enabled authentication. */
   @Test
-  void aRestartedMemberAnswersNoReadInJsonFromItsSnapshot() throws Exception {
+  void restartedMemberServesNoReadFromSnapshotAlone() throws Exception {
     String endpoint = "--endpoints=127.0.0.1:" + a.clientPort;
     a.start().ready();
     a.add(b.peerUrl(), false);
@@ -199,7 +199,7 @@ class EtcdClusterTest {
   }
 
   @Test
-  void aRestartedMemberShowsNoStateFromBeforeItsAcknowledgedWrites() throws Exception {
+  void restartedMemberNeverExposesStateBeforeAcknowledgedWrites() throws Exception {
     a.start().ready();
     a.add(b.peerUrl(), false);
     b.start(EXISTING, initialCluster(a, b)).ready();

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A member in this process that is started with etcd's flags, and a client of it. */
+/** An in-process member that is started with etcd's flags, and a client for it. */
 final class EtcdFixture implements AutoCloseable {
   static final Duration TIMEOUT = Await.TIMEOUT;
 
@@ -49,7 +49,7 @@ final class EtcdFixture implements AutoCloseable {
     this.peerPort = ports.get(1);
   }
 
-  /** Members m0, m1 and so on, which do not run yet. */
+  /** Creates members m0, m1 and so on without starting them. */
   static List<EtcdFixture> of(Path folder, int count) {
     List<Integer> ports = Ports.reserve(2 * count);
     return IntStream.range(0, count)
@@ -152,7 +152,7 @@ final class EtcdFixture implements AutoCloseable {
     return run.out();
   }
 
-  /** The whole answer to a request such as {@code GET /health}. */
+  /** Returns the raw response to a request such as {@code GET /health}. */
   String http(String request, String... headers) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPort)) {
       String head =

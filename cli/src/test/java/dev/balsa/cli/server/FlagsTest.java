@@ -22,7 +22,7 @@ class FlagsTest {
   }
 
   @Test
-  void flagsAreReadAsGoReadsThem() throws IOException {
+  void parsesFlagsLikeGo() throws IOException {
     Flags flags =
         flags(
             "-name a --auto-tls --enable-v2 --peer-auto-tls=false --snapshot-count 5 "
@@ -38,7 +38,7 @@ class FlagsTest {
   }
 
   @Test
-  void aFlagComesBeforeItsVariable() throws IOException {
+  void flagOverridesVariable() throws IOException {
     Flags flags =
         Flags.of(
             List.of("--name=flag"),
@@ -59,7 +59,7 @@ class FlagsTest {
   }
 
   @Test
-  void aFileReplacesFlags() throws IOException {
+  void configFileReplacesFlags() throws IOException {
     Flags flags =
         file(
             """
@@ -81,7 +81,7 @@ class FlagsTest {
   }
 
   @Test
-  void aWrongFileIsRefused() {
+  void rejectsInvalidConfigFile() {
     assertThatThrownBy(() -> file("a: b\n c: [")).hasMessageContaining("line 2");
     assertThatThrownBy(() -> file("peer-transport-security: {trusted-ca: x}"))
         .hasMessageContaining("trusted-ca");
@@ -91,22 +91,22 @@ class FlagsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--unsafe-no-fsync | --unsafe-no-fsync is refused",
+        "--unsafe-no-fsync | --unsafe-no-fsync is not supported",
         "--discovery-srv example.org | --initial-cluster",
-        "grpc-proxy start | is no proxy",
-        "--nmae a | no flag --nmae",
+        "grpc-proxy start | has no proxy mode",
+        "--nmae a | unknown flag --nmae",
         "--auto-tls false | --flag=false",
-        "--name | needs a value",
+        "--name | requires a value",
         "--advertise-client-urls unix://a:1 | --advertise-client-urls",
         "--heartbeat-interval 900 | from 1 to 333",
         "--auto-compaction-retention 1d | such as 500ms",
         "--quota-backend-bytes 999999999999999 | lower the quota",
         "--listen-client-urls https://127.0.0.1:1 | --cert-file",
         "--initial-cluster a=http://a:1 | --name is default",
-        "--initial-cluster-state existing | needs the other members",
+        "--initial-cluster-state existing | requires the other members",
         "--initial-cluster default=http://a:1,b=https://b:1 | mix http and https"
       })
-  void aWrongFlagIsRefusedBeforeAnythingIsWritten(String line, String text) {
+  void rejectsInvalidFlagBeforeWritingAnything(String line, String text) {
     Map<String, String> variables = Map.of("ETCD_DATA_DIR", folder.resolve("data").toString());
     assertThatThrownBy(() -> ServerFlags.config(Flags.of(List.of(line.split(" ", -1)), variables)))
         .isInstanceOf(IllegalArgumentException.class)
@@ -115,7 +115,7 @@ class FlagsTest {
   }
 
   @Test
-  void theDataOfEtcdAreLeftAlone() throws IOException {
+  void leavesEtcdDataUnmodified() throws IOException {
     Files.createDirectories(folder.resolve("member/wal"));
     Flags flags = Flags.of(List.of("--data-dir=" + folder), Map.of());
     assertThatThrownBy(() -> ServerFlags.config(flags)).hasMessageContaining("import");
@@ -123,7 +123,7 @@ class FlagsTest {
   }
 
   @Test
-  void theQuotaFitsTheHeap() throws IOException {
+  void quotaFitsHeap() throws IOException {
     assertThat(FlagSettings.quotaBytes(flags("--name=a"), 300 << 20)).isEqualTo(100 << 20);
     assertThat(FlagSettings.quotaBytes(flags("--name=a"), 17L << 30)).isEqualTo(2L << 30);
     assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes -1"), 17L << 30))
@@ -131,7 +131,7 @@ class FlagsTest {
   }
 
   @Test
-  void aRetentionWithoutAUnitCountsHoursOrRevisions() throws IOException {
+  void retentionWithoutUnitMeansHoursOrRevisions() throws IOException {
     assertThat(FlagSettings.member(flags("--auto-compaction-retention=2")))
         .isEqualTo(FlagSettings.member(flags("--auto-compaction-retention=120m")))
         .isNotEqualTo(
@@ -140,7 +140,7 @@ class FlagsTest {
   }
 
   @Test
-  void scriptsFindEtcdsVersionInTheFirstLine() {
+  void printsEtcdVersionOnFirstLine() {
     assertThat(Run.of("etcd", "--version").out()).startsWith("etcd Version: 3.7.1");
     assertThat(Run.of("etcd", "--nmae").code()).isEqualTo(2);
   }

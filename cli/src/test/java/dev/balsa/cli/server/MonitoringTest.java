@@ -117,7 +117,7 @@ class MonitoringTest {
   }
 
   @Test
-  void aCorruptAlarmRefusesWritesUntilItIsDisarmed() throws Exception {
+  void corruptAlarmRejectsWritesUntilDisarmed() throws Exception {
     a.start().ready();
     a.put("k", "v");
     alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.CORRUPT);
@@ -137,7 +137,7 @@ class MonitoringTest {
   }
 
   @Test
-  void aMemberWithoutALeaderLivesAndIsNotHealthy() throws Exception {
+  void leaderlessMemberIsLiveButNotHealthy() throws Exception {
     a.start(initialCluster(a, b));
     assertThat(a.http("GET /health")).contains(" 503 ", "RAFT NO LEADER");
     assertThat(a.http("GET /health?serializable=true")).contains(" 200 ");
@@ -165,7 +165,7 @@ class MonitoringTest {
   }
 
   @Test
-  void onlyTheNamedSitesMayAskAndTheGatewayCanBeOff() throws Exception {
+  void corsRestrictsOriginsAndGatewayCanBeDisabled() throws Exception {
     a.start("--cors=https://good.example", "--enable-grpc-gateway=false");
     assertThat(a.http("OPTIONS /version", "Origin: https://good.example"))
         .contains(" 200 ", "access-control-allow-origin: https://good.example");

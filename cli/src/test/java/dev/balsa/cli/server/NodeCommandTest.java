@@ -32,7 +32,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void lc08AnUnknownNodeEndsWith2AndTouchesNothing() {
+  void lc08UnknownNodeExitsWith2AndCreatesNothing() {
     Path touched = folder.resolve("lab");
     for (String number : List.of("0", "4", "-1")) {
       Run run = Run.of("node", "--node", number, "--dir", touched.toString());
@@ -42,7 +42,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void theOptionsOfTheLabKeepTheirStandardValues() {
+  void labOptionsKeepTheirDefaults() {
     CommandLine line = Main.commandLine("node");
     line.parseArgs("node", "--node", "2");
     String usage = line.getSubcommands().get("node").getUsageMessage(CommandLine.Help.Ansi.OFF);
@@ -51,7 +51,7 @@ class NodeCommandTest {
 
   @Test
   @SystemTest
-  void lc08ASecondCopyEndsWith3AndNamesTheProcess() throws IOException {
+  void lc08SecondCopyExitsWith3AndReportsPid() throws IOException {
     try (Fixture fixture = Fixture.start(folder.resolve("data"))) {
       Run run = node(Fixture.options(fixture.directory, fixture.ports));
       assertThat(run.code()).as(run.err()).isEqualTo(3);
@@ -65,7 +65,7 @@ class NodeCommandTest {
 
   @Test
   @SystemTest
-  void aBusyAddressEndsWith4() throws IOException {
+  void busyAddressExitsWith4() throws IOException {
     List<Integer> free = Ports.reserve(1);
     try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       for (List<Integer> ports :
@@ -82,7 +82,7 @@ class NodeCommandTest {
 
   @Test
   @SystemTest
-  void aClientThatAsksTooMuchIsToldWhenToComeAgain() throws IOException {
+  void rateLimitedClientGetsRetryDelay() throws IOException {
     try (Fixture fixture = Fixture.start(folder.resolve("data"), "--client-bytes", "64KiB")) {
       assertThat(fixture.run("set", "k", "x".repeat(1_500_000)).code()).isZero();
       // The client would have to wait about 28 seconds, which is longer than its timeout.
@@ -90,13 +90,13 @@ class NodeCommandTest {
       assertThat(refused.code()).as(refused.out()).isEqualTo(7);
       assertThat(refused.err())
           .contains("client 127.0.0.1 is over its limit of 65536 bytes per second", "Try again");
-      assertThat(fixture.run("status").code()).as("operators are not refused").isZero();
+      assertThat(fixture.run("status").code()).as("status requests are not rate-limited").isZero();
     }
   }
 
   @Test
   @SystemTest
-  void anotherNodesDataEndWith6() throws IOException {
+  void dataOfAnotherMemberExitsWith6() throws IOException {
     Path data = folder.resolve("data");
     try (Fixture fixture = Fixture.start(data)) {
       assertThat(fixture.directory).exists();
@@ -108,7 +108,7 @@ class NodeCommandTest {
 
   @Test
   @SystemTest
-  void anotherListOfMembersEndsWith14() throws IOException {
+  void differentMemberListExitsWith14() throws IOException {
     Path data = folder.resolve("data");
     try (Fixture fixture = Fixture.start(data)) {
       assertThat(fixture.run("set", "k", "v").code()).isZero();
@@ -127,7 +127,7 @@ class NodeCommandTest {
 
   @Test
   @SystemTest
-  void aDirectoryThatIsMovedAwayEndsTheNodeWith15() throws Exception {
+  void movedDirectoryExitsWith15() throws Exception {
     Path data = folder.resolve("data");
     try (Server server = InProcessMember.start(Fixture.options(data, Ports.reserve(2)))) {
       Files.move(data, folder.resolve("elsewhere"));
@@ -138,7 +138,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void anAddressOfAnotherMachineEndsWith2() throws IOException {
+  void nonLocalAddressExitsWith2() throws IOException {
     List<String> options =
         new ArrayList<>(Fixture.options(folder.resolve("data"), Ports.reserve(2)));
     options.add("--listen");

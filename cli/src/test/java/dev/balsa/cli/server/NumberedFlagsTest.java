@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The flags of a member that is identified by {@code --id}, and those that Balsa adds to etcd's.
+ * Tests the flags of a member that is identified by {@code --id}, and the flags that Balsa adds.
  */
 class NumberedFlagsTest {
   @TempDir Path directory;
@@ -59,7 +59,7 @@ class NumberedFlagsTest {
   }
 
   @Test
-  void theDefaultsAreThoseOfTheLibrary() throws Exception {
+  void defaultsMatchLibrary() throws Exception {
     ServerConfig config = numbered("--client 127.0.0.1:2");
     assertThat(config.cluster().memberSettings()).isEqualTo(MemberSettings.STANDARD);
     assertThat(config.settings()).isEqualTo(ServerSettings.STANDARD);
@@ -76,7 +76,7 @@ class NumberedFlagsTest {
   }
 
   @Test
-  void aNamedMemberHasTheDefaultsOfEtcd() throws Exception {
+  void namedMemberHasEtcdDefaults() throws Exception {
     ServerConfig config = named("");
     MemberSettings member = config.cluster().memberSettings();
     assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(1000);
@@ -153,7 +153,7 @@ class NumberedFlagsTest {
   }
 
   @Test
-  void theVariablesOfEtcdAndThoseOfANumberedMemberDoNotMix() throws Exception {
+  void etcdVariablesDoNotAffectNumberedMember() throws Exception {
     Map<String, String> variables =
         Map.of("ETCD_NAME", "a", "ETCD_ID", "7", "ETCD_CLUSTER", "x", "ETCD_WITNESS", "true");
     Flags named = Flags.of(List.of(), variables);
@@ -164,7 +164,7 @@ class NumberedFlagsTest {
   }
 
   @Test
-  void theListOfMembersMayBeRepeated() throws Exception {
+  void membersFlagIsRepeatable() throws Exception {
     assertThat(numbered("--members 2=[::1]:2").cluster().members())
         .containsExactly(new Member(1, "127.0.0.1", 1), new Member(2, "::1", 2));
   }
@@ -202,7 +202,7 @@ class NumberedFlagsTest {
         "--snapshot-every 1 | everyBytes is 1; it must be from 1024",
         "--snapshot-kept 16777216TiB | --snapshot-kept is 16777216TiB; it must be from 0"
       })
-  void anInvalidFlagIsRejectedBeforeAnythingIsWritten(String line, String message) {
+  void rejectsInvalidFlagBeforeWritingAnything(String line, String message) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> numbered(line))
         .withMessageContaining(message);
@@ -213,7 +213,7 @@ class NumberedFlagsTest {
   void flagsOfAnotherFormAreRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> named("--join"))
-        .withMessage("--join needs --id");
+        .withMessage("--join requires --id");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Flags.ofLab(List.of("--data-dir=d")))
         .withMessage("--data-dir cannot be combined with --node");
