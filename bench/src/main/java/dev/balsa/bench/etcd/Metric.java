@@ -6,7 +6,7 @@ import java.util.Comparator;
 /**
  * A metric on which the servers are compared.
  *
- * @param name its name in docs/performance.md, or empty if it is not listed there
+ * @param name the label of its row in the results, or empty if it has none
  * @param target for Balsa's value divided by etcd's, or NaN if there is none
  */
 record Metric(String name, String title, double target) {

@@ -104,7 +104,7 @@ class RecoverCommandTest {
     }
   }
 
-  /** Follows the backup and restore steps in docs/server/production.md. */
+  /** Follows the backup and restore steps in docs/server/backup.md. */
   @Test
   @SystemTest
   void copyOfStoppedMemberContainsAcknowledgedWrites() throws Exception {
