@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A member comes back that does not know the present leader, because the members were changed while
- * it was away; see docs/server/repair.md.
+ * Restarts a member that does not recognize the current leader, because the membership changed
+ * while it was down; see docs/server/repair.md.
  */
 @SystemTest
 class AwayTest {
@@ -25,7 +25,7 @@ class AwayTest {
   }
 
   @Test
-  void whileAnotherWasAddedThatLeadsNow() throws Exception {
+  void catchesUpFromLeaderAddedWhileDown() throws Exception {
     List<String> addresses = Clusters.addresses(4);
     Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
     Cluster grown = Clusters.at(addresses).observing(stableLeader).joining();
@@ -49,7 +49,7 @@ class AwayTest {
   }
 
   @Test
-  void whileAllOthersWereReplaced() throws Exception {
+  void catchesUpAfterAllOthersWereReplaced() throws Exception {
     List<String> addresses = Clusters.addresses(5);
     Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
     Cluster later = Clusters.at(addresses).observing(stableLeader).joining();

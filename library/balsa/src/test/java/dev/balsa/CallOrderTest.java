@@ -12,9 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Writes that one thread begins without waiting take effect in the order in which it began them.
- */
+/** Checks that asynchronous writes from one thread take effect in call order. */
 @SystemTest
 class CallOrderTest {
   private static final int CALLS = 20;
@@ -25,7 +23,7 @@ class CallOrderTest {
     void happen() throws Exception;
   }
 
-  /** Begins writes, has something happen among them, and checks what came of them. */
+  /** Starts a series of writes, injects a disturbance halfway, and checks their order. */
   private static void writeInOrder(Balsa writer, String name, Disturbance among) throws Exception {
     ReplicatedList<Integer> list = writer.list(name, Integer.class);
     Replicated<Integer> value = writer.value(name, Integer.class);
@@ -43,7 +41,7 @@ class CallOrderTest {
   }
 
   @Test
-  void whileLeadershipMoves() throws Exception {
+  void keepsOrderDuringLeadershipTransfer() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       for (int round = 0; round < 10; round++) {
         int leader = members.leader();
@@ -61,7 +59,7 @@ class CallOrderTest {
   }
 
   @Test
-  void whileTheLeaderIsClosedAsInARollingRestart() throws Exception {
+  void keepsOrderDuringRollingRestart() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       for (int round = 0; round < 5; round++) {
         int leader = members.leader();

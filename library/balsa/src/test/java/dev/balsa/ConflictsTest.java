@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Others come between the read and the write of one call. The codec forces that: it is asked what
- * the read has found before anything is written.
+ * Tests writes that intervene between the read and the write of one call. A custom codec injects
+ * them, because it decodes the read value before anything is written.
  */
 @SystemTest
 class ConflictsTest {
@@ -31,8 +31,8 @@ class ConflictsTest {
   }
 
   /**
-   * UTF-8 without the spaces around it; when a certain text is read for the first time, something
-   * else happens before the reader goes on.
+   * Returns a UTF-8 codec that strips spaces, and runs an action when it first decodes the given
+   * text.
    */
   private static Codec<String> interrupted(String text, Runnable byOthers) {
     boolean[] done = {false};
@@ -49,7 +49,7 @@ class ConflictsTest {
   }
 
   @Test
-  void removeLastTakesWhatWasAppendedMeanwhile() {
+  void removeLastTakesConcurrentlyAppendedElement() {
     ReplicatedList<String> others = balsa.list("l", Codec.utf8());
     others.add("first");
     others.add("second");
@@ -59,7 +59,7 @@ class ConflictsTest {
   }
 
   @Test
-  void removeFirstTakesTheNextOneIfItsOwnWasTaken() {
+  void removeFirstTakesNextElementAfterConflict() {
     ReplicatedList<String> others = balsa.list("l", Codec.utf8());
     others.add("first");
     others.add("second");
@@ -69,7 +69,7 @@ class ConflictsTest {
   }
 
   @Test
-  void compareAndSetTriesAgainWhileTheExpectedValueIsThere() {
+  void compareAndSetRetriesWhileValueMatches() {
     Replicated<String> others = balsa.value("v", Codec.utf8());
     others.set(" expected");
     Replicated<String> value =
@@ -79,7 +79,7 @@ class ConflictsTest {
   }
 
   @Test
-  void compareAndSetGivesUpWhenTheExpectedValueIsGone() {
+  void compareAndSetFailsWhenValueChanges() {
     Replicated<String> others = balsa.value("v", Codec.utf8());
     others.set(" expected");
     Replicated<String> value =

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class DeterminismCheckTest {
-  /** What the machines below have in common. */
+  /** The base class of the machines below. */
   abstract static class Texts implements Machine<Integer, String, String> {
     @Override
     public String save() {
@@ -23,7 +23,7 @@ class DeterminismCheckTest {
     @Override
     public void load(String saved) {}
 
-    /** A question to the state, which may depend on the time. */
+    /** A read-only query, which may depend on the time. */
     long age() {
       return System.currentTimeMillis();
     }
@@ -78,19 +78,19 @@ class DeterminismCheckTest {
   }
 
   @Test
-  void aMachineThatFollowsFromItsCommandsPasses() {
+  void deterministicMachinePasses() {
     assertThat(DeterminismCheck.of(Careful.class)).isEmpty();
   }
 
   @Test
-  void callsOfClocksChanceAndSettingsAreNamed() {
+  void reportsClockRandomAndEnvironmentCalls() {
     assertThat(DeterminismCheck.of(Careless.class))
         .extracting(finding -> finding.replace("DeterminismCheckTest.", ""))
         .containsExactly(
             "Careless.apply calls Instant.now(): put the time into the command",
             "Careless.apply calls System.getenv(): put the setting into the command",
             "Careless.shuffled calls Collections.shuffle(): put the value into the command",
-            "Careless.shuffled calls String.formatted(): name a locale, as in"
+            "Careless.shuffled calls String.formatted(): specify a locale, as in"
                 + " String.format(Locale.ROOT, …)",
             "Drawn.name calls UUID.randomUUID(): put the value into the command",
             "new Careless calls new Random(): put the value into the command");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The files of a running member are taken away. */
+/** Removes or moves the files of a running member. */
 @SystemTest
 class DirectoryGoneTest {
   @TempDir Path folder;
@@ -78,7 +78,7 @@ class DirectoryGoneTest {
 
   @ParameterizedTest
   @EnumSource
-  void theMemberStops(Loss loss) throws Exception {
+  void memberStops(Loss loss) throws Exception {
     Path directory = folder.resolve("a").resolve("data");
     Cluster cluster = Clusters.of(1).directory(directory);
     try (Balsa member = cluster.start(1)) {
@@ -93,7 +93,7 @@ class DirectoryGoneTest {
   }
 
   @Test
-  void aDirectoryBehindALinkMayBeReachedByAnotherOne() throws Exception {
+  void removingSymlinkToDirectoryDoesNotStopMember() throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), data);
     Cluster cluster = Clusters.of(1).directory(link);

@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes to structures are applied once, whatever becomes of leaders and sessions. */
+/** Checks that writes are applied exactly once across leader changes and session evictions. */
 @SystemTest
 class ExactlyOnceTest {
   @TempDir Path root;
 
   @Test
-  void appendsUnderWayAreDoneOnceWhenTheLeaderStops() throws Exception {
+  void inFlightAppendsApplyOnceWhenLeaderStops() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       int appended = 0;
       for (int round = 0; round < 3; round++) {
@@ -41,7 +41,7 @@ class ExactlyOnceTest {
   }
 
   @Test
-  void aMemberWhoseSessionHadToMakeRoomGoesOnInAnotherOne() throws Exception {
+  void memberContinuesAfterSessionEviction() throws Exception {
     SessionLimits one = new SessionLimits(1, 4096, 4 << 20, 256 << 20, 600_000);
     MemberSettings narrow = Clusters.SETTINGS.with(one);
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(narrow))) {

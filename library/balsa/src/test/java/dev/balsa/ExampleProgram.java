@@ -15,9 +15,9 @@ import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
 /**
- * A program that a page shows. Its source stands in a file of its own, and starts three members.
+ * An example program from the documentation. It has its own source file and starts three members.
  *
- * @param name of its class
+ * @param name the class name
  */
 record ExampleProgram(String name, String source) {
   private static final Path ROOT = Sources.root();
@@ -27,15 +27,15 @@ record ExampleProgram(String name, String source) {
     return new ExampleProgram(name, Files.readString(file));
   }
 
-  /** The text of a page of the repository. */
+  /** Returns the text of a page in the repository. */
   static String page(String path) throws Exception {
     return Files.readString(ROOT.resolve(path));
   }
 
   /**
-   * Compiles it and runs it, with free addresses, long timeouts and its data in a folder.
+   * Compiles and runs the program with free ports, long timeouts and the given data directory.
    *
-   * @return what it prints
+   * @return its standard output
    */
   String run(Path folder) throws Exception {
     Path file = Files.writeString(folder.resolve(name + ".java"), fitted(folder));
@@ -88,7 +88,9 @@ record ExampleProgram(String name, String source) {
     return printed.toString(StandardCharsets.UTF_8);
   }
 
-  /** The class path may have the program, too, with other addresses. */
+  /**
+   * Prefers the compiled copy, because the class path may contain the program with other addresses.
+   */
   private final class FolderFirst extends URLClassLoader {
     FolderFirst(URL folder) {
       super(new URL[] {folder});

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens when members stop, come back or may not start. */
+/** Tests members that stop, restart or fail to start. */
 @SystemTest
 class FailureTest {
   @TempDir Path root;
@@ -39,7 +39,7 @@ class FailureTest {
   }
 
   @Test
-  void operationsGoOnWhenTheLeaderIsClosed() throws Exception {
+  void operationsContinueWhenLeaderIsClosed() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       members.get(2).value("x", Integer.class).set(1);
       int old = members.leader();
@@ -56,7 +56,7 @@ class FailureTest {
   }
 
   @Test
-  void r13WritesEndWhenNobodyLeads() throws Exception {
+  void r13WritesFailWithoutLeader() throws Exception {
     MemberSettings quick = Clusters.withRequestTimeout(500);
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(quick))) {
       int last = members.follower();
@@ -79,7 +79,7 @@ class FailureTest {
   }
 
   @Test
-  void r20NoStaleValueIsReadAtAMemberThatReturns() throws Exception {
+  void r20RestartedMemberReadsNoStaleValue() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       int sleeper = members.follower();
       Balsa writer = members.get(members.leader());
@@ -115,13 +115,13 @@ class FailureTest {
     }
   }
 
-  /** After a pause, a follower knows no leader until the next heartbeat. */
+  /** After a pause, a follower has no leader until the next heartbeat. */
   private static void awaitLeader(Balsa member, Member leader) {
     Await.until("the leader is " + leader, () -> member.leader().equals(Optional.of(leader)));
   }
 
   @Test
-  void everythingIsThereAfterAllHaveStopped() throws Exception {
+  void dataSurvivesFullRestart() throws Exception {
     ThreeMembers members = ThreeMembers.start(root);
     try (members) {
       members.get(1).map("m", Integer.class).put("k", 1);
@@ -137,7 +137,7 @@ class FailureTest {
   }
 
   @Test
-  void aDirectoryIsOpenedOnce() throws Exception {
+  void directoryCannotBeOpenedTwice() throws Exception {
     Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     try (Balsa first = cluster.start(1)) {
       assertThat(first.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -152,7 +152,7 @@ class FailureTest {
   }
 
   @Test
-  void aDirectoryOfAnotherClusterOrMemberIsRefused() throws Exception {
+  void rejectsDirectoryOfAnotherClusterOrMember() throws Exception {
     Cluster cluster = Clusters.of(3).directory(root.resolve("d"));
     cluster.start(1).close();
     for (CompletableFuture<Balsa> wrong :
@@ -170,7 +170,7 @@ class FailureTest {
   }
 
   @Test
-  void aBusyAddressIsNamedAndTheDirectoryGivenBack() throws Exception {
+  void busyAddressIsReportedAndDirectoryReleased() throws Exception {
     try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Cluster cluster =
           Balsa.cluster("127.0.0.1:" + busy.getLocalPort()).directory(root.resolve("d"));
@@ -184,7 +184,7 @@ class FailureTest {
   }
 
   @Test
-  void aHostNameWithoutAnAddressIsNamed() {
+  void reportsUnresolvableHost() {
     Cluster cluster = Balsa.cluster("no-such-host.invalid:8000").directory(root.resolve("d"));
     assertThatThrownBy(() -> cluster.start(1))
         .isInstanceOfSatisfying(
@@ -193,7 +193,7 @@ class FailureTest {
   }
 
   @Test
-  void aStartThatIsInterruptedSaysSo() throws Exception {
+  void reportsInterruptedStart() throws Exception {
     Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     for (int start = 0; start < 2; start++) {
       Thread.currentThread().interrupt();
@@ -207,7 +207,7 @@ class FailureTest {
   }
 
   @Test
-  void theLongestTimeIsATimeToWait() throws Exception {
+  void acceptsMaximumDuration() throws Exception {
     Duration longest = ChronoUnit.FOREVER.getDuration();
     Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     try (Balsa balsa = cluster.start(1)) {
@@ -217,7 +217,7 @@ class FailureTest {
   }
 
   @Test
-  void aWriteAfterTheEndLeavesNothingBehind() throws Exception {
+  void writeAfterCloseLeavesNoThreads() throws Exception {
     Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
     Balsa balsa = cluster.start(1);
     assertThat(balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -232,15 +232,15 @@ class FailureTest {
   }
 
   @Test
-  void withoutADirectoryNothingStartsAndNothingIsKeptElsewhere() throws Exception {
+  void startRequiresDirectory() throws Exception {
     Cluster cluster = Clusters.of(1);
     assertThatThrownBy(() -> cluster.start(1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("no directory for the data of member 1; name one with directory(path)");
+        .hasMessage("no data directory is set for member 1; call directory(path)");
   }
 
   @Test
-  void damageAndUnusableDirectoriesAreTold() throws Exception {
+  void reportsCorruptAndUnusableDirectories() throws Exception {
     Cluster cluster = Clusters.of(1);
     Path file = Files.writeString(root.resolve("file"), "x");
     assertThatThrownBy(() -> cluster.directory(file.resolve("d")).start(1))
@@ -268,16 +268,16 @@ class FailureTest {
   }
 
   @Test
-  void badArgumentsAreRefusedBeforeAnythingIsTouched() throws Exception {
+  void rejectsInvalidArgumentsWithoutSideEffects() throws Exception {
     Cluster cluster = Balsa.cluster("127.0.0.1:1", "127.0.0.1:2");
     assertThatThrownBy(() -> cluster.start(1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> cluster.directory(root.resolve("d")).start(3))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("no member 3; it has [1, 2]");
+        .hasMessageContaining("no member 3; its members are [1, 2]");
     assertThat(root.resolve("d")).doesNotExist();
     assertThatThrownBy(() -> Balsa.cluster()).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> Balsa.cluster("a:1", "a:1"))
-        .hasMessageContaining("two members have the address a:1");
+        .hasMessageContaining("duplicate member address a:1");
     for (String address : java.util.List.of("a", "a:", ":1", "a:x", "::1:5", "a:0", "a:65536")) {
       assertThatThrownBy(() -> Balsa.cluster(address))
           .as(address)
@@ -290,7 +290,7 @@ class FailureTest {
   }
 
   @Test
-  void requestsOfAClosedMemberEnd() throws Exception {
+  void closeFailsPendingRequests() throws Exception {
     Cluster cluster = Clusters.of(3).directory(root.resolve("d"));
     Balsa alone = cluster.start(1);
     CompletableFuture<?> waiting = alone.value("x", Integer.class).setAsync(1);
@@ -307,7 +307,7 @@ class FailureTest {
   }
 
   @Test
-  void anObserverThatThrowsHarmsNobody() throws Exception {
+  void throwingObserverDoesNotAffectMember() throws Exception {
     AtomicBoolean told = new AtomicBoolean();
     try (ThreeMembers members =
         ThreeMembers.start(

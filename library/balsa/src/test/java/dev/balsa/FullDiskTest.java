@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members on small file systems that are filled up: a state that passes, not an end. */
+/** Fills the small file systems of members, and checks that they recover when space is freed. */
 @EnabledOnOs(OS.LINUX)
 @SystemTest
 class FullDiskTest {
@@ -38,7 +38,7 @@ class FullDiskTest {
     acknowledged.add(key);
   }
 
-  /** Writes until that is refused because there is no space. */
+  /** Writes until a write is rejected for lack of space. */
   private void writeUntilFull(Balsa balsa) {
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       try {
@@ -49,13 +49,13 @@ class FullDiskTest {
           return;
         }
       } catch (RequestException.Unknown leadershipChanged) {
-        // The same value is written again.
+        // Retry with the same value.
       }
     }
     throw new AssertionError("the disk was never full");
   }
 
-  /** Writes as soon as that works. */
+  /** Retries a write until it succeeds. */
   private void writeWhenThereIsSpace(Balsa balsa) {
     Await.until(
         "a write succeeds",
@@ -76,7 +76,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aMemberAloneRefusesWritesServesReadsAndHeals() throws Exception {
+  void singleMemberRejectsWritesServesReadsAndRecovers() throws Exception {
     Path data = root.resolve("data");
     Cluster cluster = Clusters.of(1).directory(data).settings(memberSettings());
     try (SmallDisk disk = SmallDisk.at(data, DISK_MEBIBYTES)) {
@@ -105,7 +105,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aLeaderWithAFullDiskHandsOverAndNoMajorityWithoutSpaceTakesWrites() throws Exception {
+  void fullLeaderTransfersLeadershipAndFullMajorityRejectsWrites() throws Exception {
     List<SmallDisk> disks = new ArrayList<>();
     try {
       for (int member = 1; member <= 3; member++) {

@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that is stopped on purpose leaves a cluster behind that has a leader. */
+/** Checks that the cluster keeps a leader when its leader shuts down gracefully. */
 @SystemTest
 class HandOverTest {
   @TempDir Path root;
 
   @Test
-  void aLeaderThatIsClosedHandsOverFirst() throws Exception {
+  void closingLeaderTransfersLeadershipFirst() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       // A transfer must finish within one election timeout. A long timeout also means that the
       // next leader cannot be the result of an ordinary election.

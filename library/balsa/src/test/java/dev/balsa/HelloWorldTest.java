@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first program of the README stands in a file of its own, is short, and works. */
+/** Checks that the first README example matches its source file, is short, and runs. */
 class HelloWorldTest {
   private static final int LINES_MAX = 25;
 
   @TempDir Path folder;
 
   @Test
-  void theReadmeShowsExactlyThisSource() throws Exception {
+  void readmeMatchesSource() throws Exception {
     String source = ExampleProgram.of("HelloWorld").source();
     assertThat(ExampleProgram.page("README.md"))
         .contains("<!-- hello -->\n```java\n" + source + "```\n<!-- /hello -->\n");
@@ -23,7 +23,7 @@ class HelloWorldTest {
 
   @Test
   @SystemTest
-  void itRuns() throws Exception {
+  void exampleRuns() throws Exception {
     assertThat(ExampleProgram.of("HelloWorld").run(folder))
         .isEqualTo("world" + System.lineSeparator());
   }

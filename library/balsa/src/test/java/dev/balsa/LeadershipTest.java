@@ -62,7 +62,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aLeaderIsToldOnlyOnceAnEntryOfItsTermIsApplied() throws Exception {
+  void notifiesLeaderOnlyAfterEntryOfItsTermIsApplied() throws Exception {
     listen();
     leadership.callbacks().start();
     becomes(RoleName.LEADER, 3);
@@ -76,7 +76,7 @@ class LeadershipTest {
   }
 
   @Test
-  void eachTermIsEndedBeforeTheNextBegins() throws Exception {
+  void reportsEndOfTermBeforeNextTerm() throws Exception {
     listen();
     leadership.callbacks().start();
     becomes(RoleName.LEADER, 3);
@@ -92,7 +92,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aTermThatIsOverBeforeItsTurnIsLeftOut() throws Exception {
+  void skipsTermThatEndedBeforeNotification() throws Exception {
     CountDownLatch blocked = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     leadership
@@ -120,9 +120,9 @@ class LeadershipTest {
     assertThat(calls).isEmpty();
   }
 
-  /** The first one has taken the time of the whole term. */
+  /** The first callback runs for the whole term. */
   @Test
-  void theNextCallbackIsNotToldOfATermThatHasEndedMeanwhile() throws Exception {
+  void laterCallbackSkipsTermThatHasEnded() throws Exception {
     leadership
         .callbacks()
         .onLeader(term -> {
@@ -141,7 +141,7 @@ class LeadershipTest {
   }
 
   @Test
-  void theLongestTimeIsATimeToWait() throws Exception {
+  void acceptsMaximumDuration() throws Exception {
     leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
@@ -149,7 +149,7 @@ class LeadershipTest {
   }
 
   @Test
-  void whoComesLateIsToldOnce() throws Exception {
+  void lateListenerIsNotifiedOnce() throws Exception {
     leadership.callbacks().start();
     becomes(RoleName.LEADER, 1);
     applies(1);
@@ -162,7 +162,7 @@ class LeadershipTest {
   }
 
   @Test
-  void aCallbackThatThrowsStopsNothing() throws Exception {
+  void throwingCallbackDoesNotStopOthers() throws Exception {
     leadership
         .callbacks()
         .onLeader(term -> {
@@ -178,7 +178,7 @@ class LeadershipTest {
   }
 
   @Test
-  void closingDoesNotWaitForACallbackForEver() throws Exception {
+  void closeInterruptsBlockedCallback() throws Exception {
     CountDownLatch interrupted = new CountDownLatch(1);
     CountDownLatch entered = new CountDownLatch(1);
     leadership
@@ -201,7 +201,7 @@ class LeadershipTest {
 
   @Test
   @SystemTest
-  void termsRiseFromLeaderToLeaderAndNoneSeesLessThanTheOneBefore() throws Exception {
+  void termsIncreaseAndNewLeaderSeesEarlierWrites() throws Exception {
     Map<Long, Integer> seenByTerm = new ConcurrentHashMap<>();
     BlockingQueue<Long> terms = new LinkedBlockingQueue<>();
     BlockingQueue<Long> ended = new LinkedBlockingQueue<>();
@@ -225,7 +225,7 @@ class LeadershipTest {
       assertThat(second).isGreaterThan(first);
       assertThat(seenByTerm).containsEntry(second, 42);
     }
-    // Closing tells the last leader too.
+    // Closing also notifies the last leader.
     assertThat(ended).containsAnyElementsOf(seenByTerm.keySet());
   }
 

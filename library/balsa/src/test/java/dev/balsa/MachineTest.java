@@ -26,12 +26,12 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** State machines of a program beside the store, on real members. */
+/** Tests application state machines alongside the store, on real members. */
 @SystemTest
 class MachineTest {
   private static final SnapshotLimits OFTEN = SnapshotLimits.STANDARD.withLog(2048, 0);
 
-  /** A leader that is closed does not first let another one take over. */
+  /** Disables the leadership transfer on close. */
   private static final NodeLimits SUDDEN = Clusters.SETTINGS.node().withHandOver(0);
 
   @TempDir Path folder;
@@ -76,7 +76,7 @@ class MachineTest {
     }
   }
 
-  /** Keeps the last bytes. */
+  /** Stores the last command. */
   static final class Last implements Machine<Bytes, Bytes, Bytes> {
     private Bytes last = Bytes.EMPTY;
 
@@ -117,7 +117,7 @@ class MachineTest {
   }
 
   @Test
-  void eachStateMachineHasItsOwnStateBesideTheStore() throws Exception {
+  void eachStateMachineHasSeparateState() throws Exception {
     try (ThreeMembers members = start()) {
       assertThat(add(members.get(1), "a")).isEqualTo(1);
       assertThat(add(members.get(2), "a")).isEqualTo(2);
@@ -135,11 +135,11 @@ class MachineTest {
   }
 
   @Test
-  void commandsUnderWayAreAppliedOnceWhenTheLeaderStops() throws Exception {
+  void inFlightCommandsApplyOnceWhenLeaderStops() throws Exception {
     try (ThreeMembers members = start();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      // If the leader stopped before it had announced its commands, the others would hold theirs
-      // back for a whole request timeout, and none would be in flight.
+      // If the leader stopped before announcing its commands, the others would block for a whole
+      // request timeout, and no command would be in flight.
       members.all().forEach(each -> add(each, "announced"));
       for (int round = 1; round <= 3; round++) {
         int leader = members.leader();
@@ -161,7 +161,7 @@ class MachineTest {
   }
 
   @Test
-  void allBeginWithTheirSnapshots() throws Exception {
+  void membersRestartFromSnapshots() throws Exception {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
     ThreeMembers members =
         ThreeMembers.start(
@@ -205,12 +205,12 @@ class MachineTest {
   }
 
   @Test
-  void aMemberThatStartsLaterGetsTheStateInASnapshot() throws Exception {
+  void lateMemberReceivesStateInSnapshot() throws Exception {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
     Cluster cluster = Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
     try (Balsa one = cluster.directory(folder.resolve("1")).start(1);
         Balsa two = cluster.directory(folder.resolve("2")).start(2)) {
-      // A member that has never started holds nothing back.
+      // A member that has never started does not block commands.
       for (int i = 0; i < 200; i++) {
         add(one, "word");
       }
@@ -230,7 +230,7 @@ class MachineTest {
   }
 
   @Test
-  void aCommandThatCannotBeAppliedStopsTheMemberAndIsNamed() throws Exception {
+  void failingCommandStopsMemberAndIsReported() throws Exception {
     Cluster cluster = alone().machine(Words::new);
     try (Balsa balsa = cluster.start(1)) {
       add(balsa, "a");
@@ -256,10 +256,10 @@ class MachineTest {
   }
 
   @Test
-  void aProgramWithoutTheStateMachineIsToldItsName() throws Exception {
+  void missingStateMachineIsReportedByName() throws Exception {
     Cluster older = alone();
     Cluster cluster = older.machine(Words::new);
-    String missing = "this program has no state machine Words";
+    String missing = "this application has no state machine Words";
     try (Balsa balsa = cluster.start(1)) {
       add(balsa, "a");
     }
@@ -269,12 +269,12 @@ class MachineTest {
       takeSnapshot(balsa);
       assertThatThrownBy(() -> balsa.machine(Last.class))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("name it before, with cluster.machine(Last::new)");
+          .hasMessageContaining("register it first with cluster.machine(Last::new)");
     }
     assertThatThrownBy(() -> terminated(older)).hasMessageContaining(missing);
   }
 
-  /** Has a state that JSON cannot write. */
+  /** A machine whose state cannot be encoded as JSON. */
   static final class Broken implements Machine<Integer, Integer, Double> {
     private double sum;
 
@@ -296,7 +296,7 @@ class MachineTest {
   }
 
   @Test
-  void aStateThatCannotBeSavedStopsNobody() throws Exception {
+  void unsavableStateDoesNotStopMember() throws Exception {
     try (Balsa balsa = alone().machine(Broken::new).start(1)) {
       balsa.machine(Broken.class).apply(0);
       assertThatThrownBy(() -> Await.result(balsa.raftNode().takeSnapshot()))
@@ -305,7 +305,7 @@ class MachineTest {
     }
   }
 
-  /** Answers what this computer says, and not what follows from the commands. */
+  /** A nondeterministic machine that returns a local setting. */
   record Local(long setting) implements Machine<Integer, Long, Integer> {
     @Override
     public Long apply(Integer command) {
@@ -322,7 +322,7 @@ class MachineTest {
   }
 
   @Test
-  void aMemberWhoseAnswersDifferFromThoseOfAMajorityStops() throws Exception {
+  void divergingMemberStops() throws Exception {
     Cluster cluster = Clusters.of(3);
     Cluster others = cluster.machine(() -> new Local(1));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -364,17 +364,17 @@ class MachineTest {
   }
 
   @Test
-  void aStateMachineWhoseTypesAreUnknownIsRefused() throws Exception {
+  void rejectsStateMachineWithUnknownTypes() throws Exception {
     Cluster cluster = alone();
     assertThatThrownBy(() -> cluster.machine(Nameless<String>::new))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot encode T as JSON");
     assertThatThrownBy(() -> cluster.machine(Words::new).machine(Words::new))
-        .hasMessageContaining("there are two state machines Words");
+        .hasMessageContaining("duplicate state machine Words");
   }
 
   @Test
-  void aProgramMayHaveACodecOfItsOwnForCommands() throws Exception {
+  void supportsCustomCommandCodec() throws Exception {
     Codec<Words.Command> codec =
         Codec.of(
             command -> Bytes.utf8(((Words.Add) command).word()),

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** New commands wait until the programs of all members know them. */
+/** Checks that new commands are blocked until all members support them. */
 @SystemTest
 class MachineUpgradeTest {
   @TempDir Path folder;
@@ -32,7 +32,7 @@ class MachineUpgradeTest {
     NEGATE
   }
 
-  /** The same state machine in two versions. */
+  /** The base class for two versions of the same state machine. */
   abstract static class Tally {
     long sum;
 
@@ -69,7 +69,7 @@ class MachineUpgradeTest {
     cluster = Clusters.of(3).observing(new StableLeader());
   }
 
-  /** Starts a member with a program, instead of the one it ran before. */
+  /** Starts or restarts a member with the given application version. */
   private Balsa start(int member, Cluster program) throws Exception {
     Balsa before = running.get(member);
     if (before != null) {
@@ -94,15 +94,15 @@ class MachineUpgradeTest {
                 + why
                 + " "
                 + command
-                + " of the state machine Tally: start it with this program, or remove it")
+                + " of the state machine Tally: upgrade or remove that member")
         .satisfies(refused -> assertThat(refused.reason()).isEqualTo(NotDone.Reason.OLDER_MEMBER));
   }
 
-  /** Applies a command as soon as the last member has said that it knows it. */
+  /** Applies a command as soon as all members have announced support for it. */
   private static long applied(Balsa balsa, New command) {
     AtomicLong result = new AtomicLong();
     Await.until(
-        "all members know " + command,
+        "all members support " + command,
         () -> {
           try {
             result.set(balsa.machine(NewTally.class).apply(command));
@@ -116,7 +116,7 @@ class MachineUpgradeTest {
   }
 
   @Test
-  void aNewCommandWaitsForTheLastMember() throws Exception {
+  void newCommandWaitsForLastMember() throws Exception {
     Cluster older = cluster.machine(OldTally::new);
     Cluster newer = cluster.machine(NewTally::new);
     for (int member = 1; member <= 3; member++) {
@@ -125,9 +125,9 @@ class MachineUpgradeTest {
     assertThat(running.get(1).machine(OldTally.class).apply(Old.INCREMENT)).isEqualTo(1);
     Balsa three = start(3, newer);
     assertThat(three.machine(NewTally.class).apply(New.INCREMENT)).isEqualTo(2);
-    assertHeldBack(three, New.NEGATE, "runs a program that does not know");
+    assertHeldBack(three, New.NEGATE, "runs an application version that does not support");
     start(2, newer);
-    assertHeldBack(three, New.NEGATE, "runs a program that does not know");
+    assertHeldBack(three, New.NEGATE, "runs an application version that does not support");
     assertThat(running.get(1).machine(OldTally.class).apply(Old.INCREMENT)).isEqualTo(3);
     start(1, newer);
     assertThat(applied(three, New.NEGATE)).isEqualTo(-3);
@@ -135,14 +135,14 @@ class MachineUpgradeTest {
   }
 
   @Test
-  void aNewStateMachineWaitsForTheLastMember() throws Exception {
+  void newStateMachineWaitsForLastMember() throws Exception {
     Cluster newer = cluster.machine(NewTally::new);
     for (int member = 1; member <= 3; member++) {
       start(member, cluster);
     }
     // A member that has not announced its commands is awaited for one request timeout.
     Balsa three = start(3, newer.settings(Clusters.withRequestTimeout(15_000)));
-    assertHeldBack(three, New.INCREMENT, "does not say that it knows");
+    assertHeldBack(three, New.INCREMENT, "has not announced support for");
     for (int member = 1; member <= 2; member++) {
       Balsa older = running.get(member);
       older.value("still", String.class).set("running");
@@ -153,7 +153,7 @@ class MachineUpgradeTest {
   }
 
   @Test
-  void aWitnessHoldsNothingBack() throws Exception {
+  void witnessDoesNotBlockCommands() throws Exception {
     Cluster program = cluster.machine(OldTally::new);
     Balsa one = start(1, program);
     Balsa two = start(2, program);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that are told of other members than before, on real files and sockets. */
+/** Restarts members with a different member list, using real files and sockets. */
 @SystemTest
 class MemberListTest {
 
@@ -55,7 +55,7 @@ class MemberListTest {
   }
 
   @Test
-  void aLoneMemberIsNotMadeOneOfThreeByAList() throws Exception {
+  void listCannotGrowSingleMemberCluster() throws Exception {
     try (Balsa one = start(told(1), 1)) {
       put(one, "a");
     }
@@ -64,7 +64,7 @@ class MemberListTest {
       assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(three, "b");
       assertRefused(told(1, 2, 3), 1)
-          .withMessageContaining("its cluster has the members [1]")
+          .withMessageContaining("its cluster has members [1]")
           .withMessageContaining("'balsa member add 2 " + addresses.get(1) + "'")
           .withMessageContaining("'balsa member add 3 " + addresses.get(2) + "'");
       try (Balsa one = start(told(1), 1)) {
@@ -74,7 +74,7 @@ class MemberListTest {
   }
 
   @Test
-  void oneOfThreeIsNotMadeALoneMemberByAList() throws Exception {
+  void listCannotShrinkClusterToOneMember() throws Exception {
     try (Balsa one = start(told(1, 2, 3), 1);
         Balsa two = start(told(1, 2, 3), 2)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -89,7 +89,7 @@ class MemberListTest {
   }
 
   @Test
-  void threeAreNotMadeFiveByListsThatAreChangedOneAfterTheOther() throws Exception {
+  void rollingListChangeCannotGrowCluster() throws Exception {
     Cluster three = told(1, 2, 3);
     try (Balsa one = start(three, 1);
         Balsa two = start(three, 2)) {
@@ -110,9 +110,9 @@ class MemberListTest {
     }
   }
 
-  /** The handshake tells the two clusters apart, although their names are the same. */
+  /** The handshake distinguishes the two clusters, although they have the same name. */
   @Test
-  void aRunningLoneMemberIsNotTakenOverByTwoThatNameIt() throws Exception {
+  void singleMemberIsNotTakenOverByClusterThatListsIt() throws Exception {
     try (Balsa one = start(told(1), 1)) {
       put(one, "a");
       try (Balsa two = start(told(1, 2, 3), 2);
@@ -128,7 +128,7 @@ class MemberListTest {
   }
 
   @Test
-  void afterAChangeTheOldListAndTheNewOneAreRight() throws Exception {
+  void acceptsOldAndNewListAfterMembershipChange() throws Exception {
     try (Balsa one = start(told(1), 1)) {
       put(one, "a");
       try (Balsa two = start(told(1, 2).joining(), 2)) {
@@ -148,9 +148,9 @@ class MemberListTest {
     assertRefused(told(1, 2, 3), 1).withMessageContaining("'balsa member add 3 ");
   }
 
-  /** It was told to join once; to forget that later must not make it a cluster of its own. */
+  /** Omitting the join setting at a later start must not bootstrap a separate cluster. */
   @Test
-  void whoWaitsToBeAddedDoesNotBeginAClusterWhenItIsStartedAgain() throws Exception {
+  void joiningMemberDoesNotBootstrapAfterRestart() throws Exception {
     start(told(2).joining(), 2).close();
     try (Balsa two = start(told(2), 2)) {
       assertThat(two.waitUntilReady(Duration.ofSeconds(2))).isFalse();

@@ -18,7 +18,7 @@ class MemberSettingsTest {
   private static final long MIB = 1 << 20;
 
   @Test
-  void whatLivesInTheHeapFitsIntoIt() {
+  void memoryLimitsFitInHeap() {
     for (long heapBytes = 64 * MIB; heapBytes <= 64 * 1024 * MIB; heapBytes *= 2) {
       MemberSettings memberSettings = MemberSettings.forHeap(heapBytes);
       // A snapshot may hold a second copy of the store.
@@ -34,18 +34,18 @@ class MemberSettingsTest {
   }
 
   @Test
-  void aLargeHeapHasTheStandardLimitsOfEachPart() {
+  void largeHeapUsesDefaultLimits() {
     MemberSettings memberSettings = MemberSettings.forHeap(8 * 1024 * MIB);
     assertThat(memberSettings.store()).isEqualTo(StoreLimits.STANDARD);
     assertThat(memberSettings.node()).isEqualTo(NodeLimits.STANDARD);
   }
 
   @Test
-  void aQuotaThatTheHeapHasNoRoomForIsRefused() {
+  void rejectsQuotaThatExceedsHeap() {
     MemberSettings.checkQuota(21 * MIB, 64 * MIB);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MemberSettings.checkQuota(22 * MIB, 64 * MIB))
-        .withMessageContaining("the quota of the store is 23,068,672 bytes")
+        .withMessageContaining("the store quota is 23,068,672 bytes")
         .withMessageContaining("-Xmx");
     StoreLimits large =
         MemberSettings.STANDARD.store().withStoreBytes(Runtime.getRuntime().maxMemory());
@@ -55,7 +55,7 @@ class MemberSettingsTest {
   }
 
   @Test
-  void aLeaseLastsTwoSecondsToTenMinutes() {
+  void leaseMustBeTwoSecondsToTenMinutes() {
     assertThat(MemberSettings.STANDARD.withLeaseSeconds(2).withLeaseSeconds(600).leaseSeconds())
         .isEqualTo(600);
     for (int seconds : new int[] {1, 601}) {

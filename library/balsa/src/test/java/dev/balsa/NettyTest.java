@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members run on the Netty that the program brings, 4.1 or 4.2. The build runs these tests on both.
+ * Checks that members run on the application's Netty. The build runs these tests on 4.1 and 4.2.
  */
 @SystemTest
 class NettyTest {
   @TempDir Path root;
 
   @Test
-  void threeMembersRunOnTheNettyThatIsThere() throws Exception {
+  void threeMembersRunOnProvidedNetty() throws Exception {
     assertThat(nettyVersion()).startsWith(System.getProperty("balsa.netty", "4.2."));
     try (ThreeMembers members = ThreeMembers.start(root)) {
       members.get(1).map("greetings", String.class).put("hello", "x".repeat(100_000));
@@ -47,7 +47,7 @@ class NettyTest {
     return versions.getProperty("netty-common.version");
   }
 
-  /** Loads Balsa once more, and finds no Netty for it. */
+  /** Reloads Balsa's classes with Netty hidden. */
   private static final class WithoutNetty extends ClassLoader {
     WithoutNetty() {
       super(NettyTest.class.getClassLoader());
@@ -90,7 +90,7 @@ class NettyTest {
   }
 
   @Test
-  void aMissingNettyIsSaidInWords() throws Exception {
+  void reportsMissingNetty() throws Exception {
     var start =
         new WithoutNetty()
             .loadClass(Starter.class.getName())
@@ -100,9 +100,9 @@ class NettyTest {
         .isInstanceOf(InvocationTargetException.class)
         .cause()
         .asString()
-        .contains("BalsaStartException: Member 1 cannot start: Netty is missing or does not fit")
-        .contains("Put netty-handler and netty-transport-classes-epoll on the class path");
+        .contains("BalsaStartException: Member 1 cannot start: Netty is missing or incompatible")
+        .contains("of netty-handler and netty-transport-classes-epoll on the class path");
 
-    Clusters.of(1).directory(root.resolve("data")).start(1).close(); // nothing is held
+    Clusters.of(1).directory(root.resolve("data")).start(1).close(); // the failed start released the directory
   }
 }

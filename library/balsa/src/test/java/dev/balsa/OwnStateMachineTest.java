@@ -8,13 +8,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The state machines that the pages show stand in files of their own, and work. */
+/** Checks that the documented state machines match their source files and run. */
 class OwnStateMachineTest {
   @TempDir Path folder;
 
   @ParameterizedTest
   @CsvSource({"Bank, docs/library/state-machine.md", "Sum, docs/library/README.md"})
-  void thePageShowsExactlyThisSource(String name, String page) throws Exception {
+  void pageMatchesSource(String name, String page) throws Exception {
     String mark = name.toLowerCase(java.util.Locale.ROOT);
     assertThat(ExampleProgram.page(page))
         .contains(
@@ -25,7 +25,7 @@ class OwnStateMachineTest {
   @ParameterizedTest
   @CsvSource({"Bank, true 500, true 1000", "Sum, 42, 84"})
   @SystemTest
-  void itGoesOnWhereItEnded(String name, String first, String second) throws Exception {
+  void stateSurvivesRestart(String name, String first, String second) throws Exception {
     ExampleProgram program = ExampleProgram.of(name);
     assertThat(program.run(folder)).endsWith(first + System.lineSeparator());
     assertThat(program.run(folder)).endsWith(second + System.lineSeparator());

@@ -27,19 +27,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Code of the program never runs on a thread of the member: what follows an answer, and the
- * functions that a program hands over. Every public method that returns a future is found by
- * reflection and called, so a new one cannot be forgotten.
+ * Checks that application code, whether a future's callback or a function argument, never runs on a
+ * member's thread. Every public method that returns a future is found by reflection, so new methods
+ * are covered automatically.
  */
 class ProgramThreadsTest {
   private static final MemberSettings QUICK = Clusters.withRequestTimeout(500);
 
   @TempDir Path root;
 
-  /** The threads on which code of the program ran, by the method it was given to. */
+  /** The threads on which application code ran, by the method that received the code. */
   private final Map<String, Thread> threads = new ConcurrentSkipListMap<>();
 
-  /** All futures that one member hands out, by the method that returned them. */
+  /** Calls every method that returns a future, and returns the futures by method name. */
   private Map<String, CompletableFuture<?>> callEverything(Balsa balsa) throws Exception {
     Map<String, CompletableFuture<?>> answers = new TreeMap<>();
     for (Object face :
@@ -116,7 +116,7 @@ class ProgramThreadsTest {
   }
 
   @Test
-  void noPublicTypeWithFuturesIsLeftOut() throws Exception {
+  void coversAllPublicTypesWithFutures() throws Exception {
     Path classes = Path.of(Balsa.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Set<String> withFutures = new TreeSet<>();
     try (Stream<Path> files = Files.list(classes.resolve("dev/balsa"))) {
@@ -138,7 +138,7 @@ class ProgramThreadsTest {
 
   @Test
   @SystemTest
-  void answersAndFunctions() throws Exception {
+  void callbacksAndFunctionsAvoidMemberThreads() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       awaitAll(callEverything(members.get(members.leader())));
       awaitAll(callEverything(members.get(members.follower())));
@@ -148,10 +148,10 @@ class ProgramThreadsTest {
 
   @Test
   @SystemTest
-  void timeoutsAndTheEnd() throws Exception {
+  void timeoutsAndCloseAvoidMemberThreads() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(QUICK))) {
       Balsa alone = members.get(1);
-      setDespiteTimeouts(alone.value("value", Integer.class)); // so that its session is open
+      setDespiteTimeouts(alone.value("value", Integer.class)); // opens its session
       members.stop(2);
       members.stop(3);
       awaitAll(callEverything(alone));
@@ -165,10 +165,10 @@ class ProgramThreadsTest {
     }
   }
 
-  /** The case that was found: each callback asks the member again, and waits. */
+  /** Regression test for callbacks that send another request and wait for it. */
   @Test
   @SystemTest
-  void callbacksThatWaitHoldUpNeitherTheMemberNorItsEnd() throws Exception {
+  void blockingCallbacksDelayNeitherMemberNorClose() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(QUICK))) {
       Replicated<Integer> value = members.get(1).value("value", Integer.class);
       setDespiteTimeouts(value);

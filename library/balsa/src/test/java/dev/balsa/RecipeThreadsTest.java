@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Recipes on threads that really run at the same time, which those of the test kit never do. */
+/** Tests recipes on truly concurrent threads, which the test kit does not provide. */
 @SystemTest
 class RecipeThreadsTest {
   private static final int THREADS = 9;
@@ -56,7 +56,7 @@ class RecipeThreadsTest {
   }
 
   @Test
-  void noThreadMissesItsTurn() throws Exception {
+  void everyThreadMakesProgress() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(folder)) {
       Balsa first = members.get(1);
       first
@@ -73,7 +73,7 @@ class RecipeThreadsTest {
   }
 
   @Test
-  void closingAMemberEndsEveryWait() throws Exception {
+  void closeFailsAllWaits() throws Exception {
     List<CompletableFuture<?>> waits = new ArrayList<>();
     CompletableFuture<Boolean> lost = new CompletableFuture<>();
     try (Balsa member = Clusters.of(1).directory(folder).start(1)) {
@@ -92,7 +92,7 @@ class RecipeThreadsTest {
   }
 
   @Test
-  void aStartFromRealFilesRevokesTheOldLease() throws Exception {
+  void restartRevokesPreviousLease() throws Exception {
     Cluster cluster =
         Clusters.of(1).directory(folder).settings(Clusters.SETTINGS.withLeaseSeconds(600));
     try (Balsa member = cluster.start(1)) {

@@ -71,7 +71,7 @@ class RejoiningTest {
     }
   }
 
-  /** Waits until a member votes with another directory than before, and answers with its id. */
+  /** Waits until a member votes with a new directory, and returns its new ID. */
   private static long awaitSuccessor(Balsa other, long number, long former) {
     AtomicLong voter = new AtomicLong(former);
     Await.until(
@@ -87,7 +87,7 @@ class RejoiningTest {
     return voter.get();
   }
 
-  /** Empties a member's directory and starts it until its replacement asks to join. */
+  /** Wipes a member's directory and restarts it until its replacement requests to join. */
   private Balsa comeBack(long member) throws Exception {
     delete(data(member));
     try (Balsa blank = start(member)) {
@@ -105,7 +105,7 @@ class RejoiningTest {
   }
 
   @Test
-  void aDamagedLogIsSetAsideAndFilledAgain() throws Exception {
+  void corruptLogIsSetAsideAndRebuilt() throws Exception {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
@@ -150,7 +150,7 @@ class RejoiningTest {
   }
 
   @Test
-  void anEmptiedDirectoryStopsAndComesBackWhenItIsStartedAgain() throws Exception {
+  void wipedMemberStopsAndRejoinsOnRestart() throws Exception {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
@@ -165,7 +165,7 @@ class RejoiningTest {
   }
 
   @Test
-  void whoHasComeBackAndIsEmptiedAgainComesBackAgain() throws Exception {
+  void memberRejoinsAfterSecondWipe() throws Exception {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
@@ -186,11 +186,11 @@ class RejoiningTest {
   }
 
   /**
-   * Its command names the members of today, so it takes the cluster for one that began with them;
-   * the others tell it all the same that it was another directory.
+   * The member is started with the current member list, so it assumes different initial voters. The
+   * others must still report that it previously had another directory.
    */
   @Test
-  void whoIsEmptiedAfterTheMembersWereChangedComesBack() throws Exception {
+  void memberRejoinsAfterMembershipChange() throws Exception {
     List<String> addresses = Clusters.addresses(4);
     Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader).rejoining();
     cluster = Clusters.at(addresses).observing(stableLeader).rejoining();
@@ -212,11 +212,11 @@ class RejoiningTest {
   }
 
   /**
-   * In the end the members that send the log to the last one have been replaced themselves, and it
-   * knows neither.
+   * By the end, the members that replicate to the last one have themselves been replaced, so it
+   * recognizes neither.
    */
   @Test
-  void allLoseTheirPastOneAfterTheOther() throws Exception {
+  void allMembersLoseDataInTurn() throws Exception {
     try (Balsa two = start(2);
         Balsa three = start(3)) {
       try (Balsa one = start(1)) {
@@ -245,10 +245,10 @@ class RejoiningTest {
   }
 
   /**
-   * It knows the leader only by its former directory, and no other member would send it the log.
+   * The member has only the leader's previous identity, and no other member would replicate to it.
    */
   @Test
-  void whoWasAwayWhileTheLeaderCameBackIsReachedByIt() throws Exception {
+  void rejoinedLeaderReachesMemberThatWasDown() throws Exception {
     cluster = Clusters.of(5).observing(stableLeader).rejoining();
     try (Balsa one = start(1);
         Balsa three = start(3);
@@ -272,7 +272,7 @@ class RejoiningTest {
   }
 
   @Test
-  void anOldCopyStopsAndComesBackWhenItIsStartedAgain() throws Exception {
+  void outdatedCopyStopsAndRejoinsOnRestart() throws Exception {
     try (Balsa one = start(1);
         Balsa two = start(2)) {
       try (Balsa three = start(3)) {
@@ -297,7 +297,7 @@ class RejoiningTest {
   }
 
   @Test
-  void whoRunsKeepsItsPlaceWhateverKnocks() throws Exception {
+  void runningMemberIsNeverReplaced() throws Exception {
     try (Balsa one = start(1);
         Balsa two = start(2);
         Balsa three = start(3)) {
@@ -332,7 +332,7 @@ class RejoiningTest {
   }
 
   @Test
-  void theOnlyMemberStaysStopped() throws Exception {
+  void soleMemberStaysStopped() throws Exception {
     Cluster alone =
         Clusters.at(List.of("127.0.0.1:1")).rejoining().directory(data(1)).listen("127.0.0.1:0");
     try (Balsa one = alone.start(1)) {

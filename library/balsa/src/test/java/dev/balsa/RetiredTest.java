@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An old copy of a member's directory is put back on real files. */
+/** Starts a member from an outdated copy of its directory, using real files. */
 @SystemTest
 class RetiredTest {
   @TempDir Path folder;
@@ -35,7 +35,7 @@ class RetiredTest {
   }
 
   @Test
-  void itStopsForGoodHoweverOftenItIsStarted() throws Exception {
+  void outdatedCopyIsFencedPermanently() throws Exception {
     Cluster cluster = Clusters.of(2);
     Path data = folder.resolve("2");
     Path copy = folder.resolve("copy");
@@ -68,11 +68,11 @@ class RetiredTest {
   }
 
   /**
-   * The copy was made since the last start, so boot counter and lives say nothing; the leader knows
-   * what the member had acknowledged.
+   * The copy was made after the last start, so the boot counter and incarnations do not reveal it.
+   * The leader detects it from the entries that the member had acknowledged.
    */
   @Test
-  void aCopyOfTheNewestStartStopsForGoodToo() throws Exception {
+  void copyFromCurrentRunIsAlsoFenced() throws Exception {
     Cluster cluster = Clusters.of(3).observing(new StableLeader());
     Path copy = folder.resolve("copy");
     List<Balsa> members = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A small file system of its own, in memory, that a test can fill up. */
+/** A small in-memory file system that a test can fill. */
 final class SmallDisk implements AutoCloseable {
   private static final int PIECE_BYTES = 4096;
 
@@ -22,7 +22,7 @@ final class SmallDisk implements AutoCloseable {
     this.ballast = directory.resolve("ballast");
   }
 
-  /** Mounts one, which requires root or {@code sudo} without a password. */
+  /** Mounts the file system, which requires root or passwordless {@code sudo}. */
   static SmallDisk at(Path directory, int sizeMebibytes) throws IOException {
     Files.createDirectories(directory);
     String options = "size=" + sizeMebibytes + "m,mode=0700,uid=" + owner(directory);
@@ -41,7 +41,7 @@ final class SmallDisk implements AutoCloseable {
     return new SmallDisk(directory);
   }
 
-  /** Leaves no room for others. */
+  /** Uses up all free space. */
   void fill() throws IOException {
     try (FileChannel file =
         FileChannel.open(ballast, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -55,14 +55,14 @@ final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** Gives back what {@link #fill} took. */
+  /** Frees the space used by {@link #fill}. */
   void free() throws IOException {
     Files.deleteIfExists(ballast);
   }
 
   @Override
   public void close() throws IOException {
-    // Lazily, because a thread of a member that failed to stop may still hold a file.
+    // Unmount lazily, because a member that failed to stop may still have a file open.
     runAsRoot(directory, "umount", "-l", directory.toString());
   }
 

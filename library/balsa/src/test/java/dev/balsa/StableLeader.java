@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Prevents the elections that a paused or overloaded JVM would cause, by dropping a follower's
- * pre-votes while the leader that it follows still leads. Other elections and leadership transfers
- * are not affected. All members of a cluster share one instance.
+ * pre-votes while its leader is still active. Other elections and leadership transfers are not
+ * affected. All members of a cluster share one instance.
  */
 public final class StableLeader implements Cluster.Observing {
   /** The terms whose leader has neither stepped down nor stopped. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the structures do, from every member of one cluster. */
+/** Tests the data structures from every member of a cluster. */
 @SystemTest
 class StructuresTest {
   record Point(int x, int y) {}
@@ -49,7 +49,7 @@ class StructuresTest {
   }
 
   @Test
-  void aValueIsTheSameFromEveryMember() {
+  void valueIsTheSameOnEveryMember() {
     assertThat(members.get(1).value("point", Point.class).get()).isNull();
     for (Balsa writer : members.all()) {
       Point point = new Point((int) writer.self().id(), 7);
@@ -70,14 +70,14 @@ class StructuresTest {
     assertThat(point.compareAndSet(new Point(1, 1), new Point(2, 2))).isFalse();
     assertThat(point.compareAndSet(null, new Point(1, 1))).isTrue();
     assertThat(point.compareAndSet(null, new Point(3, 3))).isFalse();
-    // The same value as another program may have written it.
+    // The same value, formatted as another client might write it.
     members.get(1).value("cas", Codec.utf8()).set("{ \"y\": 1, \"x\": 1 }");
     assertThat(point.compareAndSet(new Point(1, 1), new Point(2, 2))).isTrue();
     assertThat(point.get()).isEqualTo(new Point(2, 2));
   }
 
   @Test
-  void updatesOfAllMembersAreAllCounted() throws Exception {
+  void concurrentUpdatesAreAllApplied() throws Exception {
     List<CompletableFuture<?>> updates = new ArrayList<>();
     AtomicInteger calls = new AtomicInteger();
     for (Balsa balsa : members.all()) {
@@ -99,7 +99,7 @@ class StructuresTest {
   }
 
   @Test
-  void anUpdateThatThrowsChangesNothing() {
+  void throwingUpdateChangesNothing() {
     Replicated<Integer> value = members.get(1).value("throws", Integer.class);
     value.set(1);
     assertThatThrownBy(() ->
@@ -111,7 +111,7 @@ class StructuresTest {
   }
 
   @Test
-  void aMapKeepsEachEntryUnderAKeyOfItsOwn() {
+  void mapStoresEachEntryUnderSeparateKey() {
     ReplicatedMap<String, Integer> map = members.get(1).map("m", Integer.class);
     ReplicatedMap<String, Integer> same = members.get(3).map("m", Integer.class);
     map.put("b", 2);
@@ -154,7 +154,7 @@ class StructuresTest {
   }
 
   @Test
-  void namesThatCouldReachIntoOtherStructuresAreRefused() {
+  void rejectsNamesThatCouldOverlapOtherStructures() {
     for (String name : List.of("", "a/b", "a:1", "a b", "é", "x".repeat(201))) {
       assertThatThrownBy(() -> members.get(1).map(name, String.class))
           .isInstanceOf(IllegalArgumentException.class);
@@ -171,7 +171,7 @@ class StructuresTest {
   }
 
   @Test
-  void aListKeepsTheOrderOfItsAdditions() throws Exception {
+  void listKeepsInsertionOrder() throws Exception {
     ReplicatedList<String> list = members.get(1).list("l", String.class);
     for (Balsa balsa : members.all()) {
       balsa.list("l", String.class).add("by " + balsa.self().id());
@@ -194,7 +194,7 @@ class StructuresTest {
   }
 
   @Test
-  void additionsOfAllMembersAreAllThereAndEachIsTakenOnce() throws Exception {
+  void concurrentAdditionsAreEachRemovedOnce() throws Exception {
     List<CompletableFuture<?>> additions = new ArrayList<>();
     for (Balsa balsa : members.all()) {
       ReplicatedList<String> list = balsa.list("many", String.class);
@@ -221,7 +221,7 @@ class StructuresTest {
   }
 
   @Test
-  void badDataIsNamedByItsKey() {
+  void decodingErrorNamesKey() {
     members.get(1).value("broken", Codec.utf8()).set("{oops");
     assertThatThrownBy(() -> members.get(2).value("broken", Point.class).get())
         .isInstanceOf(CodecException.class)
@@ -242,7 +242,7 @@ class StructuresTest {
   }
 
   @Test
-  void anElementThatAnOlderVersionCannotReadCanBeRemovedAsBytes() {
+  void unreadableElementCanBeRemovedAsBytes() {
     members.get(1).list("upgrade", New.class).add(New.REFUND);
     members.get(1).list("upgrade", New.class).add(New.SHIP);
     ReplicatedList<Old> old = members.get(2).list("upgrade", Old.class);
@@ -253,7 +253,7 @@ class StructuresTest {
   }
 
   @Test
-  void aValueThatIsTooLargeIsRefusedAndNothingHappens() {
+  void rejectsOversizedValue() {
     Replicated<String> large = members.get(1).value("large", Codec.utf8());
     String text = "x".repeat(2_000_000);
     assertThatThrownBy(() -> large.set(text)).isInstanceOf(KvException.class);
@@ -265,14 +265,14 @@ class StructuresTest {
   }
 
   @Test
-  void whatFollowsAFutureMayWaitForTheClusterAgain() throws Exception {
+  void callbackMayBlockOnCluster() throws Exception {
     Replicated<Integer> value = members.get(3).value("chain", Integer.class);
     Integer read = value.setAsync(5).thenApply(done -> value.get()).get();
     assertThat(read).isEqualTo(5);
   }
 
   @Test
-  void aLocalReadSaysHowOldItIs() throws Exception {
+  void localReadReportsStaleness() throws Exception {
     Balsa follower = members.get(members.follower());
     Replicated<Integer> value = follower.value("local", Integer.class);
     long startNanos = System.nanoTime();
@@ -291,7 +291,7 @@ class StructuresTest {
   }
 
   @Test
-  void anInterruptedCallerIsToldThatNobodyKnows() throws Exception {
+  void interruptedCallerGetsUnknownOutcome() throws Exception {
     Replicated<Integer> value = members.get(1).value("interrupted", Integer.class);
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> value.set(1))

@@ -25,7 +25,7 @@ final class ThreeMembers implements AutoCloseable {
     this.cluster = cluster;
   }
 
-  /** Starts three, each with the same changes to what it is started with. */
+  /** Starts three members, applying the same configuration changes to each. */
   static ThreeMembers start(Path root, UnaryOperator<Cluster> changes) throws Exception {
     ThreeMembers members =
         new ThreeMembers(root, changes.apply(Clusters.of(3).observing(new StableLeader())));
@@ -40,7 +40,7 @@ final class ThreeMembers implements AutoCloseable {
     return start(root, UnaryOperator.identity());
   }
 
-  /** Makes a member the leader, although some of the others may lead before. */
+  /** Transfers leadership to a member from whichever of the others is the leader. */
   static void handOver(Balsa to, Balsa... others) {
     Await.until(
         "member " + to.self().id() + " leads",
@@ -71,8 +71,8 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   /**
-   * Changes the membership on whichever member leads. A leader rejects a change if it has not heard
-   * from the new voters within an election timeout, as after a pause, so that is tried again.
+   * Changes the membership on the current leader. Retries, because a leader rejects a change if the
+   * new voters have not responded within an election timeout, as after a pause.
    */
   static void change(UnaryOperator<MembershipTarget> change, Balsa... members) {
     Await.until(
@@ -132,7 +132,7 @@ final class ThreeMembers implements AutoCloseable {
     return all;
   }
 
-  /** The number of the leader, once there is one that has applied all earlier entries. */
+  /** Waits for a leader that has applied all earlier entries, and returns its number. */
   int leader() {
     AtomicInteger leader = new AtomicInteger();
     Await.until(

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of members that know each other by certificates, and one that would be open to all. */
+/** Tests a cluster with mutual TLS, and the rejection of an exposed cluster without TLS. */
 @SystemTest
 class TlsClusterTest {
   @TempDir Path folder;
@@ -28,7 +28,7 @@ class TlsClusterTest {
   }
 
   @Test
-  void membersWithCertificatesAgree() throws Exception {
+  void membersReplicateOverTls() throws Exception {
     Instant now = Instant.now();
     TrialAuthority authority =
         TrialAuthority.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
@@ -42,7 +42,7 @@ class TlsClusterTest {
   }
 
   @Test
-  void certificatesOfAnotherClusterStopTheStart() throws Exception {
+  void certificatesOfAnotherClusterFailStartup() throws Exception {
     Instant now = Instant.now();
     TrialAuthority authority =
         TrialAuthority.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
@@ -56,7 +56,7 @@ class TlsClusterTest {
   }
 
   @Test
-  void aMemberThatOthersCanReachNeedsCertificatesOrTheWordUnsafe() throws Exception {
+  void exposedMemberRequiresTlsOrUnsafeOption() throws Exception {
     Cluster open = Clusters.of(1).directory(folder.resolve("1")).listen("0.0.0.0:0");
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> open.start(1))

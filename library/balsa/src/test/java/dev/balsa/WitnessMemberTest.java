@@ -29,7 +29,7 @@ class WitnessMemberTest {
   }
 
   @Test
-  void aMemberAndAWitnessGoOn() throws Exception {
+  void memberAndWitnessFormQuorum() throws Exception {
     try (Balsa one = start(1);
         Balsa witness = start(3)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -42,7 +42,7 @@ class WitnessMemberTest {
   }
 
   @Test
-  void whatTheWitnessHasTheOtherMemberGets() throws Exception {
+  void witnessReplicatesEntriesToOtherMember() throws Exception {
     try (Balsa witness = start(3)) {
       try (Balsa one = start(1)) {
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -58,7 +58,7 @@ class WitnessMemberTest {
   }
 
   @Test
-  void aWitnessCannotBeAsked() throws Exception {
+  void witnessRejectsRequests() throws Exception {
     try (Balsa one = start(1);
         Balsa witness = start(3)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -75,7 +75,7 @@ class WitnessMemberTest {
   }
 
   @Test
-  void aWitnessGetsAStateWhenItIsStartedWithoutThat() throws Exception {
+  void witnessRestartedAsFullMemberGetsState() throws Exception {
     try (Balsa one = start(1)) {
       try (Balsa witness = start(3)) {
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -90,7 +90,7 @@ class WitnessMemberTest {
   }
 
   @Test
-  void aWitnessRefusesRecipesInsteadOfWaiting() throws Exception {
+  void witnessRejectsRecipesInsteadOfWaiting() throws Exception {
     try (Balsa witness = start(3)) {
       assertThatThrownBy(witness.lock("l")::acquire).hasMessageContaining("witness");
       assertThatThrownBy(witness.queue("q", Long.class)::take).hasMessageContaining("witness");

@@ -32,7 +32,7 @@ class ServerLogTest {
   @CsvSource(
       delimiter = '|',
       value = {"json | \"msg\":\"from Netty\"}", "console | Z warn from Netty"})
-  void theLinesOfNettyFollowTheFlags(String format, String ending, @TempDir Path directory)
+  void nettyLogLinesFollowFlags(String format, String ending, @TempDir Path directory)
       throws Exception {
     Path file = directory.resolve("log");
     ServerLog.install(

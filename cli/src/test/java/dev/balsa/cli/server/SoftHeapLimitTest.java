@@ -10,14 +10,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SoftHeapLimitTest {
   @Test
-  void itGrowsWithTheStoreButNotAboveTheHeapWhichTheJvmWouldRefuse() {
+  void growsWithStoreUpToHeapSize() {
     assertThat(SoftHeapLimit.bytesFor(1000, 16L << 30)).isEqualTo(384L << 20);
     assertThat(SoftHeapLimit.bytesFor(2L << 30, 16L << 30)).isEqualTo(3456L << 20);
     assertThat(SoftHeapLimit.bytesFor(0, 64 << 20)).isEqualTo(64 << 20);
   }
 
   @Test
-  void beforeTheStartTheLongestFileStandsForTheStore(@TempDir Path folder) throws IOException {
+  void estimatesStoreFromLargestFileBeforeStart(@TempDir Path folder) throws IOException {
     Files.write(folder.resolve("segment"), new byte[10]);
     Files.write(folder.resolve("snapshot"), new byte[30]);
     assertThat(SoftHeapLimit.snapshotBytes(folder)).isEqualTo(30);

@@ -54,7 +54,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void oneCaForClientsAndPeersWithoutARequiredPeerNameGetsAWarning() throws IOException {
+  void warnsOfSharedCaWithoutPeerNameCheck() throws IOException {
     Path ca = folder.resolve("ca.crt");
     authority.write(ca);
     Path other = folder.resolve("other.crt");
@@ -72,7 +72,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void anHttpUrlServesNoneOfBalsasOwnPaths() throws Exception {
+  void httpUrlServesNoBalsaPaths() throws Exception {
     int port = Ports.reserve();
     a.start("--listen-client-http-urls=http://127.0.0.1:" + port);
     assertThat(status(port, "/version")).isEqualTo(200);
@@ -112,7 +112,7 @@ class TlsFlagsTest {
     return TrialAuthority.create("ca", now.minusSeconds(3600), now.plusSeconds(3600));
   }
 
-  /** Starts a member with a certificate for its host only. */
+  /** Starts a member whose certificate names only its host. */
   private void startWithPeerTls(String... more) throws Exception {
     authority.write(folder.resolve("ca.crt"));
     issue(authority, "server", "127.0.0.1");
@@ -167,7 +167,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void aPeerNeedsTheAuthorityAndAnAllowedNameAndMustNotBeRevoked() throws Exception {
+  void peerNeedsTrustedCaAllowedNameAndNoRevocation() throws Exception {
     issue(authority, "good", "any");
     issue(authority, "other", "any");
     issue(authority(), "forged", "any");
@@ -195,7 +195,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void aListPastItsNextUpdateRefusesOnlyTheCertificatesOnIt() throws Exception {
+  void expiredCrlRejectsOnlyListedCertificates() throws Exception {
     issue(authority, "good", "any");
     String pem =
         authority.revoke(
@@ -207,7 +207,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void aPeerNeedsAnAllowedHost() throws Exception {
+  void peerNeedsAllowedHost() throws Exception {
     Map<String, String> hosts =
         Map.of(
             "exact",
@@ -229,7 +229,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void onlyTheNamedVersionsAndSuitesAreSpoken() throws Exception {
+  void usesOnlyConfiguredVersionsAndSuites() throws Exception {
     String suite = "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305";
     startWithPeerTls("--tls-max-version=TLS1.2", "--cipher-suites=" + suite);
     assertThat(admits("server", "127.0.0.1", TlsRules.TLS_1_2, suite + "_SHA256")).isTrue();
@@ -241,7 +241,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void aKeyWithoutTheEnvelopeOfPkcs8IsRead() throws Exception {
+  void readsKeyWithoutPkcs8Envelope() throws Exception {
     byte[] pkcs8 = issue(authority, "bare", "any").key().getEncoded();
     // For P-256 the envelope is the first 28 bytes.
     String bare =
@@ -274,12 +274,12 @@ class TlsFlagsTest {
         "--peer-cert-allowed-hostname=x",
         "--peer-trusted-ca-file=x"
       })
-  void aFlagThatCannotProtectIsNeverSilentlyIgnored(String flag) throws IOException {
+  void ineffectiveSecurityFlagIsNeverSilentlyIgnored(String flag) throws IOException {
     Flags flags = Flags.of(a.arguments("--peer-auto-tls", flag), Map.of());
     String name = flag.replace("=x", "");
     List<String> warnings = new ArrayList<>();
     TlsFlags.PEER.security(flags, List.of(new MemberUrl(false, "127.0.0.1", 1)), warnings::add);
-    assertThat(warnings).singleElement().asString().contains(name, "has no TLS");
+    assertThat(warnings).singleElement().asString().contains(name, "does not use TLS");
     assertThatThrownBy(() ->
             TlsFlags.PEER.security(
                 flags, List.of(new MemberUrl(true, "127.0.0.1", 1)), warnings::add))

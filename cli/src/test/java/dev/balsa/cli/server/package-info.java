@@ -1,4 +1,4 @@
-/** Tests of the command with etcd's flags. */
+/** Tests of the server command. */
 @NullMarked
 package dev.balsa.cli.server;
 

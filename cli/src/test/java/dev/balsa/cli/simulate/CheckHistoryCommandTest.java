@@ -28,7 +28,7 @@ class CheckHistoryCommandTest {
   }
 
   @Test
-  void whatOneCopyCouldHaveAnsweredIsLinearizable() throws IOException {
+  void acceptsLinearizableHistory() throws IOException {
     Path good = file("good.log", WRITTEN + read("3"));
     Run run = Run.of("check-history", good.toString());
     assertThat(run.code()).as(run.err()).isZero();
@@ -37,7 +37,7 @@ class CheckHistoryCommandTest {
   }
 
   @Test
-  void anAnswerThatFitsNowhereEndsWith1AndIsNamed() throws IOException {
+  void violationExitsWith1AndIsReported() throws IOException {
     Path good = file("good.log", WRITTEN + read("3"));
     Path stale = file("stale.log", WRITTEN + read("nil"));
     Run run = Run.of("check-history", good.toString(), stale.toString());
@@ -52,7 +52,7 @@ class CheckHistoryCommandTest {
   }
 
   @Test
-  void keysAreNamed() throws IOException {
+  void reportsKeyOfViolation() throws IOException {
     Path stale =
         file(
             "stale.txt",
@@ -69,7 +69,7 @@ class CheckHistoryCommandTest {
   }
 
   @Test
-  void whatCannotBeReadEndsWith2AndTheOthersAreJudged() throws IOException {
+  void unreadableFileExitsWith2AndOthersAreChecked() throws IOException {
     Path good = file("good.log", WRITTEN);
     Path strange = file("strange.log", WRITTEN + "and so on");
     Path binary = Files.write(folder.resolve("binary.log"), new byte[] {(byte) 0xff, (byte) 0xfe});
@@ -89,9 +89,9 @@ class CheckHistoryCommandTest {
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out())
         .contains(strange + ": unreadable: line 3 has an unrecognized format: and so on")
-        .contains(binary + ": unreadable: it is not a text in UTF-8")
-        .contains(huge + ": unreadable: it is longer than 67108864 bytes")
-        .contains("none.log: unreadable: there is no such file")
+        .contains(binary + ": unreadable: file is not valid UTF-8 text")
+        .contains(huge + ": unreadable: file is larger than 67108864 bytes")
+        .contains("none.log: unreadable: no such file")
         .contains(folder + ": unreadable: ")
         .contains(good + ": linearizable");
     assertThat(run.err()).contains("5 of 6 histories are not linearizable or cannot be read.");

@@ -28,21 +28,21 @@ class SimulateCommandTest {
   }
 
   @Test
-  void playsSeedsAndAddsThemUp() {
+  void runsSeedsAndPrintsTotals() {
     Run run = Run.of("simulate", "--seeds", "2", "--from", "10", "--threads", "1");
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
-        .startsWith("Playing seeds 10 to 11, 1 at a time")
+        .startsWith("Running seeds 10 to 11, 1 at a time")
         .contains("2 seeds, 0 failed; ", " cluster-hours, ", " operations checked, ", " events/s");
-    assertThat(run.err()).as("no bar where no terminal is").isEmpty();
+    assertThat(run.err()).as("no progress bar without a terminal").isEmpty();
   }
 
   @Test
-  void withoutASeedToBeginWithItPlaysOthersEachTime() {
+  void defaultFirstSeedIsRandom() {
     assertThat(firstSeed()).isNotEqualTo(firstSeed());
   }
 
-  /** Ignores whether the seed passes: it is random, and the test's result must not be. */
+  /** Ignores whether the random seed passes, so that the test is deterministic. */
   private static long firstSeed() {
     return JsonMapper.shared()
         .readTree(Run.of("simulate", "--seeds", "1", "--json").out())
@@ -65,21 +65,21 @@ class SimulateCommandTest {
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
         .startsWith("Plan[seed=11,")
-        .contains(" member 1 ", "seed 11 ends at ", "seed 11 holds.");
+        .contains(" member 1 ", "seed 11 ends at ", "seed 11 passed.");
     assertThat(Run.of("simulate", "--seed", "11").out()).isEqualTo(run.out());
     assertThat(Run.of("simulate", "--seed", "11", "--json").out().strip())
         .isEqualTo("{\"seed\":11,\"holds\":true}");
   }
 
   @Test
-  void hasNothingToShrinkWhereASeedHolds() {
+  void passingSeedHasNothingToShrink() {
     Run run = Run.of("simulate", "--shrink", "11");
     assertThat(run.code()).isZero();
-    assertThat(run.out()).isEqualTo("seed 11 holds." + System.lineSeparator());
+    assertThat(run.out()).isEqualTo("seed 11 passed." + System.lineSeparator());
   }
 
   @Test
-  void aFailureIsOneLineWithSeedPropertyAndReplay() {
+  void failureLineHasSeedPropertyAndReplayCommand() {
     SimulateProgress progress = progress(false, false);
     progress.begin(2);
     progress.ended(report, BROKEN);
@@ -89,7 +89,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void onATerminalABarShowsHowFarItIs() {
+  void showsProgressBarOnTerminal() {
     SimulateProgress progress = progress(false, true);
     progress.draw(report);
     assertThat(err.toString()).contains("\r[", "###", "seeds/s", "s left");
@@ -98,7 +98,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void whoeverInterruptsIsToldWhatWasDone() {
+  void interruptPrintsPartialResults() {
     SimulateProgress progress = progress(false, false);
     progress.over(report, true);
     progress.over(report, false);

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of the simulation and checking commands. */
 @NullMarked
 package dev.balsa.cli.simulate;
 

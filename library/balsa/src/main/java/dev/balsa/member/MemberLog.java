@@ -34,7 +34,7 @@ final class MemberLog implements NodeObserver {
           full
               ? "the disk is full: rejecting writes until space is available; reads are "
                   + "still served"
-              : "disk space is available again");
+              : "the disk has free space again");
     } else if (event instanceof NodeEvent.TurnEnded turn) {
       for (Effect effect : turn.effects()) {
         if (effect instanceof Effect.LeaderChanged(long term, long leader)) {

@@ -46,8 +46,8 @@ class RestoredClusterTest {
   }
 
   @Test
-  void twoRestoresNeverMixAndTheLaterOneStartsBeyondTheEarlierOne() throws Exception {
-    // Prepared first and started last: what counts is the time of the start.
+  void restoresNeverMixAndLaterOneStartsAhead() throws Exception {
+    // Prepared first but started last, because only the start time matters.
     Cluster second1 = restored("second", 1);
     Cluster second2 = restored("second", 2);
     long id;
@@ -97,7 +97,7 @@ class RestoredClusterTest {
 
   @Test
   @SuppressWarnings("try") // The members only have to run.
-  void aRestoreIsRejectedWhileTheFormerClusterRuns() {
+  void rejectsRestoreWhileFormerClusterRuns() {
     try (Balsa one = member("former", 1).start(1);
         Balsa two = member("former", 2).start(2)) {
       assertThatThrownBy(() -> restored("new", 3)).hasMessageContaining("still has a majority");

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of backup and restore. */
 @NullMarked
 package dev.balsa.backup;
 

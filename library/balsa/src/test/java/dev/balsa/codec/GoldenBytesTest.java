@@ -123,7 +123,7 @@ class GoldenBytesTest {
   }
 
   @Test
-  void aRecordIsItsComponentsInOrderIncludingNulls() {
+  void recordEncodesComponentsInOrderIncludingNulls() {
     assertGolden(
         Person.class,
         new Person(null, null, Optional.empty(), Arrays.asList("a", null)),
@@ -157,7 +157,7 @@ class GoldenBytesTest {
   }
 
   @Test
-  void aBeanIsItsFieldsInAlphabeticalOrder() {
+  void beanEncodesFieldsAlphabetically() {
     Account account = new Account();
     account.id = 3;
     account.owner = null;
@@ -181,7 +181,7 @@ class GoldenBytesTest {
   record Sets(Set<String> names, Set<Command> commands, Set<Set<RetentionPolicy>> nested) {}
 
   @Test
-  void anUnorderedSetIsSortedByTheJsonOfItsElements() {
+  void unorderedSetIsSortedByElementJson() {
     assertGolden(
         Sets.class,
         new Sets(
@@ -198,7 +198,7 @@ class GoldenBytesTest {
   record Maps(Map<Long, Command> byId, Map<LocalDate, Map<String, Integer>> byDay) {}
 
   @Test
-  void anUnorderedMapIsSortedByKey() {
+  void unorderedMapIsSortedByKey() {
     assertGolden(
         Maps.class,
         new Maps(

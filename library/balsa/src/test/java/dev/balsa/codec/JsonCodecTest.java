@@ -105,7 +105,7 @@ class JsonCodecTest {
     assertThat(codec.decode(codec.encode(value))).isEqualTo(value);
   }
 
-  /** Each case replaces one piece of a valid order. */
+  /** Each case replaces one part of a valid order. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -157,7 +157,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void refusesDeepInput() {
+  void rejectsDeeplyNestedInput() {
     assertThatThrownBy(() -> read(List.class, "[".repeat(100_000)))
         .isInstanceOf(CodecException.class);
   }
@@ -197,9 +197,9 @@ class JsonCodecTest {
         .hasMessageContaining(message);
   }
 
-  /** What cannot be read stays in the way of every reader of the same list or map. */
+  /** An unreadable value would fail every reader of its list or map. */
   @Test
-  void whatIsWrittenCanBeRead() {
+  void everyEncodedValueCanBeDecoded() {
     List<Object> values = new ArrayList<>();
     for (int length : List.of(999, 1000, 1001, 1100, 5000)) {
       BigInteger digits = BigInteger.TEN.pow(length).subtract(BigInteger.ONE);
@@ -244,7 +244,7 @@ class JsonCodecTest {
     assertThat(refused).isBetween(1, 2 * values.size() - 1);
   }
 
-  /** Answers whether the codec took the value. */
+  /** Returns whether the codec accepted the value. */
   private static boolean writtenAndRead(Object value, Class<?> declared) {
     Class<?> type =
         value instanceof Map<?, ?> ? Map.class : value instanceof List<?> ? List.class : declared;
@@ -284,7 +284,7 @@ class JsonCodecTest {
   record Ball() implements Round {}
 
   @Test
-  void aValueOfASealedInterfaceIsWrittenWithTheNameOfItsClass() {
+  void sealedValueIsWrappedInClassName() {
     Group all = new Group("all", List.of(new Circle(1.5), Special.EMPTY, Special.FULL, new Ball()));
     assertThat(text(Shape.class, all))
         .isEqualTo(
@@ -306,7 +306,7 @@ class JsonCodecTest {
         "{\"Ball\":{},\"Circle\":{}}|at $,",
         "{\"Group\":{\"shapes\":[{\"Circle\":{\"radius\":\"x\"}}]}}|at $.shapes[0].radius",
       })
-  void aWrongValueOfASealedInterfaceIsRefused(String json, String message) {
+  void rejectsInvalidSealedValue(String json, String message) {
     assertThatThrownBy(() -> read(Shape.class, json))
         .isInstanceOf(CodecException.class)
         .hasMessageContaining(message);
@@ -327,7 +327,7 @@ class JsonCodecTest {
   non-sealed interface Anyone extends Open {}
 
   @Test
-  void aSealedInterfaceWhoseClassesCannotBeToldApartIsRefused() {
+  void rejectsSealedInterfaceWithAmbiguousClasses() {
     assertThatThrownBy(() -> Codec.json(Twice.class))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("have the same name")

@@ -33,17 +33,17 @@ class TextCodecTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "+1", "01", "1.0", "2147483648"})
-  void refusesTextThatIsNotHowANumberIsWritten(String text) {
+  void rejectsNonCanonicalNumbers(String text) {
     assertThatThrownBy(() -> Codec.text(Integer.class).decode(Bytes.utf8(text)))
         .isInstanceOf(CodecException.class)
         .hasMessageContaining("\"" + text + "\" is not");
   }
 
   @Test
-  void refusesMalformedText() {
+  void rejectsMalformedText() {
     assertThatThrownBy(() -> Codec.utf8().decode(Bytes.wrap(new byte[] {(byte) 0xc3})))
         .isInstanceOf(CodecException.class)
-        .hasMessageContaining("not UTF-8 text");
+        .hasMessageContaining("invalid UTF-8");
     assertThatThrownBy(() -> Codec.utf8().encode("\ud800")).isInstanceOf(CodecException.class);
     assertThatThrownBy(() -> Codec.text(TimeUnit.class).decode(Bytes.utf8("WEEKS")))
         .isInstanceOf(CodecException.class);

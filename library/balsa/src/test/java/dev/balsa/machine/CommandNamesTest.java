@@ -21,7 +21,7 @@ class CommandNamesTest {
   record Close() implements Ending {}
 
   @Test
-  void theClassesOfASealedInterfaceAndTheConstantsOfAnEnumAreCommands() {
+  void sealedClassesAndEnumConstantsAreCommands() {
     assertThat(CommandNames.all(Command.class)).containsExactly("Open", "PAUSE", "RESUME", "Close");
     assertThat(CommandNames.all(TimeUnit.class)).startsWith("NANOSECONDS", "MICROSECONDS");
   }

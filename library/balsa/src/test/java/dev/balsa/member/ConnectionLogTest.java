@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How many lines refused connections write. The test turns the time. */
+/** Tests the rate limiting of log lines for rejected connections, with a fake clock. */
 class ConnectionLogTest {
   private final List<String> lines = new ArrayList<>();
   private long nowNanos = 42;
@@ -37,7 +37,7 @@ class ConnectionLogTest {
   }
 
   @Test
-  void handshakesThatNameRandomMembersWriteNoMore() {
+  void handshakesWithRandomMemberIdsAreAlsoLimited() {
     Random random = new Random(8);
     for (int i = 0; i < 6_000; i++) {
       refuse(Direction.INBOUND, 1 + random.nextInt(1_000_000), "cluster " + random.nextInt());
@@ -47,7 +47,7 @@ class ConnectionLogTest {
   }
 
   @Test
-  void strangersDoNotHideAMemberThatIsWronglySetUp() {
+  void unidentifiedPeersDoNotHideMisconfiguredMember() {
     refuse(Direction.INBOUND, 0, "noise");
     refuse(Direction.INBOUND, 2, "another cluster");
     refuse(Direction.OUTBOUND, 2, "another cluster");
@@ -55,7 +55,7 @@ class ConnectionLogTest {
     assertThat(lines).hasSize(4);
     nowNanos += TimeUnit.SECONDS.toNanos(60);
     refuse(Direction.INBOUND, 2, "another cluster");
-    assertThat(lines).as("a refusal that is repeated is written once").hasSize(4);
+    assertThat(lines).as("a repeated rejection is logged once").hasSize(4);
     log.on(new NetEvent.Connected(2, Direction.INBOUND, null));
     refuse(Direction.INBOUND, 2, "another cluster");
     assertThat(lines).hasSize(5);

@@ -16,14 +16,14 @@ class MemberLogTest {
   private final MemberLog log = new MemberLog(3, (level, line) -> lines.add(level + " " + line));
 
   @Test
-  void aChangeOfTheLeaderIsALine() {
+  void logsLeaderChanges() {
     turned(new Effect.RoleChanged(RoleName.FOLLOWER, 5), new Effect.LeaderChanged(5, 2));
     turned(new Effect.Commit(7));
     turned(new Effect.LeaderChanged(6, HardState.NONE));
     assertThat(lines)
         .containsExactly(
-            "INFO member 3 knows member 2 as leader in term 5",
-            "INFO member 3 knows no leader in term 6");
+            "INFO member 3 has member 2 as leader in term 5",
+            "INFO member 3 has no leader in term 6");
   }
 
   private void turned(Effect... effects) {
@@ -33,7 +33,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aFullDiskIsAWarning() {
+  void logsFullDiskAsWarning() {
     log.on(new NodeEvent.DiskFull(true));
     log.on(new NodeEvent.DiskFull(false));
     assertThat(lines).hasSize(2).allMatch(line -> line.startsWith("WARNING the disk "));

@@ -19,7 +19,7 @@ class QuotaRecordsTest {
   private final Store store = new Store();
 
   @Test
-  void aMemberRecordsItsQuotaAndTheLeaderDeletesThoseOfFormerMembers() {
+  void memberRecordsQuotaAndLeaderDeletesFormerMembers() {
     QuotaRequest own = new QuotaRequest(1, LARGE, LARGE);
     QuotaRecords records = new QuotaRecords(own);
     List<Long> members = List.of(1L);

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Member 1 starts alone and keeps leading; member 2 is added to it and removed. */
+/** Member 1 starts alone and remains the leader; member 2 is added and removed. */
 @SystemTest
 class ReusedNumberTest {
   @TempDir Path folder;
@@ -41,7 +41,7 @@ class ReusedNumberTest {
   }
 
   @Test
-  void aRemovedMemberJoinsAgainUnderItsNumberWithAnEmptyDirectory() throws Exception {
+  void removedMemberRejoinsWithSameNumberAndEmptyDirectory() throws Exception {
     try (Balsa one = startFirst()) {
       try (Balsa two = startSecond("old")) {
         Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));

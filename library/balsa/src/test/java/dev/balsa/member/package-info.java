@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of a member's components. */
 @NullMarked
 package dev.balsa.member;
 

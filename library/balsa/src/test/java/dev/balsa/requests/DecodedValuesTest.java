@@ -16,7 +16,7 @@ class DecodedValuesTest {
   }
 
   @Test
-  void itKeepsTenThousandValuesAndNoMore() {
+  void cachesAtMostTenThousandValues() {
     String first = read(0);
     IntStream.range(1, 10_000).forEach(this::read);
     assertThat(read(0)).isSameAs(first);

@@ -12,20 +12,20 @@ class RenewalTest {
   }
 
   @Test
-  void itCoversAllButOnePercentOfTheLease() {
+  void coversAllButOnePercentOfLease() {
     assertThat(coversAfter(9899, 9899)).isTrue();
     assertThat(coversAfter(9900, 9900)).isFalse();
   }
 
   @Test
-  void theWallClockShowsThatTheMachineWasSuspended() {
+  void wallClockDetectsSuspension() {
     assertThat(coversAfter(1999, 1000)).isTrue();
     assertThat(coversAfter(2000, 1000)).isFalse();
     assertThat(coversAfter(9900, 9500)).isFalse();
   }
 
   @Test
-  void aWallClockThatIsSetBackChangesNothing() {
+  void backwardWallClockJumpHasNoEffect() {
     assertThat(coversAfter(-60_000, 9899)).isTrue();
     assertThat(coversAfter(-60_000, 9900)).isFalse();
   }

@@ -128,7 +128,7 @@ final class MutantsOfTests {
                   "if (order == SortOrder.DESCEND) {",
                   "if (order == null) {"),
               "library/balsa/src/test/java/dev/balsa/ConflictsTest.java",
-              "removeLastTakesWhatWasAppendedMeanwhile"),
+              "removeLastTakesConcurrentlyAppendedElement"),
           new Tested(
               usual(
                   "U10",
@@ -146,7 +146,7 @@ final class MutantsOfTests {
                         return false;\
                   """),
               "library/balsa/src/test/java/dev/balsa/ConflictsTest.java",
-              "compareAndSetTriesAgainWhileTheExpectedValueIsThere"),
+              "compareAndSetRetriesWhileValueMatches"),
           new Tested(
               usual(
                   "U11",
