@@ -1,13 +1,13 @@
-/* What free play can change besides faults: the voters, the leader, and how much the logs keep. */
+/* Free-play controls for membership changes, leadership transfer and log compaction. */
 import { byId } from './dom.js';
 import { leaderOf, membersOf, placeOf, votersOf } from './model.js';
 import { texts } from './texts.js';
 
-/** The core allows no more. */
+/** The core's limit. */
 const MEMBERS_MAX = 9;
 
 export class Changes {
-  /** @param acts called with actions; `chooses` with the id of a node that has just come */
+  /** @param acts called with the actions to perform @param chooses called with the ID of a newly added node */
   constructor({ acts, chooses }) {
     Object.assign(this, { acts, chooses });
     for (const what of ['lead', 'vote', 'snapshot', 'join']) byId(what).addEventListener('click', () => this[what]());

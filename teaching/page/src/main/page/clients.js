@@ -31,14 +31,14 @@ export function appliedValuesOf(member) {
 
 const valueAt = member => [...appliedValuesOf(member).values()].at(-1);
 
-/** Whether the client knows the outcome of a request. */
+/** Returns whether the client has received the outcome of a request. */
 export const isCompleted = (request, micros) => request.outcome !== undefined && micros >= request.completes;
 
 function respond(request, micros, outcome) {
   if (request) Object.assign(request, { outcome, responded: micros, completes: micros + (request.travel ?? TRAVEL_MICROS) });
 }
 
-/** The request has no response, and the client cannot tell whether it took effect. */
+/** Marks a request that gets no response, so that its outcome is unknown. */
 function abandon(request, micros) {
   Object.assign(request, { outcome: { kind: 'unanswered' }, completes: micros });
 }

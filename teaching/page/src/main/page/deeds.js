@@ -1,4 +1,4 @@
-/* What one can do to the chosen node. The controls stay, only their words change: a value being typed is not lost. */
+/* Controls for the selected node. They are relabeled instead of rebuilt, which preserves partially typed input. */
 import { byId } from './dom.js';
 import { isCut, membersOf } from './model.js';
 import { between } from './scenario.js';
@@ -6,7 +6,7 @@ import { liveTexts } from './live/texts-live.js';
 import { texts } from './texts.js';
 
 export class Deeds {
-  /** @param acts called with actions */
+  /** @param acts called with the actions to perform */
   constructor(acts) {
     this.acts = acts;
     byId('write').addEventListener('submit', event => {
@@ -38,7 +38,7 @@ export class Deeds {
     this.#drawReal();
   }
 
-  /** Real processes can be ended politely, and frozen. */
+  /** Real processes can also be stopped gracefully or paused. */
   #drawReal() {
     const { id, running, paused } = this.member;
     byId('stop').textContent = liveTexts.interrupt(id);

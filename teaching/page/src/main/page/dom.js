@@ -1,4 +1,4 @@
-/* Makes elements. Texts, also those of strangers, enter the page as text and never as markup. */
+/* DOM helpers. Strings may be untrusted, so they are always inserted as text and never as markup. */
 
 function make(element, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
@@ -15,7 +15,7 @@ export const html = (tag, attributes = {}, ...children) => make(document.createE
 export const svg = (tag, attributes = {}, ...children) =>
   make(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
 
-/** Has the arrow keys lead from one button to the next, so that a row of them needs only one stop of Tab. */
+/** Returns a handler that moves the focus between buttons with the arrow keys, so that they need only one tab stop. */
 export const turnsAmong = buttons => event => {
   const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   if (!way) return;
@@ -24,14 +24,14 @@ export const turnsAmong = buttons => event => {
   buttons[(buttons.indexOf(event.target) + way + buttons.length) % buttons.length].focus();
 };
 
-/** A row of buttons that is one stop of Tab. @param current the place of that stop */
+/** Creates a row of buttons with a single tab stop. @param current the index of the button that is the tab stop */
 export function rowOf(attributes, current, buttons) {
   const all = buttons.map(({ text = '', look, ...button }, place) => html('button', { ...button, tabindex: place === current ? 0 : -1 }, text));
   return html('ol', { ...attributes, onkeydown: turnsAmong(all) }, ...all.map((button, place) =>
     html('li', { class: buttons[place].look, 'aria-current': place === current ? 'step' : undefined }, button)));
 }
 
-/** A text in which *stars* and _underscores_ mark words, as nodes. */
+/** Converts text with *bold* and _italic_ markers to DOM nodes. */
 export const rich = text => text.split(/(\*[^*]+\*|_[^_]+_)/).filter(part => part).map(part => {
   if (part.length > 2 && part.startsWith('*')) return html('b', {}, part.slice(1, -1));
   if (part.length > 2 && part.startsWith('_')) return html('i', {}, part.slice(1, -1));
@@ -39,7 +39,7 @@ export const rich = text => text.split(/(\*[^*]+\*|_[^_]+_)/).filter(part => par
 });
 
 const WORD_MAX = 10;
-/** A longer word would push what stands beside it out of sight. */
+/** Truncates a long word so that it does not push its neighbors out of view. */
 export const shortened = word => word.length > WORD_MAX ? `${word.slice(0, WORD_MAX - 1)}…` : word;
 
 const NAME_MAX = 8;
@@ -48,7 +48,7 @@ export const shortName = name => name.length > NAME_MAX ? `…${name.slice(1 - N
 
 export const byId = id => document.getElementById(id);
 
-/** The class that gives an element the colour of a term; the number always stands beside it. */
+/** Returns the CSS class for a term's color. The term number is always shown as well. */
 export const colourOf = term => `term-${term === 0 ? 0 : (term - 1) % 5 + 1}`;
 
 export const prefersCalm = matchMedia('(prefers-reduced-motion: reduce)');

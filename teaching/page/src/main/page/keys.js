@@ -1,4 +1,4 @@
-/* The keyboard. Single letters can be turned off, for visitors with voice control. */
+/* Keyboard shortcuts. Single-letter shortcuts can be disabled, for users of voice control. */
 import { byId } from './dom.js';
 
 const isTyping = target => target.matches('input:not([type=range], [type=checkbox]), textarea');

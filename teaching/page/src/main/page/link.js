@@ -1,4 +1,6 @@
-/* A link that carries a run: its seed, what was done and when, the time one looks at, and the digest that proves it. */
+/*
+ * Shareable links to a run. A link contains the seed, the timed actions, the displayed time and a verification digest.
+ */
 import { texts } from './texts.js';
 
 const VERSION = '1';
@@ -20,7 +22,7 @@ export class LinkError extends Error {}
 
 const fail = (...why) => { throw new LinkError(texts.badLink(...why)); };
 
-/** @returns what stands behind `#` in the address */
+/** Returns the URL fragment for a run. */
 export function linkOf({ build, seed, members, at, actions, digest }) {
   const steps = actions.map(({ micros, what, one = '', two = '', text = '' }) =>
     [micros, what, one || '', two || '', encodeURIComponent(text)].join(',').replace(/,+$/, ''));
@@ -60,9 +62,8 @@ function actionOf(step, members) {
 }
 
 /**
- * Reads what {@link linkOf} wrote. It was written by strangers: all of it is checked.
- *
- * @throws LinkError naming the part that is wrong
+ * Parses and validates an untrusted fragment in the format of {@link linkOf}.
+ * @throws LinkError if any part is invalid
  */
 export function runOf(link) {
   if (link.length > CHARACTERS_MAX) fail('#', `${link.length}`, `0 – ${CHARACTERS_MAX}`);

@@ -1,4 +1,4 @@
-/* What the browser remembers for the next visit. It may forbid that, for example in a private window. */
+/* Persists values between visits. Storage may be unavailable, for example in a private window. */
 
 export function recall(key) {
   try {
@@ -12,6 +12,6 @@ export function remember(key, text) {
   try {
     localStorage.setItem(key, text);
   } catch {
-    /* Not remembered then. */
+    /* Storage is unavailable, so the value is not saved. */
   }
 }

@@ -1,25 +1,24 @@
 /*
- * The model: a fold over the lines of any source. It knows nothing of drawing, and nothing of where the lines come from.
- * Times are microseconds of the cluster's own time.
+ * The cluster model, computed as a fold over event lines. It is independent of rendering and of the event source. Times
+ * are in microseconds of cluster time.
  */
 
-/** How long a message that has arrived, or a loss, stays in the model, so that it can be drawn at a pause. */
+/** How long a delivered or lost message stays in the model, so that it can be drawn while playback is paused. */
 const KEPT_MICROS = 250_000;
 
-/** A longer log forgets its oldest entries, so that the model of a long run stays as small as that of a short one. */
+/** Older entries are discarded so that the model's size stays bounded. */
 const ENTRIES_KEPT_MAX = 512;
 const ENTRIES_KEPT_MIN = 256;
 const KEYS_KEPT_MAX = 64;
 const POLL_AGE_MICROS = 2_500_000;
-/** How long the slowest write to a disk is remembered. */
+/** How long the slowest disk write is retained. */
 const SLOWEST_MICROS = 60_000_000;
 
 export const majorityOf = count => Math.floor(count / 2) + 1;
 
 /**
- * A cluster of which nothing is known yet.
- *
- * @param members their ids, or their number if these are 1, 2, 3 and so on. Each stands at its id; place 0 is empty.
+ * Returns the initial model. Members are indexed by ID, so index 0 is unused.
+ * @param members the member IDs, or a count if the IDs are consecutive from 1
  */
 export function unknownCluster(members) {
   const all = [null];
@@ -38,15 +37,17 @@ export const idsOf = members => typeof members === 'number'
 
 export const membersOf = state => state.members.filter(member => member);
 
-/** An entry of a member's log, if it is known. `first` is the index of the first one that is. */
+/** Returns an entry of a member's log, if it is known. `first` is the index of the first known entry. */
 export const entryAt = (member, index) => member.log[index - member.first];
 
-/** The leader, or the one of the highest term while an older one has not noticed that it was replaced. */
+/** Returns the leader with the highest term. A deposed leader may not have stepped down yet. */
 export const leaderOf = state => membersOf(state)
   .filter(member => member.running && member.role === 'leader')
   .sort((one, other) => other.term - one.term)[0];
 
-/** The voters as the leader knows them, else as the member with the newest change does; nothing while members never changed. */
+/**
+ * Returns the leader's configuration, or else the newest one of any member; undefined if the membership never changed.
+ */
 export function configurationOf(state) {
   if (state.polledConfiguration) return state.polledConfiguration;
   const known = membersOf(state).map(member => member.configuration).filter(configuration => configuration);
@@ -55,7 +56,7 @@ export function configurationOf(state) {
 
 export const votersOf = state => configurationOf(state)?.voters ?? state.began;
 
-/** Whether a node votes, learns (it gets the log and has no vote), or is out. */
+/** Returns whether a node is a voter, a learner or not a member. */
 export function placeOf(state, id) {
   const { voters, outgoing = [], learners = [], next = [] } = configurationOf(state) ?? { voters: state.began };
   if (voters.includes(id) || outgoing.includes(id)) return 'votes';
@@ -78,11 +79,13 @@ export const isCut = (state, one, other) => Boolean(state.cuts[`${one}-${other}`
 
 export const inFlight = state => state.flights.filter(flight => flight.arrives > state.micros);
 
-/** Returns a message's position, from 1, among those in flight on its link. The simulated network knows it by this. */
+/**
+ * Returns a message's 1-based position among those in flight on its link, which identifies it to the simulated network.
+ */
 export const positionOf = (state, { from, to, flight }) => inFlight(state)
   .filter(each => each.flight && each.from === from && each.to === to).findIndex(each => each.flight === flight) + 1;
 
-/** Whether all members that run have the same log and know that all of it is committed. */
+/** Returns whether all running members have the same, fully committed log. */
 export function allAgree(state) {
   const running = membersOf(state).filter(member => member.running);
   const [first] = running;
@@ -90,7 +93,7 @@ export function allAgree(state) {
     && member.last === first.last && member.term === first.term);
 }
 
-/** A command is one key and its value, as JSON; an entry without a command has none. */
+/** Returns the key and value of an entry's JSON command, if it has one. */
 export function commandOf(entry) {
   try {
     return Object.entries(JSON.parse(entry.text))[0];
@@ -99,7 +102,7 @@ export function commandOf(entry) {
   }
 }
 
-/** What a member's committed entries come to: the value of each key, the one written last at the end. */
+/** Returns the key-value pairs that result from a member's committed entries, with the most recently written last. */
 export function valuesOf(member) {
   if (member.isReal) return member.stateFile ?? new Map();
   const values = new Map(member.values);
@@ -116,10 +119,10 @@ function apply(values, entries) {
   }
 }
 
-/** Takes in one line. */
+/** Applies one event line to the state. */
 export function fold(state, line) {
   state.micros = line.micros;
-  /* A machine that was not there at the beginning. */
+  /* The node may have been added after the run started. */
   if (line.kind === 'started') state.members[line.node] ??= unknownMember(line.node);
   const member = line.node ? state.members[line.node] : null;
   const change = CHANGES[line.kind];
@@ -132,7 +135,7 @@ const entryOf = ([, term, text]) => ({ term, text });
 
 const lastKnown = member => member.first + member.log.length - 1;
 
-/** Takes entries in as the log itself does: from the first of them on they are all there is. */
+/** Appends entries, replacing any existing entries from the first one's index onward. */
 function write(member, entries) {
   for (const entry of entries) {
     const [index] = entry;
@@ -161,20 +164,20 @@ function resizeLog(member, last) {
   member.log.length = last - member.first + 1;
 }
 
-/** Makes the known entries end where the log ends: a reader that came late has not seen them all. */
+/** Aligns the known entries with the end of the log. A page that connects late has not seen all of them. */
 function endLogAt(member, last) {
   resizeLog(member, last);
   member.last = last;
   if (member.log.length > ENTRIES_KEPT_MAX) forgetEntries(member);
 }
 
-/** What a disk holds, after a start or a crash. */
+/** Loads the disk contents that are reported after a start or a crash. */
 function read(member, { entries, start = 0 }) {
   Object.assign(member, { first: start + 1, log: entries.map(entryOf) });
   if (entries.length) [[member.first]] = entries;
 }
 
-/** A polled state is up to two seconds old, so a member's lag is judged against a commit index that is older still. */
+/** A polled state is up to two seconds old, so a member's lag is measured against an even older commit index. */
 function sampleCommit(member, { micros, commit }) {
   if (micros < member.sample?.micros + POLL_AGE_MICROS) return;
   Object.assign(member, { earlierCommit: member.sample?.commit, sample: { micros, commit } });
@@ -200,15 +203,15 @@ const CHANGES = {
     if (member.isReal) {
       endLogAt(member, line.last);
       sampleCommit(member, line);
-      /* The leader knows nothing about the log of a follower that has never responded to it. */
+      /* The leader has no information about the log of a follower that has never responded. */
       Object.assign(member, { isUnobserved: false, mayMissWrites: false, isLogUnknown: Boolean(line.inferred && !line.running && !line.last) });
       if (line.inferred) member.facts = { isSilent: true };
     }
     const { running, role, term, vote, leader, durable, last, deadline = 0 } = line;
-    /* Applied entries stay applied, also while the core learns its commit index anew after a start. */
+    /* Applied entries stay applied while the core rediscovers its commit index after a restart. */
     const commit = Math.max(member.commit, line.commit);
     Object.assign(member, { running, role, term, vote, leader, commit, commitIndex: line.commit, durable, deadline, isInferred: Boolean(line.inferred) });
-    /* The first one that a node tells a reader says how its log ends, which the reader has not seen written. */
+    /* A node's first state line includes the tail of its log, which was written before the page connected. */
     if (line.entries) write(member, line.entries);
     endLogAt(member, last);
   },
@@ -240,7 +243,7 @@ const CHANGES = {
     while (member.writes[0]?.sequence <= line.sequence) {
       const { sequence, last, micros } = member.writes.shift();
       member.durable = Math.min(last, member.last);
-      /* Not every write is told to be on disk, only the last one of several. */
+      /* Only the last write of a batch is reported as synced. */
       if (sequence < line.sequence) continue;
       const took = line.micros - micros;
       if (took >= member.slowest.took || micros > member.slowest.micros + SLOWEST_MICROS) member.slowest = { micros, took };
@@ -289,7 +292,7 @@ const CHANGES = {
   resumed(state, line, member) { member.paused = false; },
   explained(state, line, member) { member.explained = line.lines; },
   facts(state, line, member) { member.facts = line; },
-  /** A message without a time of arrival was sent to a member of which nothing is heard. */
+  /** A message has no arrival time if its receiver is not observed. */
   send(state, line) { if (line.arrives) state.flights.push(line); },
   'message-dropped'(state, line) {
     const flight = state.flights.find(each => each.flight === line.flight);

@@ -1,9 +1,9 @@
-/* What happened, in sentences: one at a time above the picture, and for screen readers. */
+/* Describes events in sentences, which are shown above the picture and announced to screen readers. */
 import { texts } from './texts.js';
 
 const { happened } = texts;
 
-/** Elections and commits matter most: a listener cannot hear everything. */
+/** A screen reader cannot announce everything, so these events take priority. */
 const MATTERS = new Set(['leader', 'committed', 'stopped']);
 
 export class Narration {
@@ -11,7 +11,7 @@ export class Narration {
     this.sentences = [];
     this.committed = 0;
     this.configured = 0;
-    /** Where each log ends. */
+    /** The last log index of each node. */
     this.last = new Map();
     /** Followers with logs that differ from their leader's. */
     this.different = new Set();
@@ -56,7 +56,7 @@ export class Narration {
     }
   }
 
-  /** A member that writes where it has entries gives those up. */
+  /** A write at an existing index replaces the entries from that index onward. */
   #readWrite({ node, start, entries }) {
     if (start) return ['snapshot', node, start];
     if (!entries?.length) return undefined;
@@ -71,7 +71,7 @@ export class Narration {
     return message === 'TimeoutNow' ? ['handsOver', from, to] : undefined;
   }
 
-  /** Each step of a change is told once, by the first member that knows of it. */
+  /** Describes each phase of a membership change once, when the first member reports it. */
   #readConfiguration({ index, voters, outgoing, next }) {
     if (index <= this.configured) return undefined;
     this.configured = index;
@@ -88,7 +88,7 @@ export class Narration {
     return success && this.different.delete(from) ? ['agrees', from, match] : undefined;
   }
 
-  /** How many sentences there are up to a time. */
+  /** Returns the number of sentences up to the given time. */
   #countTo(micros) {
     let [low, high] = [0, this.sentences.length];
     while (low < high) {
@@ -99,7 +99,7 @@ export class Narration {
     return low;
   }
 
-  /** The last sentence up to a time. */
+  /** Returns the last sentence at or before the given time. */
   at(micros) {
     return this.sentences[this.#countTo(micros) - 1];
   }
@@ -112,7 +112,7 @@ export class Narration {
     return this.sentences[this.#countTo(micros)];
   }
 
-  /** Gives up what was before a time. */
+  /** Discards sentences before the given time. */
   forget(micros) {
     this.sentences = this.sentences.slice(Math.max(0, this.#countTo(micros) - 1));
   }

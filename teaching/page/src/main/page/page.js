@@ -1,4 +1,4 @@
-/* Puts the parts together: what the visitor does goes to the playback, what the playback shows goes to the parts. */
+/* The entry point. Routes user input to the playback, and the playback's state to the views. */
 import * as core from './core.js';
 import { Challenges, isChallengeLink } from './challenges/challenges.js';
 import { Changes } from './changes.js';
@@ -28,9 +28,9 @@ import { listenToTheme } from './theme.js';
 import { Watch } from './live/watch.js';
 
 const SLOWER = [200, 100, 50, 25, 10, 4, 1];
-/** Real messages take a millisecond, and what took hours need not be looked at for hours. */
+/** Real sources need a wider range of speeds: messages take a millisecond, and recordings can span hours. */
 const SLOWER_OF_REAL = [1000, 100, 25, 4, 1, 0.1, 0.01];
-/** A real message may take less than a frame; this is how long it stays in sight. */
+/** The minimum time for which a real message is visible, since it may arrive within one frame. */
 const FLIGHT_SEEN_MICROS = 250_000;
 const SPAN_MICROS_MIN = 600_000;
 const NOTICE_MILLIS = 1500;
@@ -84,7 +84,7 @@ function actOnMessage(what, one, two, position) {
   else act({ what, one, two, text: `${position}` });
 }
 
-/** What the visitor does by hand is no part of the story. */
+/** Performs a manual action, which leaves the story's script. */
 function act(...actions) {
   if (teller === watch) {
     playback.follow();
@@ -108,7 +108,7 @@ const isReading = () => teller === story && story.phase === 'story';
 
 const spanOf = ({ begin, end }) => Math.max(SPAN_MICROS_MIN, Math.ceil((end - begin) * 1.04 / 100_000) * 100_000);
 
-/** Shows another source. @param tape what real members did; none if the core is simulated here */
+/** Switches the source. @param tape the events of a real cluster, or undefined for the simulation */
 function showSource(tape) {
   teller = tape ? watch : story;
   chosen = tape?.members[0] ?? 1;
@@ -121,20 +121,20 @@ function showSource(tape) {
   }
   document.documentElement.classList.toggle('empty', tape.isEmpty);
   playback.show(tape);
-  /* Where something went wrong is more to look at than the beginning. */
+  /* Start at an outage if there is one, since it is more interesting than the beginning. */
   const [, outage] = playback.outages.ended;
   if (tape.isLive) playback.follow();
   else playback.goTo(outage ? (outage.from + outage.to) / 2 : 0);
 }
 
-/** How long a message is in sight at least. When time goes by faster than it is, none can be followed. */
+/** Returns the minimum time for which a message is visible. Faster than real time, messages cannot be followed. */
 function flightMicros() {
   const { follows, slower } = playback;
   if (teller !== watch || slower < 1) return 0;
   return FLIGHT_SEEN_MICROS / (follows ? 1 : slower);
 }
 
-/** @param all whether more than the time may have changed, so that most frames draw only what moves */
+/** @param all whether anything other than the time may have changed; otherwise only moving parts are redrawn */
 function draw(all) {
   const { state, states, run, now, playing, narration, lanes } = playback;
   const ids = membersOf(state).map(member => member.id);
@@ -221,7 +221,7 @@ async function share() {
   setTimeout(() => { byId('share').textContent = texts.copyLink; }, NOTICE_MILLIS);
 }
 
-/** Plays the run of a link and says whether it is the same one here. */
+/** Replays the run in a link and reports whether its digest matches. */
 function openLink(link) {
   const sent = runOf(link);
   playback.open(sent.seed, sent.members, sent.actions, sent.at);
@@ -273,7 +273,7 @@ function drawSpeed() {
 
 const paceOf = slower => slower < 1 ? liveTexts.faster(Math.round(1 / slower)) : texts.slower(slower);
 
-/** Says how fast time goes by, or that it shows the present and how far behind that is. */
+/** Shows the playback speed or, in live mode, the lag. */
 function drawPace() {
   const { run, now, follows, pace } = playback;
   byId('slower').textContent = follows ? liveTexts.behindNow(run.lagAt(now, performance.now())) : paceOf(pace);
@@ -292,14 +292,14 @@ addEventListener('resize', () => draw(true));
 addEventListener('hashchange', openAddress);
 openAddress();
 
-/** For tests: they ask the model, not the picture. */
+/** Exposes the model to tests. */
 globalThis.balsa = {
   playback, story, challenges, core, sources, chapters: CHAPTERS, questions: QUESTIONS, scriptOf,
   visit(address) {
     history.replaceState(null, '', `#${address}`);
     openAddress();
   },
-  /** Plays scenarios with a seed, unseen; returns the places of those that did not hold. */
+  /** Runs scenarios with a seed, without drawing, and returns the indexes of those that fail. */
   broken(scenarios, seed) {
     playback.draws = () => {};
     const places = scenarios.flatMap((scenario, place) => {

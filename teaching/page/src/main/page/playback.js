@@ -1,4 +1,4 @@
-/* Plays a run: where the eye is, how slowly time goes by, and what was said and drawn of it. */
+/* Controls the playback of a run: the cursor, the speed, the narration and the timeline. */
 import { Lanes } from './picture/lanes.js';
 import { Narration } from './narration.js';
 import { Outages } from './live/outages.js';
@@ -6,16 +6,16 @@ import { Run, STEP_MICROS, stepOf } from './run.js';
 import { States } from './states.js';
 
 const FRAME_MILLIS_MAX = 50;
-/** How far "to the next event" looks before it gives up. */
+/** How far ahead "next event" searches. */
 const SEARCHED_MICROS_MAX = 2_000_000;
 
 export class Playback {
-  /** @param draws called after each change, with whether more than the time may have changed */
+  /** @param draws called after each change, with whether anything other than the time may have changed */
   constructor(core, draws) {
     Object.assign(this, { core, draws, slower: 25, slowdown: 1, playing: false });
   }
 
-  /** Begins a run, and goes to its end if actions are given with a time. */
+  /** Starts a run and advances it to `end`, performing the given timed actions. */
   open(seed, members, actions = [], end = 0, core = this.core) {
     this.pause();
     this.#forgetAim();
@@ -24,7 +24,7 @@ export class Playback {
     this.#readAgain();
   }
 
-  /** Shows what other machines did, or do. */
+  /** Shows the live or recorded events of a real cluster. */
   show(tape, micros = 0) {
     this.pause();
     this.#forgetAim();
@@ -33,18 +33,18 @@ export class Playback {
     this.now = micros;
   }
 
-  /** Whether it shows the present of a cluster, rather than some time before. */
+  /** Returns whether the cursor is following a live cluster. */
   get follows() {
     return this.playing && Boolean(this.run.isLive) && this.isAtPresent;
   }
 
-  /** Goes to the present of a cluster and stays there. */
+  /** Moves the cursor to the present and keeps it there. */
   follow() {
     this.isAtPresent = true;
     this.play();
   }
 
-  /** Goes to the end of the run, after it was played on by others. */
+  /** Moves to the end of the run after other code has advanced it. */
   showEnd() {
     this.#read();
     this.goTo(this.run.end);
@@ -84,10 +84,9 @@ export class Playback {
   }
 
   /**
-   * Plays on.
-   *
-   * @param isReached asked with the lines of each new step; ends the playing
-   * @param then called when it was reached
+   * Resumes playback.
+   * @param isReached called with the lines of each new step; playback stops when it returns true
+   * @param then called after `isReached` has returned true
    */
   play(isReached = this.isReached, then = this.then) {
     Object.assign(this, { isReached, then });
@@ -103,12 +102,12 @@ export class Playback {
     this.play(() => this.run.end >= micros, () => this.goTo(micros));
   }
 
-  /** How many times slower than reality time goes by. */
+  /** Returns the slowdown factor relative to real time. */
   get pace() {
     return this.slowdown === 1 || this.slower < 1 ? this.slower : Math.max(1, Math.round(this.slower * this.slowdown));
   }
 
-  /** Keeps the run, but not what the story had planned for it. */
+  /** Keeps the run but cancels the story's planned actions. */
   leaveScript() {
     this.#forgetAim();
     this.run.cancelPlanned();
@@ -118,7 +117,7 @@ export class Playback {
     this.playing = false;
   }
 
-  /** Has no longer anything to reach. */
+  /** Clears the stop condition. */
   #forgetAim() {
     Object.assign(this, { isReached: undefined, then: undefined, slowdown: 1 });
   }
@@ -156,7 +155,7 @@ export class Playback {
     return reached;
   }
 
-  /** Goes to a time that was played already. */
+  /** Seeks to a time that has already been simulated. */
   goTo(micros) {
     this.pause();
     this.isAtPresent = false;
@@ -164,7 +163,7 @@ export class Playback {
     this.draws(true);
   }
 
-  /** Goes to the event before this time, or to the one after it, which may have to be played first. */
+  /** Seeks to the previous or next event, advancing the simulation if necessary. */
   step(way) {
     const known = way < 0 ? this.narration.before(this.now) ?? { micros: 0 } : this.narration.after(this.now);
     if (known || this.run.isWhole || this.run.isLive) {
@@ -179,14 +178,14 @@ export class Playback {
     this.goTo(this.run.end);
   }
 
-  /** As the next method, but for the visitor: gives up the aim of the story. */
+  /** Like `act`, but for a visitor's action: also cancels the story's stop condition. */
   actFreely(...actions) {
     this.#forgetAim();
     this.act(...actions);
     this.play();
   }
 
-  /** Does something now. What had come after this time is gone: it is another run. */
+  /** Performs actions at the cursor. This branches the run and discards everything after the cursor. */
   act(...actions) {
     if (this.now <= this.run.end - STEP_MICROS) {
       this.run = this.run.branchAt(this.now);

@@ -1,6 +1,6 @@
 /*
- * A run of the real core. The seed and the list of actions are all there is to know about it: the same list gives the
- * same run. So time advances by fixed steps, never by what a frame took, and an action belongs to the beginning of a step.
+ * A run of the real core, fully determined by its seed and its list of actions. To keep it deterministic, time advances
+ * in fixed steps regardless of the frame rate, and actions are performed at the start of a step.
  */
 import { isRequest, requestLine } from './clients.js';
 
@@ -11,7 +11,7 @@ const HEARTBEAT_MILLIS = 50;
 const DELAY_MICROS = [11_000, 17_000];
 const SYNC_MICROS = [1_500, 4_000];
 
-/** Brings the times of a line to microseconds. */
+/** Parses a line and converts its times to microseconds. */
 function lineOf(json) {
   const line = JSON.parse(json);
   line.micros = line.nanos / 1000;
@@ -34,9 +34,9 @@ export class Run {
   begin = 0;
 
   /**
-   * @param core the functions that the translated core exports; only the newest run may use them
-   * @param actions `{ micros, what, one, two, text }`, in order; carried out when their time comes. A client request may also
-   *     have `client` and `sent`, the time at which it leaves the client.
+   * @param core the exports of the translated core; only the newest run may use them
+   * @param actions `{ micros, what, one, two, text }`, in chronological order. A client request may also have `client`
+   * and `sent`, the time at which it leaves the client.
    */
   constructor(core, seed, members, actions = []) {
     Object.assign(this, { core, seed, members, actions, lines: [] });
@@ -79,10 +79,8 @@ export class Run {
   }
 
   /**
-   * Goes on to a time, or until something is true.
-   *
-   * @param isReached asked after each step with its lines
-   * @returns whether it was reached
+   * Advances to the given time or until a condition holds, and returns whether it holds.
+   * @param isReached the condition, called with the lines of each step
    */
   advanceTo(micros, isReached = () => false) {
     const atOnce = this.#carryOutWhatIsDue();
@@ -94,7 +92,7 @@ export class Run {
     return false;
   }
 
-  /** Does something at the end of the run. A request with `travel` reaches its node that many microseconds later. */
+  /** Performs actions at the end of the run. A request with `travel` reaches its node that many microseconds later. */
   act(...actions) {
     const { end } = this;
     this.actions.push(...actions.map(({ travel, ...action }) => travel ? { ...action, sent: end, micros: end + travel } : { ...action, micros: end }));
@@ -107,7 +105,7 @@ export class Run {
     this.actions = this.actions.filter(action => beginOf(action) <= this.end);
   }
 
-  /** The run up to a time, from which it may go on differently. This one must not be used any more. */
+  /** Returns a new run that equals this one up to the given time. This run must not be used afterward. */
   branchAt(micros) {
     const at = stepOf(micros);
     const branch = new Run(this.core, this.seed, this.members, this.actions.filter(action => beginOf(action) <= at));
@@ -115,13 +113,13 @@ export class Run {
     return branch;
   }
 
-  /** What tells this run, up to a time, from every other one. */
+  /** Returns the digest of this run up to the given time. */
   digestAt(micros) {
     const { end, lines } = this;
     const at = stepOf(Math.min(micros, end));
     if (at === end) return this.core.digest();
     const digest = this.branchAt(at).core.digest();
-    /* The core knows one world at a time: this one is played again to where it was. */
+    /* The core holds one world at a time, so replay this run to restore it. */
     this.lines = [];
     this.#begin();
     this.advanceTo(end);

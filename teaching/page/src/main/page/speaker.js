@@ -1,4 +1,4 @@
-/* Says to a screen reader what happens: one sentence at a time, and while time goes by only what matters. */
+/* Announces events to screen readers, one sentence at a time. During playback, only important events are announced. */
 
 const BETWEEN_MILLIS = 1500;
 

@@ -1,13 +1,13 @@
-/* The state of a cluster at any time: found from the nearest one that was kept, and the lines after it. */
+/* Computes the cluster state at any time from the nearest checkpoint and the lines that follow it. */
 import { foldRequests } from './clients.js';
 import { fold, unknownCluster } from './model.js';
 
 const LINES_BETWEEN_KEPT = 400;
-/** Above this number every second kept state is given up, so that a long run costs no more memory than a short one. */
+/** Above this limit, every second checkpoint is discarded so that memory use stays bounded. */
 const KEPT_MAX = 256;
 
 export class States {
-  /** @param lines of a source, in order; it may grow */
+  /** @param lines the ordered lines of a source; the array may grow */
   constructor(lines, members) {
     this.lines = lines;
     this.place = 0;
@@ -16,7 +16,7 @@ export class States {
     this.kept = [{ place: 0, state: structuredClone(this.state) }];
   }
 
-  /** The state at a time; valid until the next call. */
+  /** Returns the state at the given time. The result is valid until the next call. */
   at(micros) {
     if (micros < this.state.micros) this.#goBack(micros);
     while (this.place < this.lines.length && this.lines[this.place].micros <= micros) {
@@ -42,7 +42,7 @@ export class States {
     this.state = structuredClone(nearest.state);
   }
 
-  /** Gives up the oldest lines, about so many. @returns how many it were */
+  /** Discards approximately `count` of the oldest lines and returns the exact number. */
   forget(count) {
     const place = this.kept.findLastIndex(kept => kept.place <= count);
     const gone = this.kept[place].place;

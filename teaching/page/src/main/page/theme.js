@@ -1,4 +1,4 @@
-/* Light and dark follow the system; the button overrides it, and is remembered. */
+/* The theme follows the system setting unless the button overrides it. The override is saved. */
 import { byId } from './dom.js';
 import { recall, remember } from './memory.js';
 

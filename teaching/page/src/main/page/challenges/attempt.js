@@ -27,7 +27,7 @@ export class Attempt {
     const { possible, outcome, detail, nanos, lines } = JSON.parse(this.core.move(this.challenge, move));
     if (possible) this.moves.push(move);
     const news = parseLines(lines);
-    /* A message is drawn halfway as soon as it is sent, because time stands still until the next delivery. */
+    /* A message is drawn halfway as soon as it is sent, because time is paused until the next delivery. */
     for (const line of news) if (line.kind === 'send') line.departs = line.arrives - ROUND_MICROS;
     this.lines.push(...this.#requestOf(move, news), ...news);
     Object.assign(this, { outcome, detail, end: nanos / 1000 });

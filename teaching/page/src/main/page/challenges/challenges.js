@@ -48,7 +48,7 @@ export class Challenges {
     this.#begin(student, moves);
   }
 
-  /** Whether the student can make moves. During a replay the moves are given. */
+  /** Returns whether the student can make moves, which is not the case during a replay. */
   get isPlayable() {
     return Boolean(this.challenge) && !this.replay && this.attempt.outcome === 'OPEN';
   }
@@ -119,7 +119,7 @@ export class Challenges {
     this.isSolved = !this.replay && attempt.outcome === 'BROKEN' && this.solutions.offer(challenge, student, attempt.moves);
     this.drawnFor = undefined;
     this.panelFor = undefined;
-    /* The controls apply to the state after the move, even while the picture is still on its way there. */
+    /* The controls apply to the state after the move, even while the animation is still running. */
     this.endState = structuredClone(this.playback.states.at(attempt.end));
     if (!challenge || this.replay) return;
     this.unfinished.set(keyOf(challenge, student), attempt.outcome === 'OPEN' ? [...attempt.moves] : []);

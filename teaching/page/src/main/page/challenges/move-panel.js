@@ -16,7 +16,7 @@ function hearsLeader(state, member) {
 }
 
 export class MovePanel {
-  /** @param undoes called with the number of moves to take back */
+  /** @param undoes called with the number of moves to undo */
   constructor({ plays, undoes, chooses, inspects }) {
     Object.assign(this, { plays, undoes, chooses, inspects });
   }

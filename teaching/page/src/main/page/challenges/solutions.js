@@ -64,7 +64,7 @@ export class Solutions {
     return true;
   }
 
-  /** The content of challenges.txt. */
+  /** Returns the contents of challenges.txt. */
   get file() {
     return this.solved.map(challenge => `#${this.linkOf(challenge)}\n`).join('');
   }

@@ -1,17 +1,17 @@
-/* The times without a leader, read out of the lines of a source: when, for how long, and why. */
+/* Extracts the periods without a leader from event lines: their start, duration and cause. */
 
-/** A leader says something more often than this. */
+/** A healthy leader sends messages at shorter intervals than this. */
 const SILENT_MICROS = 200_000;
 
-/** A reader that comes to a cluster which leads already learns so within this time. */
+/** After the page connects, an existing leader is reported within this time. */
 const FIRST_NEWS_MICROS = 1_500_000;
 
 export class Outages {
   constructor() {
     Object.assign(this, { ended: [], isFirst: true, sawStart: false, current: { from: 0, why: ['first'] } });
-    /** The leaders, and when each last sent something. */
+    /** The time of each leader's last message. */
     this.leaders = new Map();
-    /** The members with lines of their own; the others are known from their followers only. */
+    /** The members that report their own events. The others are observed only through their followers. */
     this.heard = new Set();
     this.followed = new Map();
   }
@@ -46,7 +46,7 @@ export class Outages {
   }
 
   #gain(micros, node) {
-    /* That a machine has died is noticed late, perhaps after its successor was elected. */
+    /* A machine failure is detected late, possibly after a new leader has been elected. */
     for (const [other, sent] of this.leaders) {
       if (other !== node && sent < micros - SILENT_MICROS) this.#lose(sent, other, ['silent', other]);
     }
@@ -61,13 +61,13 @@ export class Outages {
     if (this.leaders.delete(node) && !this.leaders.size) this.current = { from: micros, why };
   }
 
-  /** The one that was going on at a time. */
+  /** Returns the outage in progress at the given time. */
   at(micros) {
     if (this.current && micros >= this.current.from) return this.current;
     return this.ended.findLast(outage => outage.from <= micros && micros < outage.to);
   }
 
-  /** All there were up to the end of the lines; what goes on there counts until then. */
+  /** Returns all outages. An ongoing outage is counted up to `end`. */
   allUntil(end) {
     return this.current && (!this.isFirst || this.sawStart) ? [...this.ended, { ...this.current, to: end }] : this.ended;
   }

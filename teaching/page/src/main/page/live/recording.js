@@ -1,6 +1,6 @@
 /*
- * A recording: lines that members told, in order, behind a first line that says what it is. It was written by strangers:
- * each part that the page uses is checked, and more than the limits allow is refused by name.
+ * Parses recordings, which consist of a header line followed by event lines. The input is untrusted: every field that
+ * the page uses is validated, and input that exceeds a limit is rejected with an error that names the limit.
  */
 import { liveTexts } from './texts-live.js';
 
@@ -39,7 +39,7 @@ const SHAPES = {
   lines: value => Array.isArray(value) && value.every(each => typeof each === 'string'),
 };
 
-/** What a kind of line must have, so that the model can rely on it. */
+/** The required fields for each kind of line. */
 const NEEDED = {
   state: ['node', 'running', 'role', 'term', 'leader', 'commit', 'durable', 'last'],
   started: ['node'], stopped: ['node'], paused: ['node'], resumed: ['node'], dropped: ['node', 'count'],
@@ -54,11 +54,11 @@ function parse(text, number) {
   try {
     const line = JSON.parse(text);
     if (line && typeof line === 'object' && !Array.isArray(line)) return line;
-  } catch { /* Refused below. */ }
+  } catch { /* Rejected below. */ }
   return refuse('noJson', number);
 }
 
-/** The first line: the members, and where the lines come from. */
+/** Parses the header line, which describes the members and the source of the events. */
 export function headOf(text) {
   const head = parse(text, 1);
   if (head.kind !== 'recording') refuse('noRecording');
@@ -69,9 +69,8 @@ export function headOf(text) {
 }
 
 /**
- * Reads lines, one after the other.
- *
- * @param head what {@link headOf} found
+ * Parses event lines in order.
+ * @param head the result of {@link headOf}
  */
 export class LineReader {
   constructor(head) {
@@ -80,7 +79,7 @@ export class LineReader {
     Object.assign(this, { number: 1, begin: undefined, micros: 0 });
   }
 
-  /** @returns the line as the model takes it, or undefined if it is about a member that is not drawn */
+  /** Returns the line in the model's format, or undefined if it concerns a member that is not drawn. */
   read(text) {
     const number = ++this.number;
     const line = parse(text, number);
@@ -91,17 +90,17 @@ export class LineReader {
     if ([line.node, line.from, line.to].some(id => id && !this.ids.has(id))) return undefined;
     if (line.kind === 'members') this.ids = new Set(line.members.map(member => member.id));
     if (line.kind === 'continued') this.begin = line.nanos - (this.micros + PAUSE_MICROS) * 1000;
-    /* A new observer reports every node that is not running, which is not the moment at which it stopped. */
+    /* A new observer reports every stopped node, but such a report does not give the time of the stop. */
     if (line.kind === 'stopped' && !this.running.delete(line.node)) line.kind = 'absent';
     if (line.running || line.kind === 'started' || line.kind === 'role') this.running.add(line.node);
     this.begin ??= line.nanos ?? 0;
-    /* Never back in time: what comes late is drawn late. */
+    /* Time is monotonic: a late event is drawn at the current time. */
     this.micros = Math.max(this.micros, this.#microsOf(line.nanos) ?? 0);
     line.seq = number;
     line.micros = this.micros;
     line.arrives = this.#microsOf(line.arrives);
     line.since = this.#microsOf(line.since);
-    /* How long a member still waits changes with each heartbeat, and is told once a second: no ring rather than a wrong one. */
+    /* The deadline changes with every heartbeat but is reported only once per second, so the timer ring is hidden. */
     line.deadline = 0;
     return line;
   }
@@ -111,7 +110,7 @@ export class LineReader {
   }
 }
 
-/** All of a recording, or a {@link RecordingError} that names its fault. */
+/** Parses a complete recording. @throws RecordingError if it is invalid */
 export function recordingOf(text) {
   if (text.length > LIMITS.bytes) refuse('tooLarge', LIMITS.bytes);
   const lines = [];

@@ -1,17 +1,19 @@
-/* Where the lines come from: simulated here, told by members as it happens, or recorded. One is shown at a time. */
+/* Switches between the event sources: simulated, live and recorded. */
 import { byId, html, turnsAmong } from '../dom.js';
 import { headOf, LIMITS, RecordingError, recordingOf } from './recording.js';
 import { LiveTape, Tape } from './tape.js';
 import { liveTexts } from './texts-live.js';
 
-/** The address of a page that Balsa serves has this key behind its `#`; without it the server says and does nothing. */
+/**
+ * The URL fragment of a page served by Balsa contains a key. The server rejects event and action requests without it.
+ */
 const ADDRESS_WITH_KEY = /^key=([\w-]{20,64})$/;
-/** No form and no other site can send a header of this name. */
+/** Forms and cross-origin pages cannot send this header. */
 const KEY_HEADER = 'X-Balsa-Key';
-/** Says whether there is a recording, a cluster that may be broken, or one that is only watched. */
+/** Indicates whether the source is a recording, a cluster that accepts faults, or a read-only cluster. */
 const SOURCE_HEADER = 'X-Balsa-Source';
 
-/** What stands there before there is anything to show. */
+/** The placeholder that is shown until a source is available. */
 const NOTHING = Object.assign(new Tape({ files: true, members: [1, 2, 3].map(id => ({ id, address: `127.0.0.1:${7999 + id}` })) }), { isEmpty: true });
 
 async function* linesOf(response) {
@@ -25,7 +27,10 @@ async function* linesOf(response) {
 }
 
 export class Sources {
-  /** @param shows called with what to show, a tape, or nothing for the core itself; `says` with what went wrong */
+  /**
+   * @param shows called with the tape to show, or with undefined for the simulation
+   * @param says called with an error message
+   */
   constructor({ shows, says }) {
     Object.assign(this, { shows, says, tapes: { live: NOTHING, recorded: NOTHING } });
     this.buttons = Object.entries(liveTexts.sources).map(([name, text]) => html('button', {
@@ -52,7 +57,7 @@ export class Sources {
     this.shows(this.tapes[name]);
   }
 
-  /** Follows the address, if it is one that Balsa has opened. @returns whether it is */
+  /** Connects to the server if the fragment contains a key, and returns whether it does. */
   open(address) {
     const [, key] = ADDRESS_WITH_KEY.exec(address) ?? [];
     if (!key) return false;
@@ -95,19 +100,19 @@ export class Sources {
     this.says(liveTexts.ended);
   }
 
-  /** Has something done to real nodes. */
+  /** Sends actions to the server, which applies them to real nodes. */
   async act(actions) {
     const response = await fetch('act', { method: 'POST', headers: { [KEY_HEADER]: this.key }, body: JSON.stringify(actions) });
     this.says(response.ok ? '' : await response.text());
   }
 
-  /** Shows a file that the visitor chose. */
+  /** Opens a file that the visitor selected. */
   async openFile(file) {
     if (file.size > LIMITS.bytes) this.says(liveTexts.badRecording.tooLarge(LIMITS.bytes));
     else this.openText(await file.text());
   }
 
-  /** Shows a recording, or names its fault. */
+  /** Shows a recording, or reports why it is invalid. */
   openText(text) {
     try {
       const { head, lines } = recordingOf(text);

@@ -47,12 +47,12 @@ export class Tape {
   }
 }
 
-/** The lines of a cluster that runs now. */
+/** The events of a running cluster. */
 export class LiveTape extends Tape {
   isLive = true;
   isWhole = false;
 
-  /** Takes lines in as they come. @param time of this browser, in milliseconds */
+  /** Appends lines as they arrive. @param time the browser's time, in milliseconds */
   append(texts, time) {
     for (const text of texts) {
       const line = this.reader.read(text);
@@ -64,22 +64,22 @@ export class LiveTape extends Tape {
     this.heard = time;
   }
 
-  /** No more will come: it is a recording now. */
+  /** Ends the stream, after which the tape is a recording. */
   finish() {
     Object.assign(this, { isLive: false, isWhole: true });
   }
 
-  /** What to show of the present at a time of this browser. */
+  /** Returns the cluster time to display at the given browser time. */
   presentAt(time) {
     return Math.max(this.begin, Math.min(this.end, this.end - SMOOTHING_MICROS + (time - this.heard) * 1000));
   }
 
-  /** How far the picture lies behind the present, in microseconds. */
+  /** Returns how far the display lags behind real time, in microseconds. */
   lagAt(now, time) {
     return Math.max(0, this.end - now) + (this.lagMicros ?? 0) + (time - this.heard) * 1000;
   }
 
-  /** How many of the oldest lines are too many now. */
+  /** Returns the number of old lines that exceed the retention limit. */
   get surplus() {
     const isLong = this.lines.length > LIVE_LINES_MAX;
     const isOld = this.lines.length && this.lines[0].micros < this.end - 1.1 * LIVE_MICROS_MAX;

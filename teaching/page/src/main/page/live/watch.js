@@ -1,10 +1,10 @@
-/* Takes the story's place when the lines come from real members: their state, the reasons, and the times without a leader. */
+/* Replaces the story panel for a real cluster. Shows the members' state, diagnoses and the periods without a leader. */
 import { byId, html, rich } from '../dom.js';
 import { absenceOf, leaderOf, membersOf, placeOf } from '../model.js';
 import { liveTexts } from './texts-live.js';
 import { behindOf, runs, verdictOf } from './verdict.js';
 
-/** One looks at a time without a leader from a little before it, and it counts as looked at until a little after. */
+/** Playback of an outage starts slightly before it, and the outage stays selected until slightly after it. */
 const BEFORE_MICROS = 60_000;
 const AFTER_MICROS = 100_000;
 const OUTAGES_DRAWN_MAX = 4;
@@ -13,19 +13,19 @@ const SILENT_MILLIS = 1000;
 
 const lengthOf = outage => outage.to - outage.from;
 
-/** The longest ones, in the order of time. */
+/** Returns the longest outages in chronological order. */
 const longestOf = (outages, most) => [...outages].sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, most)
   .sort((one, other) => one.from - other.from);
 
 export class Watch {
   isEarly = false;
 
-  /** @param goesTo called with a time; `chooses` with the id of a node; `opens` with a file */
+  /** @param goesTo called with a time @param chooses called with a node ID @param opens called with a file */
   constructor({ goesTo, chooses, opens }) {
     Object.assign(this, { goesTo, chooses, opens });
   }
 
-  /** Says something else when there is something else to say. */
+  /** Redraws the panel if its content has changed. */
   check(state, playback) {
     const { now, outages } = playback;
     if (playback.run.isEmpty) {
@@ -54,7 +54,7 @@ export class Watch {
     byId('story').querySelectorAll('button')[place]?.focus({ preventScroll: true });
   }
 
-  /** The leader knows the members that hold it up; without a leader each says what it lacks. */
+  /** Uses the leader's diagnosis, which names the members that delay it, or each member's own if there is no leader. */
   #whyOf(state) {
     const member = [leaderOf(state), ...membersOf(state)].find(each => each && runs(each) && each.explained.length);
     return member?.explained.length ? { id: member.id, lines: member.explained } : undefined;
@@ -96,7 +96,7 @@ export class Watch {
     return { id, name: this.run.nameOf(id), look, sayings, isOrdinary };
   }
 
-  /** Members in trouble come first. */
+  /** Unhealthy members are listed first. */
   #drawMembers(members) {
     const inOrder = [...members].sort((one, other) => one.isOrdinary - other.isOrdinary);
     return [
@@ -107,7 +107,7 @@ export class Watch {
     ];
   }
 
-  /** Says how one gets something to look at. */
+  /** Explains how to open a live cluster or a recording. */
   #drawEmpty() {
     const isLive = document.documentElement.dataset.source === 'live';
     const { title, text, choose, ways } = isLive ? liveTexts.noLive : liveTexts.noRecording;

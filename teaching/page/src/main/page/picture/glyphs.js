@@ -1,4 +1,4 @@
-/* What a message looks like, in flight and in the legend. Shapes tell kinds apart; colour only says the term. */
+/* Message glyphs for the picture and the legend. The shape indicates the type, and the color indicates the term. */
 import { colourOf, html, svg } from '../dom.js';
 import { texts } from '../texts.js';
 
@@ -31,7 +31,7 @@ function shapesOf({ message, entries = [], success, granted }) {
 
 export const glyphOf = message => svg('g', { class: `message ${colourOf(message.term)}` }, ...shapesOf(message));
 
-/** A request or a response of a client: a word in a box. */
+/** Returns the glyph of a client request or response: a word in a box. */
 export function wordGlyphOf(word) {
   const width = (word.length + 2) * LETTER;
   return svg('g', { class: 'word' }, svg('rect', { x: -width / 2, y: -10, width, height: 20, rx: 10 }), svg('text', { y: 4 }, word));

@@ -1,4 +1,4 @@
-/* The time line: a lane for each node that says when it led, in which term, and what broke. */
+/* The timeline. Each node has a lane that shows its role, its terms as leader and its faults. */
 import { byId, colourOf, shortName } from '../dom.js';
 import { isInternal } from '../model.js';
 
@@ -6,7 +6,7 @@ const LEFT = 16;
 const RIGHT = 6;
 const LETTER_PIXELS = 7;
 const TOP = 15;
-/** Lower lanes have no room for their number. */
+/** The minimum lane height at which a label is drawn. */
 const DIGIT_HEIGHT = 10;
 const TICK_PIXELS_MIN = 70;
 const TICKS_MILLIS = [50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 300_000, 1_200_000];
@@ -14,12 +14,12 @@ const MARK_PIXELS = 3;
 const HATCH_PIXELS = 5;
 const COLOURS = ['ink', 'soft', 'line', 'harm', 'paper', 'edge', 'fill', 'on'];
 
-/** Reads what the lanes show out of the lines of a source. */
+/** Builds the lanes from event lines. */
 export class Lanes {
   constructor() {
     this.segments = [];
     this.marks = [];
-    /** Stretches of which lines were lost: nothing is drawn there. */
+    /** Intervals in which events were lost. Nothing is drawn in them. */
     this.gaps = [];
     this.changes = 0;
   }
@@ -58,7 +58,7 @@ export class Lanes {
     if (last?.micros !== micros || last.kind !== kind) this.marks.push({ micros, kind, node });
   }
 
-  /** Gives up what was before a time. */
+  /** Discards data before the given time. */
   forget(micros) {
     this.changes++;
     this.marks = this.marks.filter(mark => mark.micros >= micros);
@@ -66,7 +66,7 @@ export class Lanes {
     this.segments = this.segments.map(lane => lane.slice(Math.max(0, lane.findLastIndex(each => each.micros <= micros))));
   }
 
-  /** Draws from `begin` to `end` on a line as long as `span`, with the eye at `now`. @param members their ids */
+  /** Draws `begin` to `end` on an axis of length `span`, with the cursor at `now`. @param members the member IDs */
   draw({ members, now, begin = 0, end, span, chosen, nameOf = String }) {
     const canvas = byId('lanes');
     const [width, height] = [canvas.clientWidth, canvas.clientHeight];
@@ -88,7 +88,7 @@ export class Lanes {
     pen.fill();
   }
 
-  /** What stays as it is while only the eye moves. */
+  /** Draws the static layer, which does not change when only the cursor moves. */
   #still(drawing, { members, labels, begin, end, span, chosen }) {
     const { colours, gap, height, width, scale, x, y } = drawing;
     const is = [this.changes, members, labels, begin, end, span, chosen, width, height, scale].join();
@@ -114,7 +114,7 @@ export class Lanes {
     return this.still;
   }
 
-  /** Has the colours read again, when light and dark have changed. */
+  /** Invalidates the cached colors after a theme change. */
   forgetColours() {
     this.colours = undefined;
     this.drawn = undefined;
@@ -148,7 +148,7 @@ function readColours() {
   return colours;
 }
 
-/** The times at which there is a tick, in microseconds. */
+/** Returns the times of the axis ticks, in microseconds. */
 function ticksOf({ width }, begin, span) {
   const micros = 1000 * (TICKS_MILLIS.find(tick => tick * 1000 / span * width > TICK_PIXELS_MIN) ?? TICKS_MILLIS.at(-1));
   const ticks = [];

@@ -1,4 +1,4 @@
-/* Every machine's log, as a table: a column for each index, a row for each node. */
+/* The log table, with a column for each index and a row for each node. */
 import { byId, colourOf, html, shortened } from '../dom.js';
 import { commandOf, entryAt, isInternal, membersOf } from '../model.js';
 import { liveTexts } from '../live/texts-live.js';
@@ -7,16 +7,16 @@ import { texts } from '../texts.js';
 const COLUMNS_MIN = 6;
 /** Older columns are left out, so that a long log costs no more to draw than a short one. */
 const COLUMNS_MAX = 60;
-/** No screen has room for more of them, and visitors do not scroll back while time goes by. */
+/** The most columns that fit on a screen. Older ones are not needed during playback. */
 const COLUMNS_SEEN_MAX = 18;
-/** More rows are lower ones. */
+/** With more rows than this, the row height is reduced. */
 const ROOMY_ROWS_MAX = 5;
 
 /** The search for columns looks no further back than this many entries. */
 const ENTRIES_SCANNED_MAX = 600;
 const TICKS_IN_FLIGHT_MAX = 32;
 
-/** The lesson writes one key, so its values tell entries apart; an operator looks for keys. */
+/** Returns an entry's label: the value in the lesson, which writes only one key, and the key for an operator. */
 function wordOf(entry, showsKey) {
   if (!entry.text) return texts.emptyEntry;
   if (isInternal(entry)) return liveTexts.internal;
@@ -65,7 +65,10 @@ export class Logs {
     this.cells = new Map();
   }
 
-  /** @param moves whether time goes by, so that new entries may be marked as new; `labels` are those of a real cluster */
+  /**
+   * @param moves whether time is advancing, so that new entries are highlighted
+   * @param labels the labels of a real cluster
+   */
   draw(state, moves, labels) {
     const members = membersOf(state);
     const columns = columnsOf(members, moves ? COLUMNS_SEEN_MAX : COLUMNS_MAX);
@@ -87,7 +90,7 @@ export class Logs {
     this.showLast();
   }
 
-  /** The newest entries are what one looks for. */
+  /** Scrolls to the newest entries. */
   showLast() {
     byId('logs').parentElement.scrollLeft = byId('logs').scrollWidth;
   }
@@ -103,7 +106,7 @@ export class Logs {
       `${member.name ?? member.id} `, html('small', {}, role)), ...cells);
   }
 
-  /** What stands in place of the entries that a log no longer holds. */
+  /** Returns the cell that replaces the compacted entries. */
   #snapshot({ id, snapshot, values, isReal }, colspan) {
     if (!colspan) return [];
     /* The content of a real snapshot is not observed. */

@@ -1,4 +1,4 @@
-/* The picture: machines in a ring, what each is, and the messages between them. */
+/* The main picture: the nodes in a ring, their roles, and the messages between them. */
 import { appliedValuesOf, isCompleted } from '../clients.js';
 import { byId, colourOf, prefersCalm, shortened, shortName, svg } from '../dom.js';
 import { glyphOf, wordGlyphOf } from './glyphs.js';
@@ -9,9 +9,9 @@ import { texts } from '../texts.js';
 const DISC = 34;
 const RING = 43;
 const RING_LENGTH = 2 * Math.PI * RING;
-/** A full ring: the longest wait. */
+/** The maximum election timeout, which is drawn as a full ring. */
 const WAIT_MICROS_MAX = 300_000;
-/** Below this share of a full ring, it is drawn darker. */
+/** The ring is drawn darker when less than this fraction remains. */
 const SOON = 0.12;
 /** The radius within which a message can be clicked. */
 const MESSAGE_TARGET = 17;
@@ -24,14 +24,18 @@ const LOSS_SHOWN_MICROS = 22_000;
 const WIDE = { width: 620, top: 66, bottom: 74, reachX: 232, reachY: [146, 146, 208], zoom: 1 };
 const NARROW = { width: 600, top: 63, bottom: 68, reachX: 226, reachY: [114, 132, 232], zoom: 1.4 };
 const NODES_PER_SIZE = [5, 7, 9];
-/** The clients stand in the upper corners: A on the left, B on the right. */
+/** The clients are in the upper corners: A on the left, B on the right. */
 const CLIENT = { x: 34, y: 26, width: 60, height: 44 };
 const isNarrow = matchMedia('(max-width: 760px)');
 
 const roles = { ...texts.roles, ...liveTexts.roles };
 
 export class Stage {
-  /** @param chooses called with the id of a chosen node; `toggles` with the two ends of a link; `inspects` with a message */
+  /**
+   * @param chooses called with the ID of the selected node
+   * @param toggles called with the two ends of a link
+   * @param inspects called with a message
+   */
   constructor({ chooses, toggles, inspects }) {
     Object.assign(this, { chooses, toggles, inspects, drawn: new Map() });
     this.links = svg('g');
@@ -41,7 +45,7 @@ export class Stage {
     byId('ring').append(this.links, this.clients, this.nodes, this.messages);
   }
 
-  /** Places nodes. @param ids theirs */
+  /** Lays out the nodes with the given IDs. */
   place(ids) {
     const placed = `${ids} ${isNarrow.matches}`;
     if (placed === this.placed) return;
@@ -98,7 +102,7 @@ export class Stage {
     return { id, group, ...part };
   }
 
-  /** Draws what the nodes are. @param mayCut whether links can be cut already */
+  /** Draws the state of the nodes. @param mayCut whether links can be cut */
   draw(state, chosen, mayCut) {
     this.voters = votersOf(state).length;
     /* Only the deadline of a voting follower is its election timeout. That of a candidate is the time of its next retry. */
@@ -111,7 +115,7 @@ export class Stage {
       group.classList.toggle('cut', cut);
       title.textContent = mayCut ? label : '';
       group.setAttribute('aria-label', label);
-      /* With the keyboard one reaches the links of the chosen node. */
+      /* Only the links of the selected node are reachable by keyboard. */
       group.setAttribute('tabindex', mayCut && (one === chosen || other === chosen) ? 0 : -1);
     }
   }
@@ -169,9 +173,8 @@ export class Stage {
   }
 
   /**
-   * Draws what moves: rings and messages.
-   *
-   * @param flightMicros a message stays in sight so long at least, however fast it was
+   * Draws the moving parts: timer rings and messages.
+   * @param flightMicros the minimum time for which a message is visible
    */
   drawMoving(state, flightMicros) {
     for (const id of this.waiting) {
@@ -214,7 +217,7 @@ export class Stage {
   }
 
   #drawFlight(flight, done) {
-    /* Another run has the same numbers for other messages. */
+    /* Sequence numbers are not unique across runs. */
     const key = `flight ${flight.seq} ${flight.micros} ${flight.arrives}`;
     const [x, y, degrees] = this.#onTheWay(flight, prefersCalm.matches ? 0.5 : done);
     const glyph = this.#once(key, () => {
@@ -222,7 +225,7 @@ export class Stage {
       made.prepend(svg('circle', { r: MESSAGE_TARGET, class: 'target' }));
       /* A message moves, so it reacts to the press and not to the release. */
       made.addEventListener('pointerdown', () => this.inspects(flight));
-      /* What stands still needs an arrow to say where it goes. */
+      /* Without animation, an arrow shows the direction. */
       if (prefersCalm.matches) made.prepend(svg('path', { d: 'M11,-4l7,4l-7,4z', class: 'arrow', transform: `rotate(${degrees})` }));
       return made;
     });
@@ -245,7 +248,7 @@ export class Stage {
     return key;
   }
 
-  /** A point between two nodes, and the direction there; the ways there and back bend apart. */
+  /** Returns the position and direction on the path between two nodes. The two directions curve apart. */
   #onTheWay({ from, to }, done) {
     const [[x1, y1], [x2, y2]] = [this.places[from], this.places[to]];
     const length = Math.hypot(x2 - x1, y2 - y1);

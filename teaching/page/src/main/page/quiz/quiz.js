@@ -36,7 +36,7 @@ function bestResult() {
 }
 
 export class Quiz {
-  /** @param changed called when it has to be drawn again; `picks` with the node that something is done to */
+  /** @param changed called when the quiz must be redrawn @param picks called with the target node of an action */
   constructor({ playback, picks, changed }) {
     Object.assign(this, { playback, picks, changed });
     this.#begin();
@@ -52,7 +52,7 @@ export class Quiz {
     return this.place === this.asked.length;
   }
 
-  /** This attempt, in the format of quiz.json. */
+  /** Returns this attempt in the format of quiz.json. */
   get result() {
     return { schema: RESULT_SCHEMA, items: this.asked.map(({ id, chosen }) => ({ id, answer: chosen })) };
   }

@@ -1,17 +1,17 @@
 /*
- * Turns a chapter into a script by playing it unseen: the actions with their times, and the end time and facts of each step.
- * The storyteller only replays scripts, so a step looks the same however the reader has reached it.
+ * Compiles a chapter to a script by running it without drawing. A script contains the timed actions, and the end time
+ * and facts of each step. The storyteller only replays scripts, so a step looks the same however it was reached.
  *
- * A chapter has
- *   after      the chapter that it continues; without one it starts a cluster of `members` nodes
- *   isModel    whether the nodes are plain servers instead of the Raft core
- *   before     moves that are not shown
- *   cast       names nodes when `before` is over: `(state, facts) => ({ name: id })`
- *   focus      the name of the node whose files are shown; the leader by default
- *   steps      by the name of their sentence: `play` (moves), `cast`, and `holds`, which checks what the sentence claims
+ * A chapter has these fields:
+ * - after: the chapter that it continues; if absent, it starts a cluster of `members` nodes
+ * - isModel: whether the nodes are plain servers instead of the Raft core
+ * - before: setup moves, which are not shown
+ * - cast: names nodes once `before` is complete: `(state, facts) => ({ name: id })`
+ * - focus: the name of the node whose files are shown; the leader by default
+ * - steps: by sentence name, `play` (moves), `cast`, and `holds`, which checks the sentence's claim
  *
- * A move is `[actionsOf, isOver]` as in scenario.js. All of these functions also receive the facts: the names that were cast, and
- * the current `leader` and its `term`.
+ * A move is `[actionsOf, isOver]` as in scenario.js. All of these functions also receive the facts: the node names from
+ * `cast`, and the current `leader` and its `term`.
  */
 import { leaderOf } from '../model.js';
 import { plainServers } from './plain-servers.js';

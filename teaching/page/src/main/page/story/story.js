@@ -1,4 +1,4 @@
-/* What happens in each chapter of the story, and what its sentences claim. script.js describes the format. */
+/* The actions and checked claims of each chapter. script.js describes the format. */
 import { isCompleted, TRAVEL_MICROS } from '../clients.js';
 import { configurationOf, entryAt, majorityOf, membersOf, votersOf } from '../model.js';
 import {

@@ -28,17 +28,17 @@ export class Storyteller {
     return CHAPTERS[this.place];
   }
 
-  /** Whether logs, files and controls are still hidden, because the story has not explained them yet. */
+  /** Returns whether logs, files and controls are hidden because the story has not introduced them yet. */
   get isEarly() {
     return this.phase === 'story' && this.place < FIRST_WITH_LOGS;
   }
 
-  /** The clients that are drawn even before they send a request. */
+  /** Returns the clients that are drawn even before they send a request. */
   get clients() {
     return this.phase === 'story' ? this.chapter.clients : [];
   }
 
-  /** Whether the picture shows what the current sentence describes, and not another moment that the reader has moved to. */
+  /** Returns whether the picture shows the moment that the current sentence describes. */
   get isOnScript() {
     if (this.phase !== 'story') return false;
     const { now, playing } = this.playback;
@@ -46,7 +46,7 @@ export class Storyteller {
     return now === end || (playing && now >= begin && now < end);
   }
 
-  /** The address of the current step. */
+  /** Returns the address of the current step. */
   get address() {
     return this.step ? `${this.chapter.id}/${this.step + 1}` : this.chapter.id;
   }
@@ -164,16 +164,16 @@ export class Storyteller {
     if (hadFocus) this.#focus('.go');
   }
 
-  /** The panel is drawn anew for each step, so the keyboard focus has to be restored. */
+  /** Restores the keyboard focus, which is lost because the panel is redrawn for each step. */
   #focus(selector) {
     const panel = byId('story');
     (panel.querySelector(selector) ?? panel.querySelector('.go') ?? panel.querySelector('.question')).focus({ preventScroll: true });
   }
 
-  /** Returns the navigation between the parts of the lesson. @param current the place of the part that is shown */
+  /** Returns the navigation between the parts of the lesson. @param current the index of the current part */
   drawParts(current) {
     const { parts } = texts;
-    /* Break Raft is not the storyteller's, so the page has to see the change of address. */
+    /* The page handles Break Raft, so it must receive the address change. */
     const visit = address => current === 3 ? location.assign(`#${address}`) : this.#visit(address);
     return rowOf({ class: 'parts', 'aria-label': parts.all }, current, [
       { text: parts.story, onclick: () => visit(this.address) },

@@ -49,7 +49,7 @@ class MainTest {
     "store --keys=1000, oldReadMicros",
     "groups --groups=1 --settle=0 --seconds=1, idleFramesPerSecond",
   })
-  void aBenchmarkRunsAtItsSmallestSize(String command, String key) {
+  void benchmarkRunsAtMinimumSize(String command, String key) {
     assertThat(run(command)).as("%s", err).isZero();
     assertThat(new JsonMapper().readTree(out.toString()).path(key).isNumber())
         .as("%s", out)
@@ -59,7 +59,7 @@ class MainTest {
 
   @SystemTest
   @Test
-  void theSnapshotBenchmarkExitsWithItsVerdict() {
+  void snapshotBenchmarkExitCodeMatchesVerdict() {
     int code = run("snapshot --members=1 --keys=1000 --seconds=0.2 --warm-up=0 --every=4096");
     assertThat(out.toString())
         .as("%s", err)
@@ -67,7 +67,7 @@ class MainTest {
   }
 
   @Test
-  void anOptionOutOfRangeIsAUsageError() {
+  void outOfRangeOptionIsUsageError() {
     assertThat(run("library --members=10")).isEqualTo(2);
     assertThat(err.toString()).hasLineCount(1).contains("--members");
     assertThat(directory).isEmptyDirectory();
@@ -75,7 +75,7 @@ class MainTest {
 
   @LintTest
   @Test
-  void theCommandsInTheDocumentationParse() throws IOException {
+  void documentedCommandsParse() throws IOException {
     List<String> commands = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Sources.root().resolve("docs"))) {
       for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {

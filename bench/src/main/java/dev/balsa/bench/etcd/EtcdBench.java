@@ -34,7 +34,7 @@ public final class EtcdBench extends Benchmark {
   private static final List<String> FLAGS =
       List.of("--quota-backend-bytes=-1", "--log-level=error");
 
-  /** Makes the quota, which follows the heap size, large enough for a million keys. */
+  /** The quota depends on the heap size and must fit a million keys. */
   private static final String FULL_MEMBER_HEAP = "-Xmx2200m";
 
   private enum Part {

@@ -27,7 +27,7 @@ record Metric(String name, String title, double target) {
   static final Metric S14 = new Metric("S14", "events/s, 100 watchers, 16 writers", 2.5);
   static final Metric S15 = new Metric("S15", "put to event, 1 writer, p99 µs", 0.4);
 
-  /** By the number in the name, and then those without a name. */
+  /** Orders metrics by the number in their name, with unnamed metrics last. */
   static final Comparator<Metric> ORDER =
       Comparator.comparingInt(Metric::number)
           .thenComparing(Metric::name)

@@ -123,7 +123,7 @@ public abstract class Benchmark implements Callable<Integer> {
     spec.commandLine().getErr().append(line).append('\n').flush();
   }
 
-  /** Prints a line or several to standard output. */
+  /** Prints text to standard output. */
   protected final void print(String text) {
     spec.commandLine().getOut().append(text).append('\n').flush();
   }

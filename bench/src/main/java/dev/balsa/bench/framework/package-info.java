@@ -1,4 +1,7 @@
-/** What all benchmarks share: the options, a cluster, the load generator and the result table. */
+/**
+ * Shared benchmark infrastructure: options, an in-process cluster, load generation and result
+ * tables.
+ */
 @NullMarked
 package dev.balsa.bench.framework;
 

@@ -55,7 +55,7 @@ record GroupsMember(
         groups.startGroup(group, NodeSettings.of(id, voters, seed), LOG, new MapStateMachine()));
   }
 
-  /** Returns whether this member knows a leader in each group. */
+  /** Returns whether this member has a leader in every group. */
   boolean hasLeaders() {
     return nodes.stream().allMatch(node -> node.status().leader() != HardState.NONE);
   }

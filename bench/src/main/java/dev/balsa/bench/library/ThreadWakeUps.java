@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How often the threads of this process slept and were woken, as Linux counts it.
+ * The wake-up and context switch counts that Linux reports for the threads of this process.
  *
- * @param wakeUps by kind of thread: it had no work, or waited for the disk
- * @param switches context switches of all threads together
+ * @param wakeUps the voluntary context switches, by kind of thread
+ * @param switches the context switches of all threads
  */
 record ThreadWakeUps(Map<Kind, Long> wakeUps, long switches) {
   private static final Path THREADS = Path.of("/proc/self/task");
   static final boolean AVAILABLE = Files.isDirectory(THREADS);
 
-  /** The task of a thread, by its name as far as Linux keeps it: 15 characters. */
+  /** The kind of a thread, matched by its name, which Linux truncates to 15 characters. */
   enum Kind {
     CONSENSUS("balsa-.*-cons.*"),
     LOG("balsa-.*-log"),
@@ -42,7 +42,7 @@ record ThreadWakeUps(Map<Kind, Long> wakeUps, long switches) {
     }
   }
 
-  /** Counts of all threads that live now, since each of them began. */
+  /** Returns the cumulative counts of all live threads. */
   static ThreadWakeUps now() throws IOException {
     Map<Kind, Long> wakeUps = new EnumMap<>(Kind.class);
     long switches = 0;
@@ -52,7 +52,7 @@ record ThreadWakeUps(Map<Kind, Long> wakeUps, long switches) {
         try {
           status = Files.readAllLines(thread.resolve("status"));
         } catch (IOException e) {
-          continue; // It has ended.
+          continue; // The thread has exited.
         }
         long voluntary = count(status, "voluntary_ctxt_switches:");
         wakeUps.merge(Kind.of(status.getFirst().substring(6)), voluntary, Long::sum);
@@ -68,7 +68,7 @@ record ThreadWakeUps(Map<Kind, Long> wakeUps, long switches) {
         return Long.parseLong(line.substring(name.length()).trim());
       }
     }
-    throw new IllegalStateException("Linux says nothing about " + name);
+    throw new IllegalStateException("thread status has no field " + name);
   }
 
   ThreadWakeUps since(ThreadWakeUps before) {

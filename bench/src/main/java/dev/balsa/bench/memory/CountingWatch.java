@@ -42,7 +42,10 @@ final class CountingWatch {
     stream.request(Integer.MAX_VALUE);
   }
 
-  /** The events so far. Throws if the stream has failed, or has broken the order of revisions. */
+  /**
+   * Returns the number of events so far. Throws if the stream failed or delivered revisions out of
+   * order.
+   */
   long events() {
     if (stream.completion().isDone()) {
       stream.completion().join();
@@ -57,7 +60,7 @@ final class CountingWatch {
     created.complete(response);
     if (response.getEventsCount() > 0) {
       if (response.getEvents(0).getKv().getModRevision() <= revision) {
-        throw new IllegalStateException("an old revision came after revision " + revision);
+        throw new IllegalStateException("received an out-of-order event after revision " + revision);
       }
       revision = response.getEventsList().getLast().getKv().getModRevision();
       events.addAndGet(response.getEventsCount());

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reports the memory and health of a cluster's only member, which it reads ten times a second. */
+/** Reports the memory use and health of a single member, which it probes ten times per second. */
 final class MemberMonitor implements AutoCloseable {
   /** The allowance for code, threads, the collector's tables and network buffers. */
   private static final long OFF_HEAP_MIB = 768;

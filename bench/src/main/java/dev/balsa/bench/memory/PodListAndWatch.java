@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Does as kube-apiserver does: it lists in pages at one revision while the keys change, and then
- * watches from that revision with the previous values.
+ * Imitates kube-apiserver: lists keys in pages at one revision while they change, and then watches
+ * from that revision with previous values.
  */
 record PodListAndWatch(int pods) implements Workload {
   private static final String PREFIX = "/registry/pods/";

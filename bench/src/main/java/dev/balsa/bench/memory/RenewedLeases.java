@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Leases with a key each. They are renewed three times in their time to live, as Go's client does.
+ * Grants leases with one key each and renews them three times per TTL, as etcd's Go client does.
  */
 final class RenewedLeases implements Workload {
   private static final long TTL_SECONDS = 10;
@@ -29,10 +29,10 @@ final class RenewedLeases implements Workload {
   private final AtomicLong renewed = new AtomicLong();
   private final AtomicLong expired = new AtomicLong();
 
-  /** The leases from 1 up to this id exist. */
+  /** Leases with IDs from 1 to this value have been granted. */
   private volatile int granted;
 
-  /** Counts the steps through all ids, round after round. */
+  /** The position in the round-robin over all lease IDs. */
   private long position;
 
   RenewedLeases(int leases) {
@@ -69,7 +69,7 @@ final class RenewedLeases implements Workload {
           client, leases, 100, i -> KvRequests.put("l/" + i, ByteString.EMPTY).setLease(i + 1L));
       measure(member, report);
       report.exactly("renewals that found no lease", expired.get(), 0);
-      report.exactly("keys that are still there", KvRequests.count(client, "l/"), leases);
+      report.exactly("remaining keys", KvRequests.count(client, "l/"), leases);
     }
     long stopped = System.nanoTime();
     member.reportHeap(report);
@@ -91,7 +91,7 @@ final class RenewedLeases implements Workload {
         "the measured renewals complete",
         () -> renewed.get() - before >= (long) MEASURED_ROUNDS * leases);
     long millis = MemberMonitor.millisSince(start);
-    report.note("renewals a second", (renewed.get() - before) * 1000 / millis);
+    report.note("renewals per second", (renewed.get() - before) * 1000 / millis);
     report.note(
         "CPU of the member, percent of a core",
         Math.round((member.cpuSeconds() - cpuBefore) * 100_000 / millis));

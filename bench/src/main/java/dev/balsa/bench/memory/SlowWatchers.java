@@ -56,6 +56,6 @@ record SlowWatchers(int watchers) implements Workload {
     CountingWatch late = all.getLast();
     late.read();
     member.await("the slow watcher receives all events", () -> late.events() >= puts);
-    report.exactly("events of a slow watcher that reads at last", late.events(), puts);
+    report.exactly("events of a slow watcher after it resumes", late.events(), puts);
   }
 }

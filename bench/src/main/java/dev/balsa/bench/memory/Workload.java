@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** One case of {@link MemoryBench}. */
 interface Workload {
-  /** The quota of the member, from which its heap follows. */
+  /** Returns the member's quota, which determines its heap size. */
   long quotaBytes();
 
   /** Loads a new member and reports the figures. An exception fails the case. */

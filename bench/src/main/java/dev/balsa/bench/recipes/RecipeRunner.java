@@ -22,9 +22,10 @@ final class RecipeRunner {
   private static final int LOCAL_OPERATIONS = 1_000_000;
 
   /**
-   * Operations a second.
+   * Rates in operations per second.
    *
-   * @param puts measured just before, so that both meet the same machine; NaN for local operations
+   * @param puts the baseline, measured immediately before under the same conditions; NaN for local
+   * operations
    */
   record Rates(double operations, double puts) {}
 
@@ -55,7 +56,7 @@ final class RecipeRunner {
                 .start(config.id()));
   }
 
-  /** Runs a slice of puts and one of a workload, each of about so many seconds. */
+  /** Runs a slice of puts and a slice of a workload, each for approximately the given time. */
   Rates measure(Workload workload, double seconds) throws Exception {
     return switch (workload.shape()) {
       case PARALLEL -> {
@@ -97,7 +98,7 @@ final class RecipeRunner {
     return 1e9 * each * threads / nanos;
   }
 
-  /** Returns the time of the end. */
+  /** Returns the finish time. */
   private static long run(
       Workload.Setup setup, Workload.Client client, CountDownLatch prepared, AtomicLong beganNanos)
       throws InterruptedException {

@@ -16,17 +16,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * One line of the benchmark.
+ * One row of the benchmark.
  *
- * @param goal the least ratio to a put; for {@link Shape#LOCAL} the least operations a second
- * @param scale the operations of a slice, as a multiple of the puts of a slice
+ * @param goal the minimum ratio to a put; for {@link Shape#LOCAL}, the minimum operations per
+ * second
+ * @param scale the number of operations in a slice, as a multiple of the number of puts in a slice
  */
 record Workload(String name, Shape shape, double goal, double scale, Setup setup) {
-  /** Who runs the operations, and beside what. */
+  /** The threading of a workload and its baseline. */
   enum Shape {
-    /** Many threads, each with a name of its own, beside puts of as many threads. */
+    /**
+     * Many threads that use distinct names, compared with puts from the same number of threads.
+     */
     PARALLEL,
-    /** One thread on each member, beside puts that one thread sends one after the other. */
+    /** One thread per member, compared with sequential puts from one thread. */
     CONTENDED,
     /** One thread that sends no requests. */
     LOCAL
@@ -35,8 +38,8 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
   /**
    * One thread of a slice.
    *
-   * @param name for its structures
-   * @param open takes things to close after the slice
+   * @param name the name of its data structures
+   * @param open collects the resources to close after the slice
    */
   record Client(Balsa balsa, String name, int operations, List<AutoCloseable> open) {
     ReplicatedMap<String, Integer> map() {
@@ -84,7 +87,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
     }
   }
 
-  /** The same with a codec of its own. */
+  /** The same state machine with a custom codec. */
   static final class TextSum extends JsonSum {
     static final Codec<Add> CODEC =
         Codec.of(
@@ -249,7 +252,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
 
   private static void expect(boolean answer) {
     if (!answer) {
-      throw new IllegalStateException("an operation of the benchmark did not do its work");
+      throw new IllegalStateException("a benchmark operation returned an unexpected result");
     }
   }
 }

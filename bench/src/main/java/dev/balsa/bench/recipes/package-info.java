@@ -1,4 +1,4 @@
-/** Measures each recipe of the library beside a plain put. */
+/** Compares each recipe of the library with a plain put. */
 @NullMarked
 package dev.balsa.bench.recipes;
 

@@ -130,7 +130,7 @@ public final class StoreBench extends Benchmark {
     }
   }
 
-  /** The mean time of a step, without that of making its input. */
+  /** Returns the mean time of a step, excluding the time to create its input. */
   private static double micros(int steps, IntFunction<Bytes> input, Consumer<Bytes> step) {
     long nanos = 0;
     for (int done = 0; done < steps; done += BATCH) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
   @Test
-  void ratiosAreTakenWithinARoundAndJudgedInTheMetricsDirection() {
+  void computesRatiosPerRoundAndComparesInMetricDirection() {
     Comparison comparison = new Comparison();
     for (Metric metric : List.of(Metric.S4, Metric.S1)) {
       for (int round = 0; round < 3; round++) {

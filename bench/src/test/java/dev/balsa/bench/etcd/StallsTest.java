@@ -14,7 +14,7 @@ class StallsTest {
   }
 
   @Test
-  void aLateResponseFromBeforeTheFaultDoesNotEndTheStall() {
+  void lateResponseFromBeforeFaultDoesNotEndStall() {
     at(5000).start();
     at(5001).clientSucceeded(0, false);
     at(6201).probeSucceeded();

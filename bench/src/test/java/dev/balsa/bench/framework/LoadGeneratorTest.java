@@ -31,7 +31,7 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void aClientSendsItsNextRequestWhenThePreviousOneCompletes() throws Exception {
+  void closedLoopSendsNextRequestOnCompletion() throws Exception {
     LoadGenerator load = LoadGenerator.closedLoop(3, this::send);
     assertThat(sent).extracting(Sent::argument).containsExactly(0, 1, 2);
     sent.remove().response.complete("ok");
@@ -53,7 +53,7 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void anOpenLoopDoesNotWaitForResponses() throws Exception {
+  void openLoopDoesNotWaitForResponses() throws Exception {
     CompletableFuture<String> response = new CompletableFuture<>();
     AtomicLong requests = new AtomicLong();
     LoadGenerator load =

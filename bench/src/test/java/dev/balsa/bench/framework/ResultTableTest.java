@@ -18,7 +18,7 @@ class ResultTableTest {
               .add("cpu", "CPU", Double.POSITIVE_INFINITY, 1));
 
   @Test
-  void jsonHasThreeDecimalsAndOmitsWhatWasNotMeasured() {
+  void jsonHasThreeDecimalsAndOmitsMissingValues() {
     assertThat(ResultTable.json(ROWS).lines())
         .containsExactly(
             "{\"name\":\"a \\\"b\\\"\",\"count\":1024,\"cpu\":12.346}",
@@ -44,7 +44,7 @@ class ResultTableTest {
   }
 
   @Test
-  void aTransposedTableHasAColumnForEachRow() {
+  void transposedTableHasColumnPerRow() {
     assertThat(ResultTable.transposed(ROWS))
         .isEqualTo(
             """

@@ -19,7 +19,7 @@ class PeersTableTest {
   }
 
   @Test
-  void aRatioComparesResultsOfTheSameRound() {
+  void ratioComparesResultsOfSameRound() {
     add("A", 1, 1, 100);
     add("A", 2, 1, 1000);
     add("A", 3, 1, 30);
@@ -32,7 +32,7 @@ class PeersTableTest {
   }
 
   @Test
-  void aRoundInWhichALibraryFailedDoesNotCount() {
+  void ignoresRoundInWhichLibraryFailed() {
     add("A", 1, 1, 100);
     add("A", 2, 1, 900);
     add("B", 1, 1, 50);

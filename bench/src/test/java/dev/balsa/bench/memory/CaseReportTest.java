@@ -8,7 +8,7 @@ class CaseReportTest {
   private final CaseReport report = new CaseReport("case");
 
   @Test
-  void aFigureBeyondItsBoundFailsTheCase() {
+  void valueAboveLimitFailsCase() {
     report.atMost("heap", 5, 5);
     assertThat(report.passed()).isTrue();
     report.atMost("peak", 6, 5);
@@ -18,13 +18,13 @@ class CaseReportTest {
   }
 
   @Test
-  void aMissingEventFailsTheCase() {
+  void missingEventFailsCase() {
     report.exactly("events", 4, 5);
     assertThat(report.passed()).isFalse();
   }
 
   @Test
-  void anErrorFailsTheCase() {
+  void errorFailsCase() {
     report.fail("the member exited");
     assertThat(report.json()).contains("\"passed\":false,\"error\":\"the member exited\"");
   }

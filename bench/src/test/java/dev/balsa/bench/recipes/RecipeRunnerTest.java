@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class RecipeRunnerTest {
   @Test
-  void everyWorkloadRunsToItsEnd(@TempDir Path directory) throws Exception {
+  void everyWorkloadCompletes(@TempDir Path directory) throws Exception {
     MemberSettings settings =
         MemberSettings.STANDARD
             .with(MemberSettings.STANDARD.node().withTimeouts(120_000, 120_000))

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 
 /**
- * The functions that the page calls: a world without faults and requests except those of the
- * visitor. Numbers and strings only. There is one world and one attempt at a challenge at a time.
- * The lines that these functions return are those of {@link EventLines}.
+ * The functions that the page calls. They take and return only numbers and strings, and the lines
+ * that they return are those of {@link EventLines}.
+ *
+ * <p>The only faults and requests are those that the visitor triggers. There is one world and one
+ * challenge attempt at a time.
  */
 public final class BrowserWorld {
   private static final long NANOS_PER_MICRO = 1_000;
@@ -33,14 +35,10 @@ public final class BrowserWorld {
 
   private BrowserWorld() {}
 
-  /** Where the translator begins; does nothing. */
+  /** Does nothing. TeaVM requires an entry point. */
   public static void main(String[] arguments) {}
 
-  /**
-   * Begins another world.
-   *
-   * @return its first lines
-   */
+  /** Starts a new world and returns its initial event lines. */
   @JSExport
   public static String begin(
       int seed,
@@ -67,7 +65,9 @@ public final class BrowserWorld {
     return lines().write(fresh.seen());
   }
 
-  /** Goes on to a time, in microseconds since the beginning; returns the lines since. */
+  /**
+   * Advances to the given time, in microseconds since the start, and returns the new event lines.
+   */
   @JSExport
   public static String run(int micros) {
     long untilNanos = micros * NANOS_PER_MICRO;
@@ -81,16 +81,16 @@ public final class BrowserWorld {
   }
 
   /**
-   * Carries out an action now.
+   * Performs an action at the current time.
    *
    * @param what kill, power, start, pause, hang, cut, mend, heal, propose, read, join, change,
-   *     transfer, snapshot, withhold-hints, drop or delay
-   * @param one the member, or where a link begins; for a change of members the one that is asked
-   * @param two where a link ends; the new member or leader; for how many milliseconds a process
-   *     sleeps or a disk hangs; or how many bytes a command has at least: spaces fill it up
-   * @param text the command to propose, or the ids of the future voters, with commas; or the
-   *     position of a message among those in flight on its link, from 1
-   * @return the lines about it
+   * transfer, snapshot, withhold-hints, drop or delay
+   * @param one the target member, or the source of a link
+   * @param two the destination of a link; the new member or leader; the duration of a pause or disk
+   * stall in milliseconds; or the size in bytes to which a command is padded with spaces
+   * @param text the command to propose; the comma-separated IDs of the new voters; or the 1-based
+   * position of a message among those in flight on its link
+   * @return the resulting event lines
    * @throws IllegalArgumentException if there is no such action or member
    */
   @JSExport
@@ -121,7 +121,9 @@ public final class BrowserWorld {
     return lines().write(world().seen());
   }
 
-  /** An id has one digit. Without regular expressions, which would double the size of the page. */
+  /**
+   * Parses single-digit IDs. Avoids regular expressions, which would double the size of the page.
+   */
   private static List<Long> ids(String text) {
     List<Long> ids = new ArrayList<>();
     for (int i = 0; i < text.length(); i += 2) {
@@ -130,7 +132,7 @@ public final class BrowserWorld {
     return ids;
   }
 
-  /** 64 bits over all that has happened, in hexadecimal. */
+  /** Returns a 64-bit digest of all events so far, in hexadecimal. */
   @JSExport
   public static String digest() {
     return world().digest();

@@ -54,7 +54,7 @@ final class CoreTranslation {
     List<String> problems =
         tool.getProblemProvider().getProblems().stream().map(CoreTranslation::text).toList();
     if (!problems.isEmpty()) {
-      throw new IOException("TeaVM does not know: " + String.join("\n", problems));
+      throw new IOException("TeaVM cannot translate: " + String.join("\n", problems));
     }
     return Files.readString(directory.resolve(FILE));
   }

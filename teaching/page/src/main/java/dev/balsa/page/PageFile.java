@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Joins the files of the page into one document, which works from disk and without a network.
+ * Bundles the page's files into one document that works offline.
  *
- * <p>The modules become one script, each after those it imports. So no two of them may declare the
- * same name at their top, and imports keep the names: the browser refuses the script otherwise. The
- * document names the hashes of its script and style, and allows nothing else.
+ * <p>The modules are concatenated into one script in dependency order, so top-level names must be
+ * unique across modules and imports must not be renamed. The document's content security policy
+ * allows only its own script and style, identified by their hashes.
  */
 public final class PageFile {
   private static final Pattern STYLE =
@@ -71,10 +71,10 @@ public final class PageFile {
   }
 
   /**
-   * Joins the files of the page.
+   * Returns the bundled page.
    *
-   * @param folder with {@code index.html} and the files that it names
-   * @param core the module that stands for {@code core.js}
+   * @param folder the directory that contains {@code index.html} and the files that it references
+   * @param core the source of the module {@code core.js}
    * @param version identifies the core in links
    */
   static String join(Path folder, String core, String version) throws IOException {
@@ -90,7 +90,7 @@ public final class PageFile {
     }
     Matcher script = SCRIPT.matcher(index);
     if (!script.find()) {
-      throw new IOException("index.html names no module");
+      throw new IOException("index.html has no module script");
     }
     add(Path.of(script.group(1)));
     String code = "\n" + String.join("\n", modules.values());
@@ -109,7 +109,7 @@ public final class PageFile {
     return page.replace("<title>", head + "<title>");
   }
 
-  /** Adds a module after those it imports. */
+  /** Adds a module after its imports. */
   private void add(Path name) throws IOException {
     if (!seen.add(name)) {
       return;
@@ -123,16 +123,16 @@ public final class PageFile {
     modules.put(name, dense(body).strip() + "\n");
   }
 
-  /** Leaves out comments and indentation. So no text may go over several lines. */
+  /** Strips comments and indentation. String literals therefore must not span lines. */
   private static String dense(String text) {
     return INDENT.matcher(COMMENT.matcher(text).replaceAll("")).replaceAll("");
   }
 
-  /** Turns the translated module into an object with its exports. */
+  /** Converts the translated module to an object that holds its exports. */
   private static String core(String module, String version) {
     Matcher exports = CORE_EXPORTS.matcher(module);
     if (!exports.find()) {
-      throw new IllegalArgumentException("the translated core exports nothing");
+      throw new IllegalArgumentException("the translated core has no exports");
     }
     String names =
         RENAMED
@@ -152,7 +152,7 @@ public final class PageFile {
     try {
       return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Builds the lesson's page: the core with the switches of Break Raft, translated to JavaScript, and
- * the files of {@code src/main/page}, joined into one document that needs no network.
+ * Builds the lesson page: a single offline document that contains the files in {@code
+ * src/main/page} and the core, with the Break Raft switches, translated to JavaScript.
  */
 @NullMarked
 package dev.balsa.page;

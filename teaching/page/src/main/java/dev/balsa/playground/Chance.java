@@ -2,7 +2,7 @@ package dev.balsa.playground;
 
 import java.util.List;
 
-/** Numbers that look random and follow from a seed alone, on every machine (SplitMix64). */
+/** A seeded pseudorandom number generator (SplitMix64) that is identical on every platform. */
 final class Chance {
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
@@ -14,33 +14,31 @@ final class Chance {
     this.state = seed;
   }
 
-  /** Numbers for one purpose, independent of the numbers drawn here. */
+  /** Returns an independent generator for the given purpose. */
   Chance fork(long purpose) {
     return new Chance(mixed(origin ^ mixed(purpose * GOLDEN)));
   }
 
-  /** Any number. */
   long next() {
     state += GOLDEN;
     return mixed(state);
   }
 
-  /** From 0 to just below a bound. */
+  /** Returns a number from 0 (inclusive) to {@code bound} (exclusive). */
   int below(int bound) {
     return (int) (next() >>> 33) % bound;
   }
 
-  /** From one number to another, both included. */
+  /** Returns a number in the given inclusive range. */
   int between(int least, int most) {
     return least + below(most - least + 1);
   }
 
-  /** True in this many of a thousand cases. */
+  /** Returns true with a probability of {@code share} / 1000. */
   boolean perMille(int share) {
     return below(1000) < share;
   }
 
-  /** One of several. */
   <T> T pick(List<T> several) {
     return several.get(below(several.size()));
   }

@@ -6,7 +6,9 @@ import dev.balsa.core.RoleName;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks members to append and to read, mostly those that believe to lead, old leaders included. */
+/**
+ * Sends random writes and reads, mostly to members in the leader role, including stale leaders.
+ */
 final class Clients {
   private static final long NANOS_PER_MICRO = 1_000;
   private static final int TO_ANYBODY_PER_MILLE = 200;

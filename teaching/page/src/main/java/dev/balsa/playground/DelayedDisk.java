@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One member's disk: it is slow, syncs in groups, and loses unsynced writes. */
+/**
+ * A simulated disk that has latency, syncs writes in batches and loses unsynced writes.
+ *
+ * <p>As in the real log writer, queued writes form one batch when the disk becomes idle. The
+ * batch's messages are sent, and the core is notified, only after the sync. If the process is
+ * killed, the operating system still completes the current batch. A power failure leaves a prefix
+ * of it, possibly ending in a partial write: the term and vote, followed by some of the entries.
+ */
 final class DelayedDisk {
-  /*
-   * Waiting writes form one group when the disk is free, as in the log writer of a real node; only
-   * when the group is synced do its messages leave, and the core gets the event. A killed process
-   * leaves its present group to the operating system, which completes it without telling any
-   * process. A power cut leaves a prefix, perhaps half a write: its term and vote, then some of its
-   * entries.
-   */
   private static final long NANOS_PER_MICRO = 1_000;
   private static final int ENTRIES_READ_AT_START_MAX = 24;
 
@@ -51,29 +51,29 @@ final class DelayedDisk {
   }
 
   /**
-   * The synced entries; entry i stands at position i - 1. The state in a snapshot is kept as the
-   * entries that led to it, so that it can be checked; the core cannot read those any more.
+   * Returns the synced entries; entry i is at position i - 1. Compacted entries are included so
+   * that they can be checked, but the core can no longer read them.
    */
   List<Entry> log() {
     return log;
   }
 
-  /** The term and vote that are synced. */
+  /** Returns the synced term and vote. */
   HardState hardState() {
     return hardState;
   }
 
-  /** The last entry that only the snapshot includes. */
+  /** Returns the last compacted entry. */
   LogId start() {
     return start;
   }
 
-  /** The newest snapshot that is synced, null if there is none. */
+  /** Returns the latest synced snapshot, or null if there is none. */
   @Nullable Snapshot snapshot() {
     return snapshot;
   }
 
-  /** Syncs the state after an entry, and reports it to the core. */
+  /** Writes a snapshot and notifies the core once it is synced. */
   void takeSnapshot(SnapshotMeta meta) {
     Snapshot taken = new Snapshot(meta, List.copyOf(log.subList(0, (int) meta.index())));
     afterSync(() -> {
@@ -82,7 +82,7 @@ final class DelayedDisk {
     });
   }
 
-  /** Syncs a snapshot from another member, and reports it to the core, which may use it. */
+  /** Stores a snapshot from another member and notifies the core once it is synced. */
   void receive(Snapshot sent) {
     afterSync(() -> {
       received = sent;
@@ -206,7 +206,7 @@ final class DelayedDisk {
     return new Event.LogRead(order.to(), order.fromIndex(), entries);
   }
 
-  /** The process is gone. Returns the number of lost writes. */
+  /** Simulates a process crash and returns the number of lost writes. */
   int kill() {
     for (Effect.ToLog order : group) {
       if (order instanceof Effect.Persist write) {
@@ -218,7 +218,9 @@ final class DelayedDisk {
     return lost;
   }
 
-  /** The power is gone. Returns the number of writes that are lost, whole or in part. */
+  /**
+   * Simulates a power failure and returns the number of writes that are partly or entirely lost.
+   */
   int cutPower() {
     int kept = chance.below(writes(group) + 1);
     int lost = writes(waiting) + writes(group) - kept;
@@ -252,7 +254,7 @@ final class DelayedDisk {
     hangsUntilNanos = 0;
   }
 
-  /** The contents of the disk, for a member that starts. */
+  /** Returns the state that a starting member recovers from this disk. */
   Recovered recovered() {
     List<TermRun> terms = new ArrayList<>();
     List<ConfigurationAt> configurations = new ArrayList<>();

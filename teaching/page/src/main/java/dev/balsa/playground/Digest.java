@@ -10,23 +10,20 @@ import dev.balsa.core.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A 64-bit digest of everything that happened in a run, in order and with its time; it differs
- * between two runs.
+ * A 64-bit digest of all events of a run, including their order and times.
+ *
+ * <p>It uses two 32-bit hashes because 64-bit multiplication is very slow in JavaScript. Events are
+ * hashed as numbers, which costs a tenth as much as hashing their text, so the text is only
+ * sampled. Text is hashed by character so that the digest does not depend on {@code
+ * String.hashCode}.
  */
 final class Digest {
-  /*
-   * Two sums of 32 bits, because 64-bit multiplication is very slow in JavaScript. Numbers go in
-   * rather than their text, at a tenth of the cost; of the texts, which must not differ either,
-   * only a sample goes in. Text goes in character by character, not by String.hashCode, so that the
-   * digest is defined here alone.
-   */
   private static final int TEXT_EVERY = 64;
 
   private int low = 0x811c9dc5;
   private int high = 0x9747b28c;
   private int happenings;
 
-  /** Another digest that goes on from here. */
   Digest copy() {
     Digest copy = new Digest();
     copy.low = low;
@@ -217,7 +214,7 @@ final class Digest {
     add(other);
   }
 
-  /** Sixteen hexadecimal digits. */
+  /** Returns the digest as 16 hexadecimal digits. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(16);

@@ -1,10 +1,10 @@
 package dev.balsa.playground;
 
-/** Plays worlds and prints their results: the same lines on every machine. */
+/** Runs seeds and prints their results, which must be identical on every platform. */
 public final class Digests {
   private Digests() {}
 
-  /** Plays a seed to the end of its plan. */
+  /** Runs a seed to the end of its plan. */
   public static World play(long seed) {
     World world = new World(Plan.of(seed));
     while (!world.isOver()) {
@@ -13,7 +13,7 @@ public final class Digests {
     return world;
   }
 
-  /** The result of a seed's world on one line, the digest last. */
+  /** Returns a one-line summary of a run, ending with its digest. */
   public static String line(long seed, World world) {
     return "seed "
         + seed
@@ -33,7 +33,7 @@ public final class Digests {
    */
   public static void main(String[] arguments) {
     if (arguments.length != 2) {
-      throw new IllegalArgumentException("give the first seed, and how many");
+      throw new IllegalArgumentException("expected the first seed and the number of seeds");
     }
     long first = Long.parseLong(arguments[0]);
     long count = Long.parseLong(arguments[1]);

@@ -13,13 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a world, as lines of JSON: the kinds and names of the event stream of a real node
- * ({@code GET /events}), and facts that only a simulated world knows, such as when a message will
- * arrive. Times are nanoseconds of the world.
+ * Formats the events of a world as JSON lines. The format is that of a real node's event stream
+ * ({@code GET /events}), plus fields that exist only in simulation, such as a message's arrival
+ * time. Times are simulated nanoseconds.
  *
- * <p>After the events of a moment comes one line of kind {@code state} for each member that has
- * changed, so a reader can show the state of a member without knowing the protocol. A line of kind
- * {@code progress} gives a leader's {@code [member, nextIndex, matchIndex]} for each follower.
+ * <p>The events of each step are followed by a {@code state} line for each member that has changed,
+ * so a consumer can display members without implementing the protocol. A {@code progress} line
+ * contains a leader's {@code [member, nextIndex, matchIndex]} for each follower.
  */
 public final class EventLines {
   private static final EventJson JSON = new EventJson(Integer.MAX_VALUE, EventLines::text);
@@ -29,16 +29,16 @@ public final class EventLines {
   private final String[] toldProgress = new String[Configuration.VOTERS_MAX];
   private long written;
 
-  /** Lines about this world, none of which is written yet. */
+  /** Creates a formatter for the given world. */
   public EventLines(World world) {
     this.world = world;
     this.told = new @Nullable MemberState[Configuration.VOTERS_MAX];
   }
 
   /**
-   * Writes the events of this moment of the world, and the new states of the members.
+   * Formats the events of the current step, followed by the member states that have changed.
    *
-   * @return lines, each with its end; empty if there is nothing new
+   * @return newline-terminated lines, or an empty string if nothing has changed
    */
   public String write(List<WorldEvent> happenings) {
     StringBuilder out = new StringBuilder();
@@ -80,7 +80,7 @@ public final class EventLines {
     };
   }
 
-  /** Short enough for a cell of a log. */
+  /** Returns a label that fits in a cell of the log table. */
   private static String text(Configuration configuration) {
     if (configuration.isStaging()) {
       return "catch-up";
@@ -169,7 +169,7 @@ public final class EventLines {
     }
     for (Effect effect : turned.effects()) {
       if (effect instanceof Effect.RestoreSnapshot restored) {
-        // The state is shown as the entries that led to it.
+        // A snapshot is shown as the entries that it covers.
         List<Entry> state = world.committed().subList(0, (int) restored.meta().index());
         end(out, JSON.add(JSON.add(line("restore-snapshot", turned.member()), restored), state));
       } else if (isShown(effect)) {
@@ -179,7 +179,8 @@ public final class EventLines {
   }
 
   /**
-   * Messages are reported when the network has accepted them, and the leader is part of the state.
+   * Returns whether an effect gets a line. Messages are reported when the network accepts them, and
+   * the leader is part of the state line.
    */
   private static boolean isShown(Effect effect) {
     return switch (effect) {

@@ -6,7 +6,7 @@ import dev.balsa.core.Settings;
 import java.util.function.Consumer;
 
 /**
- * A world in which nothing happens unless the caller asks for it. A timer expires only in {@link
+ * A world that advances only under the caller's control. A timer expires only in {@link
  * #expireTimer}, messages arrive only in {@link #deliver}, and disks complete a write immediately.
  * Not thread-safe.
  */
@@ -58,7 +58,9 @@ public final class Lockstep {
     settle();
   }
 
-  /** Messages arrive in the middle of a round, so they are halfway when the world stands still. */
+  /**
+   * Messages arrive in the middle of a round, so they are halfway along their link between rounds.
+   */
   static long nextDeliveryNanos(long nowNanos) {
     return (nowNanos + ROUND_NANOS / 2) / ROUND_NANOS * ROUND_NANOS + ROUND_NANOS / 2;
   }
@@ -68,7 +70,7 @@ public final class Lockstep {
     return world;
   }
 
-  /** Lets the members process what they have been given, without delivering any message. */
+  /** Lets the members process their pending events without delivering any message. */
   public void settle() {
     runUntil(nextDeliveryNanos(world.nowNanos()) - 1);
   }
@@ -93,7 +95,7 @@ public final class Lockstep {
     if (member.role() == RoleName.LEADER) {
       world.machine(id).skip(HEARTBEAT_MILLIS * NANOS_PER_MILLI);
     } else {
-      // The same time passes for the others, so those without a leader become willing to vote.
+      // The same time passes for the other members, so those without a leader can grant votes.
       for (MemberState other : world.members()) {
         if (other.running() && other.role() == RoleName.FOLLOWER && !hearsLeader(other)) {
           world.machine(other.id()).skipUntilDue();

@@ -5,7 +5,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import java.util.List;
 
-/** A whole log as a list: entry i stands at position i - 1. */
+/** Operations on a complete log stored as a list, in which entry i is at position i - 1. */
 final class Logs {
   private Logs() {}
 
@@ -13,7 +13,7 @@ final class Logs {
     return log.get((int) index - 1);
   }
 
-  /** Puts an entry at its index, and removes the entries from there on. */
+  /** Stores an entry at its index, first truncating the log from that index. */
   static void put(List<Entry> log, Entry entry) {
     while (log.size() >= entry.index()) {
       log.remove(log.size() - 1);
@@ -25,12 +25,12 @@ final class Logs {
     log.add(entry);
   }
 
-  /** Whether a log has this entry, by index and term. */
+  /** Returns whether the log contains an entry with the same index and term. */
   static boolean holds(List<Entry> log, Entry entry) {
     return log.size() >= entry.index() && at(log, entry.index()).term() == entry.term();
   }
 
-  /** The configuration in force after an entry (§6), or the one that the cluster began with. */
+  /** Returns the configuration as of the given index (§6), or else the initial configuration. */
   static Configuration configuration(List<Entry> log, long index, Configuration began) {
     for (long i = index; i > 0; i--) {
       if (at(log, i).kind() == EntryKind.CONFIGURATION) {

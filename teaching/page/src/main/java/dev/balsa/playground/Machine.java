@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One member: the core while its process runs, the disk always. */
+/**
+ * A simulated member: a disk, and a core while the process is running.
+ *
+ * <p>As in a real node, events that arrive while a turn is pending are batched into that turn. The
+ * core's clock starts at a random {@code long} value and may overflow, because the core must depend
+ * only on time differences.
+ */
 final class Machine {
-  /*
-   * Mail that comes in while a turn is waiting is taken in by that turn, as by a real node's loop. The
-   * core's time starts anywhere on the scale of a long, even where it overflows, since only
-   * differences may matter.
-   */
   private static final int TURN_WAITS_MICROS_MAX = 300;
   private static final long NANOS_PER_MICRO = 1_000;
 
@@ -43,9 +44,10 @@ final class Machine {
   private long skippedNanos;
 
   /**
-   * A member that does not run yet.
+   * Creates a stopped member.
    *
-   * @param configuration its first one, {@link Configuration#NONE} if it waits to be added
+   * @param configuration the initial configuration, or {@link Configuration#NONE} for a joining
+   * member
    */
   Machine(World world, Plan plan, Configuration configuration, long id, Chance chance) {
     this.world = world;
@@ -69,7 +71,7 @@ final class Machine {
     return raft != null;
   }
 
-  /** The state of its core; for a member that does not run, the contents of its disk. */
+  /** Returns the state of the core, or the state on disk if the member is stopped. */
   MemberState state() {
     Raft running = raft;
     if (running == null) {
@@ -143,13 +145,13 @@ final class Machine {
         });
   }
 
-  /** The configuration of its core; while it does not run, its first one. */
+  /** Returns the current configuration, or the initial one if the member is stopped. */
   Configuration configuration() {
     Raft running = raft;
     return running == null ? configuration : running.configuration();
   }
 
-  /** Has the state after the last committed entry written down, and the log forget that far. */
+  /** Takes a snapshot at the commit index and compacts the log up to it. */
   void takeSnapshot() {
     Raft running = raft;
     if (running == null || running.commitIndex() <= disk.start().index()) {
@@ -169,7 +171,9 @@ final class Machine {
     world.network().send(world.areHintsWithheld() ? withoutHint(message) : message);
   }
 
-  /** A refusal without a hint: it says only that the entry before is another one. */
+  /**
+   * Removes the conflict hint from a rejection, so that the leader backs up one entry at a time.
+   */
   private static Message withoutHint(Message message) {
     if (message instanceof Message.AppendEntriesResponse answer
         && !answer.success()
@@ -194,7 +198,7 @@ final class Machine {
     }
   }
 
-  /** Puts an event into the mail; without a running process it is lost. */
+  /** Enqueues an event for the core, or drops it if the member is stopped. */
   void hear(Event event) {
     if (raft == null) {
       return;
@@ -262,7 +266,7 @@ final class Machine {
   Raft running() {
     Raft running = raft;
     if (running == null) {
-      throw new IllegalStateException("member " + id + " does not run");
+      throw new IllegalStateException("member " + id + " is not running");
     }
     return running;
   }

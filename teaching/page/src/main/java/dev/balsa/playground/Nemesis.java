@@ -5,7 +5,7 @@ import dev.balsa.core.RoleName;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Injects faults, and repairs them after their time. */
+/** Injects random faults and repairs them when the fault phase ends. */
 final class Nemesis {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -72,7 +72,9 @@ final class Nemesis {
     void on(long member);
   }
 
-  /** Does something to a member that runs or does not; if there is none, the links are repaired. */
+  /**
+   * Applies an action to a random running or stopped member, or heals the network if there is none.
+   */
   private void withSome(boolean running, Action action) {
     List<Long> some = new ArrayList<>();
     for (MemberState member : world.members()) {
@@ -91,7 +93,7 @@ final class Nemesis {
     return chance.between(1, plan.members());
   }
 
-  /** The leader of the latest term; without a leader any member. */
+  /** Returns the leader with the highest term, or a random member if there is no leader. */
   private long leader() {
     long leader = 0;
     long term = 0;

@@ -55,7 +55,7 @@ public final class Network {
     }
   }
 
-  /** Sends a snapshot. A member that gets no part of it for an election timeout gives it up. */
+  /** Sends a snapshot. The transfer times out after one election timeout without progress. */
   void send(long from, long to, Snapshot snapshot) {
     long index = snapshot.meta().index();
     long arrivesNanos = arrivalNanos();

@@ -7,16 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All decisions about a world before it begins.
+ * The parameters of a simulation.
  *
- * @param seed the source of all chance in the world
- * @param members the number of members; their ids count from 1; 1 to {@link
- *     Configuration#VOTERS_MAX}
- * @param settings of every member
- * @param links how messages travel
- * @param disks how long disks take
- * @param load the requests of clients
- * @param trouble the faults, and how long they last
+ * @param seed the source of all randomness
+ * @param members the number of members, 1 to {@link Configuration#VOTERS_MAX}; IDs start at 1
+ * @param settings the settings of every member
+ * @param links the network behavior
+ * @param disks the disk latency
+ * @param load the client workload
+ * @param trouble the fault schedule
  */
 public record Plan(
     long seed,
@@ -29,19 +28,19 @@ public record Plan(
   private static final int KIB = 1 << 10;
 
   /**
-   * How messages travel.
+   * The network behavior.
    *
-   * @param delayMicrosMin shortest time on the way; 1 to {@code delayMicrosMax}
-   * @param delayMicrosMax longest time on the way; up to 10 s
-   * @param lostPerMille messages lost of a thousand; 0 to 1,000
-   * @param doubledPerMille messages of a thousand that arrive twice; 0 to 1,000
+   * @param delayMicrosMin the minimum latency; 1 to {@code delayMicrosMax}
+   * @param delayMicrosMax the maximum latency; up to 10 s
+   * @param lostPerMille the number of messages lost per thousand; 0 to 1,000
+   * @param doubledPerMille the number of messages duplicated per thousand; 0 to 1,000
    */
   public record Links(
       int delayMicrosMin, int delayMicrosMax, int lostPerMille, int doubledPerMille) {
     /**
-     * Checks the numbers.
+     * Validates the arguments.
      *
-     * @throws IllegalArgumentException naming the number, its value and its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public Links {
       Check.range("delayMicrosMin", delayMicrosMin, 1, delayMicrosMax);
@@ -52,16 +51,16 @@ public record Plan(
   }
 
   /**
-   * How long disks take.
+   * The disk latency.
    *
-   * @param syncMicrosMin shortest time of a sync; 1 to {@code syncMicrosMax}
-   * @param syncMicrosMax longest time of a sync, but for a disk that hangs; up to 10 s
+   * @param syncMicrosMin the minimum duration of a sync; 1 to {@code syncMicrosMax}
+   * @param syncMicrosMax the maximum duration of a sync, unless the disk is stalled; up to 10 s
    */
   public record Disks(int syncMicrosMin, int syncMicrosMax) {
     /**
-     * Checks the numbers.
+     * Validates the arguments.
      *
-     * @throws IllegalArgumentException naming the number, its value and its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public Disks {
       Check.range("syncMicrosMin", syncMicrosMin, 1, syncMicrosMax);
@@ -70,17 +69,17 @@ public record Plan(
   }
 
   /**
-   * The requests of clients.
+   * The client workload.
    *
-   * @param pauseMicrosMax longest time between two requests; 0 for no requests, up to 10 s
-   * @param commandsMax most commands in one proposal; 1 to 100
-   * @param commandBytesMax longest command; 24 to 10,000 bytes
+   * @param pauseMicrosMax the maximum interval between requests, up to 10 s; 0 disables requests
+   * @param commandsMax the maximum number of commands per proposal; 1 to 100
+   * @param commandBytesMax the maximum command size; 24 to 10,000 bytes
    */
   public record Load(int pauseMicrosMax, int commandsMax, int commandBytesMax) {
     /**
-     * Checks the numbers.
+     * Validates the arguments.
      *
-     * @throws IllegalArgumentException naming the number, its value and its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public Load {
       Check.range("pauseMicrosMax", pauseMicrosMax, 0, 10_000_000);
@@ -90,17 +89,19 @@ public record Plan(
   }
 
   /**
-   * The faults. After them all is repaired, clients are silent, and the cluster has to settle.
+   * The fault schedule. After the fault phase, all faults are repaired, the clients stop, and the
+   * cluster must converge.
    *
-   * @param pauseMillisMax longest time between two faults; 0 for no faults, up to a minute
-   * @param troubledMillis how long clients send requests and faults happen; 0 to a day
-   * @param settlingMillis how long it may take to settle; 0 to a day
+   * @param pauseMillisMax the maximum interval between faults, up to one minute; 0 disables faults
+   * @param troubledMillis the duration of the fault phase, in which clients send requests; up to
+   * one day
+   * @param settlingMillis the time limit for convergence; up to one day
    */
   public record Trouble(int pauseMillisMax, int troubledMillis, int settlingMillis) {
     /**
-     * Checks the numbers.
+     * Validates the arguments.
      *
-     * @throws IllegalArgumentException naming the number, its value and its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public Trouble {
       Check.range("pauseMillisMax", pauseMillisMax, 0, 60_000);
@@ -110,15 +111,18 @@ public record Plan(
   }
 
   /**
-   * Checks the number of members.
+   * Validates the number of members.
    *
-   * @throws IllegalArgumentException naming its value and its range
+   * @throws IllegalArgumentException if it is out of range
    */
   public Plan {
     Check.range("members", members, 1, Configuration.VOTERS_MAX);
   }
 
-  /** The plan of a seed: 3 to 5 members, bounds small enough to be reached, every kind of fault. */
+  /**
+   * Derives a plan from a seed: 3 to 5 members, all fault types, and limits small enough to be
+   * reached.
+   */
   public static Plan of(long seed) {
     Chance chance = new Chance(seed);
     int members = chance.between(3, 5);
@@ -149,7 +153,7 @@ public record Plan(
     return new Plan(seed, members, settings, links, disks, load, trouble);
   }
 
-  /** The voters. */
+  /** Returns the initial configuration, in which every member is a voter. */
   public Configuration configuration() {
     List<Long> voters = new ArrayList<>();
     for (long id = 1; id <= members; id++) {

@@ -16,15 +16,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The safety properties of Figure 3 and the promises to clients, checked with every turn. Each
+ * Checks the safety properties of Figure 3 and the guarantees to clients after every turn. Each
  * violation is reported to a listener, which may throw.
+ *
+ * <p>The checked log of a member includes all entries that its core has submitted to the disk,
+ * synced or not. Log Matching is checked by induction: all entries with the same index and term
+ * must be equal and must follow an entry of the same term.
  */
 final class Safety {
-  /*
-   * A member's log here has all entries that its core has handed to the disk, written or not. Log
-   * matching is checked by induction: a member that appends an entry of some index and term must
-   * append the same entry after the same term as all members before.
-   */
   private static final int MEMBERS = 16;
 
   private static final class View {
@@ -50,7 +49,7 @@ final class Safety {
 
   private record Known(Entry entry, long termBefore) {}
 
-  /** The synced entries on a member's disk, entry i at position i - 1. */
+  /** Provides the synced entries of each member; entry i is at position i - 1. */
   interface Disks {
     List<Entry> log(long member);
   }
@@ -72,17 +71,17 @@ final class Safety {
     }
   }
 
-  /** Another member waits to be added. */
+  /** Called when a machine starts in join mode. */
   void joined(long member) {
     views.put(member, new View(Configuration.NONE));
   }
 
-  /** All that any member knows to be committed, entry i at position i - 1. */
+  /** Returns the entries that any member has committed; entry i is at position i - 1. */
   List<Entry> committed() {
     return committed;
   }
 
-  /** A member starts with the contents of its disk. */
+  /** Called when a member starts, with the contents of its disk. */
   void started(long member, HardState state, List<Entry> log) {
     View view = view(member);
     view.log = new ArrayList<>(log);
@@ -92,7 +91,7 @@ final class Safety {
     view.promised = state;
   }
 
-  /** A member lost its unsynced writes. */
+  /** Called when a member stops and loses its unsynced writes. */
   void stopped(long member) {
     view(member).leads = false;
     for (Entry entry : committed) {
@@ -100,12 +99,12 @@ final class Safety {
     }
   }
 
-  /** A client asks to read. */
+  /** Called when a client requests a read. */
   void reading(long request) {
     reads.put(request, (long) committed.size());
   }
 
-  /** The core of a member took a turn. */
+  /** Called after each turn of a member's core. */
   void turned(long member, List<Effect> effects) {
     View view = view(member);
     for (Effect effect : effects) {
@@ -190,7 +189,7 @@ final class Safety {
     }
   }
 
-  /** A snapshot replaces entries, which must be committed (§7). */
+  /** Checks that a snapshot replaces only committed entries (§7). */
   private void begins(View view, LogId start) {
     if (start.index() > committed.size()
         || Logs.at(committed, start.index()).term() != start.term()) {
@@ -217,7 +216,7 @@ final class Safety {
     }
   }
 
-  /** A message leaves a member; a vote that never left does not count. */
+  /** Called when a message is sent. A vote counts only once it has been sent. */
   void sent(Message message) {
     if (message instanceof Message.RequestVoteResponse answer && answer.granted()) {
       voted(answer.from(), answer.term(), answer.to());
@@ -260,7 +259,9 @@ final class Safety {
     view.commitIndex = index;
   }
 
-  /** While members change, the leader may count by a newer configuration than others know. */
+  /**
+   * During a membership change, the leader may use a newer configuration than the other members.
+   */
   private void onMajority(Entry entry) {
     Configuration counted = Configuration.NONE;
     for (View view : views.values()) {

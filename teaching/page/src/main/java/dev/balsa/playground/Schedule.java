@@ -2,9 +2,7 @@ package dev.balsa.playground;
 
 import java.util.PriorityQueue;
 
-/**
- * Future actions with their times; actions due at the same time run in the order they were added.
- */
+/** A queue of timed actions. Actions with the same time run in insertion order. */
 final class Schedule {
   private record Due(long nanos, long number, Runnable action) implements Comparable<Due> {
     @Override
@@ -23,21 +21,21 @@ final class Schedule {
     added++;
   }
 
-  /** When the next thing is due; far in the future if nothing is. */
+  /** Returns the time of the next action, or {@link Long#MAX_VALUE} if there is none. */
   long nextNanos() {
     Due next = queue.peek();
     return next == null ? Long.MAX_VALUE : next.nanos();
   }
 
   /**
-   * Removes the next action.
+   * Removes and returns the next action.
    *
    * @throws IllegalStateException if there is none
    */
   Runnable take() {
     Due next = queue.poll();
     if (next == null) {
-      throw new IllegalStateException("nothing is due");
+      throw new IllegalStateException("no action is scheduled");
     }
     return next.action();
   }

@@ -5,7 +5,6 @@ import dev.balsa.core.SnapshotMeta;
 import java.util.List;
 
 /**
- * The state after an entry. No state machine runs in this world, so the state is the entries that
- * lead to it.
+ * A snapshot. The simulation has no state machine, so a snapshot holds the entries that it covers.
  */
 record Snapshot(SnapshotMeta meta, List<Entry> entries) {}

@@ -7,7 +7,7 @@ package dev.balsa.playground;
  * @param detail a clause that names the nodes, entries and terms involved
  */
 public record Violation(Property property, long index, String detail) {
-  /** The five properties of Figure 3, the rules that imply them, and the promise to readers. */
+  /** The five properties of Figure 3, the rules that imply them, and the guarantee for reads. */
   public enum Property {
     ELECTION_SAFETY("Election Safety (§5.2)"),
     LEADER_APPEND_ONLY("Leader Append-Only (§5.3)"),

@@ -18,20 +18,20 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A cluster of shipped cores with a network, time and disks of its own, all from one seed. The same
- * plan and the same calls give the same happenings.
+ * A deterministic simulation of a cluster of unmodified cores, with a simulated network, clock and
+ * disks. The same plan and the same calls produce the same events.
  *
- * <p>It goes on one {@link #step} at a time. Between steps a caller may ask, break and repair
- * things; the faults of the plan happen as well. Every step checks the safety properties, and
- * throws {@link IllegalStateException} naming a broken one. Not safe for use by many threads.
+ * <p>The simulation advances one {@link #step} at a time. Between steps, a caller may send requests
+ * and inject or repair faults, in addition to those of the plan. Every step checks the safety
+ * properties and throws {@link IllegalStateException} if one is violated. Not thread-safe.
  */
 public final class World {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** Mark: a process ended or the power failed while writes were not synced. */
+  /** The mark recorded when a crash or power failure discards unsynced writes. */
   public static final String WRITES_LOST = "unsynced writes lost";
 
-  /** Mark: a member became leader. */
+  /** The mark recorded when a member becomes leader. */
   public static final String ELECTED = "leader elected";
 
   private final Plan plan;
@@ -51,7 +51,7 @@ public final class World {
   private long requests;
   private boolean hintsWithheld;
 
-  /** A world in which nothing has happened but that all members have started. */
+  /** Creates a world and starts all of its members. */
   public World(Plan plan) {
     this(plan, false, Violation::fail);
   }
@@ -82,17 +82,17 @@ public final class World {
   }
 
   /**
-   * Whether the plan's time has passed, or the faults have ended and the cluster has settled. The
-   * world may still be stepped.
+   * Returns whether the plan's time has elapsed, or the cluster has converged after the fault
+   * phase. The world can still be stepped afterward.
    */
   public boolean isOver() {
     return schedule.nextNanos() > endNanos || (nowNanos > troubledNanos && isSettled());
   }
 
   /**
-   * Goes on to the next event.
+   * Runs the next scheduled action.
    *
-   * @return the events since the step before, in order; maybe none
+   * @return the events since the previous step, in order; possibly empty
    */
   public List<WorldEvent> step() {
     nowNanos = Math.max(nowNanos, schedule.nextNanos());
@@ -100,39 +100,37 @@ public final class World {
     return seen();
   }
 
-  /**
-   * The events since the last call of this method or {@link #step}: those that the caller caused.
-   */
+  /** Returns and clears the events since the last call of this method or {@link #step}. */
   public List<WorldEvent> seen() {
     List<WorldEvent> since = seen;
     seen = new ArrayList<>();
     return since;
   }
 
-  /** When the next thing is due, in nanoseconds of this world. */
+  /** Returns the simulated time of the next scheduled action, in nanoseconds. */
   public long nextNanos() {
     return schedule.nextNanos();
   }
 
   /**
-   * Lets time go by in which nothing is due.
+   * Advances the clock without running any action.
    *
-   * @throws IllegalArgumentException if something is due by then, which {@link #step} must do first
+   * @throws IllegalArgumentException if an action is due by that time; call {@link #step} first
    */
   public void idleUntil(long nanos) {
     if (schedule.nextNanos() <= nanos) {
       throw new IllegalArgumentException(
-          "idle until " + nanos + ": something is due at " + schedule.nextNanos());
+          "cannot idle until " + nanos + ": an action is due at " + schedule.nextNanos());
     }
     nowNanos = Math.max(nowNanos, nanos);
   }
 
-  /** The time since the beginning of this world, in nanoseconds. */
+  /** Returns the simulated time since the start, in nanoseconds. */
   public long nowNanos() {
     return nowNanos;
   }
 
-  /** The present states of the members, by id. */
+  /** Returns the current states of the members, ordered by ID. */
   public List<MemberState> members() {
     List<MemberState> states = new ArrayList<>();
     for (Machine machine : machines) {
@@ -141,35 +139,32 @@ public final class World {
     return states;
   }
 
-  /**
-   * A copy of the log on a member's disk, in order from index 1, with the entries that a snapshot
-   * replaced.
-   */
+  /** Returns a copy of a member's synced log from index 1, including compacted entries. */
   public List<Entry> durableLog(long member) {
     return List.copyOf(machine(member).disk().log());
   }
 
-  /** The last entry that a member's log no longer holds, since a snapshot replaces it. */
+  /** Returns the last compacted entry of a member's log. */
   public LogId logStart(long member) {
     return machine(member).disk().start();
   }
 
-  /** All entries that a member knows to be committed, in order from index 1. */
+  /** Returns the entries that any member has committed, in order from index 1. */
   public List<Entry> committed() {
     return Collections.unmodifiableList(safety.committed());
   }
 
-  /** How often each rare thing happened: the marks of the core and those of this class. */
+  /** Returns how often each mark of the core and of this class has occurred. */
   public Map<String, Integer> marks() {
     return Collections.unmodifiableMap(marks);
   }
 
-  /** The number of events. */
+  /** Returns the number of events so far. */
   public long happenings() {
     return happenings;
   }
 
-  /** 64 bits over all events and over the contents of all disks, in hexadecimal. */
+  /** Returns a 64-bit digest of all events and disk contents, in hexadecimal. */
   public String digest() {
     Digest all = digest.copy();
     for (MemberState member : members()) {
@@ -186,7 +181,10 @@ public final class World {
     return all.toString();
   }
 
-  /** Whether all members run, one leads, and all have committed the same log to its end. */
+  /**
+   * Returns whether all members are running, one is the leader, and all have committed the same
+   * complete log.
+   */
   public boolean isSettled() {
     int leaders = 0;
     Configuration inForce = Configuration.NONE;
@@ -208,10 +206,10 @@ public final class World {
   }
 
   /**
-   * Asks a member to append commands; nothing happens if it does not run.
+   * Proposes commands to a member. Has no effect if the member is stopped.
    *
-   * @param commands at least one
-   * @return the number of the request, as it appears in the effects of the member's turns
+   * @param commands at least one command
+   * @return the request ID, which appears in the member's effects
    * @throws IllegalArgumentException if there is no command
    */
   public long propose(long member, List<Bytes> commands) {
@@ -221,9 +219,9 @@ public final class World {
   }
 
   /**
-   * Asks a member to read; nothing happens if it does not run.
+   * Requests a read from a member. Has no effect if the member is stopped.
    *
-   * @return the number of the request, as it appears in the effects of the member's turns
+   * @return the request ID, which appears in the member's effects
    */
   public long read(long member) {
     requests++;
@@ -233,10 +231,10 @@ public final class World {
   }
 
   /**
-   * Starts another machine, which waits to be made a member.
+   * Starts a new machine, which waits to be added to the cluster.
    *
-   * @return its id
-   * @throws IllegalStateException if there are {@value Configuration#VOTERS_MAX} already
+   * @return its ID
+   * @throws IllegalStateException if there are already {@value Configuration#VOTERS_MAX} machines
    */
   public long join() {
     long id = machines.size() + 1L;
@@ -250,11 +248,10 @@ public final class World {
   }
 
   /**
-   * Asks a member that others vote from now on (§6); only a leader can do that, and nothing happens
-   * if the asked one does not run.
+   * Requests a membership change (§6). Has no effect unless the member is a running leader.
    *
-   * @param voters their ids, ascending
-   * @throws IllegalArgumentException if there is no such member, or they cannot be a cluster
+   * @param voters the IDs of the new voters, in ascending order
+   * @throws IllegalArgumentException if a member does not exist or the voters are invalid
    */
   public void change(long member, List<Long> voters) {
     for (long voter : voters) {
@@ -265,65 +262,65 @@ public final class World {
     machine(member).hear(new Event.ChangeMembership(requests, change));
   }
 
-  /** Asks a member to have another one lead in its place (dissertation §3.10). */
+  /** Requests a leadership transfer (dissertation §3.10). */
   public void transfer(long member, long to) {
     requests++;
     machine(member).hear(new Event.TransferLeadership(requests, machine(to).id()));
   }
 
-  /** Has a member write its state down, and forget the entries that led to it (§7). */
+  /** Makes a member take a snapshot and compact its log (§7). */
   public void snapshot(long member) {
     machine(member).takeSnapshot();
   }
 
-  /** Ends a member's process: the write under way is completed, waiting ones are lost. */
+  /** Kills a member's process. The write in progress completes, and queued writes are lost. */
   public void kill(long member) {
     machine(member).kill();
   }
 
-  /** Cuts a member's power: at most a part of the unsynced writes is left. */
+  /** Simulates a power failure, which preserves at most a prefix of the unsynced writes. */
   public void cutPower(long member) {
     machine(member).cutPower();
   }
 
-  /** Starts a member that does not run. */
+  /** Starts a stopped member. */
   public void start(long member) {
     machine(member).start();
   }
 
-  /** Lets a member's process sleep until a time. */
+  /** Pauses a member's process until the given time. */
   public void pause(long member, long untilNanos) {
     machine(member).pauseUntil(untilNanos);
     saw(new WorldEvent.Paused(member, untilNanos));
   }
 
-  /** Lets a member's disk complete nothing until a time. */
+  /** Stalls a member's disk until the given time. */
   public void hangDisk(long member, long untilNanos) {
     machine(member).disk().hangUntil(untilNanos);
     saw(new WorldEvent.DiskHung(member, untilNanos));
   }
 
-  /** Cuts one direction; messages that are on their way are lost as well. */
+  /** Cuts a link in one direction. Messages in flight are also lost. */
   public void cut(long from, long to) {
     network.cut(machine(from).id(), machine(to).id());
     saw(new WorldEvent.LinkCut(from, to));
   }
 
-  /** Repairs one direction. */
+  /** Restores a link in one direction. */
   public void mend(long from, long to) {
     network.mend(machine(from).id(), machine(to).id());
     saw(new WorldEvent.LinkMended(from, to));
   }
 
-  /** Repairs all directions. */
+  /** Restores all links. */
   public void heal() {
     network.heal();
     saw(new WorldEvent.LinksHealed());
   }
 
   /**
-   * From now on refusals of entries do not say where the logs may agree, so that leaders go back by
-   * one entry for each refusal, as in the paper (§5.3).
+   * Removes conflict hints from all later rejections, so that leaders back up one entry per
+   * rejection, as in the paper (§5.3).
    */
   public void withholdHints() {
     hintsWithheld = true;
@@ -347,7 +344,7 @@ public final class World {
   }
 
   /**
-   * The machine of a member.
+   * Returns the machine of a member.
    *
    * @throws IllegalArgumentException if there is no such member
    */
@@ -356,7 +353,7 @@ public final class World {
     return machines.get((int) member - 1);
   }
 
-  /** Has something happen at a time, or now if that is past. */
+  /** Schedules an action for the given time, or for the current time if that is later. */
   void at(long nanos, Runnable action) {
     schedule.add(Math.max(nanos, nowNanos), action);
   }

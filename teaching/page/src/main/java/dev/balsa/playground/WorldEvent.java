@@ -6,9 +6,9 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Trace;
 import java.util.List;
 
-/** An event in a world: {@link World#step} returns it, and a page can draw it. */
+/** A simulation event, as returned by {@link World#step}. */
 public sealed interface WorldEvent {
-  /** The core of a member took a turn; a turn without events is a mere tick. */
+  /** A member's core took a turn. A turn without events is a timer tick. */
   record Turned(long member, List<Event> events, List<Effect> effects) implements WorldEvent {
     public Turned {
       events = List.copyOf(events);
@@ -17,10 +17,10 @@ public sealed interface WorldEvent {
   }
 
   /**
-   * A message is on its way.
+   * A message was sent.
    *
    * @param flight identifies this copy of the message in later events
-   * @param arrivesNanos when it will be there
+   * @param arrivesNanos the arrival time
    */
   record Sent(Message message, long flight, long arrivesNanos) implements WorldEvent {}
 
@@ -30,63 +30,63 @@ public sealed interface WorldEvent {
   /** The caller dropped a message that was in flight. */
   record Dropped(long flight) implements WorldEvent {}
 
-  /** A message will not arrive. */
+  /** A message was lost. */
   record Lost(Message message, Loss why) implements WorldEvent {}
 
   /**
-   * A snapshot is on its way.
+   * A snapshot was sent.
    *
-   * @param index of the last entry in it
-   * @param arrivesNanos when it will be there
+   * @param index the index of its last entry
+   * @param arrivesNanos the arrival time
    */
   record SnapshotSent(long from, long to, long index, long arrivesNanos) implements WorldEvent {}
 
   /**
-   * A disk has synced.
+   * A disk completed a sync.
    *
-   * @param sequence all writes of the member up to this one will survive
+   * @param sequence the member's writes up to this sequence number are durable
    */
   record Synced(long member, long sequence) implements WorldEvent {}
 
   /**
-   * A member stopped without warning.
+   * A member crashed.
    *
-   * @param writesLost the number of writes that are lost, whole or in part
+   * @param writesLost the number of writes that were partly or entirely lost
    */
   record Stopped(long member, int writesLost) implements WorldEvent {}
 
   /** A member started from the contents of its disk. */
   record Started(long member, long term, long votedFor, long lastIndex) implements WorldEvent {}
 
-  /** A member does nothing until a time: its process sleeps. */
+  /** A member's process was paused until the given time. */
   record Paused(long member, long untilNanos) implements WorldEvent {}
 
-  /** A member that was paused goes on. */
+  /** A paused member resumed. */
   record Resumed(long member) implements WorldEvent {}
 
-  /** The disk of a member does nothing until a time. */
+  /** A member's disk was stalled until the given time. */
   record DiskHung(long member, long untilNanos) implements WorldEvent {}
 
-  /** Messages of one direction no longer arrive. */
+  /** A link was cut in one direction. */
   record LinkCut(long from, long to) implements WorldEvent {}
 
-  /** Messages of one direction arrive again. */
+  /** A link was restored in one direction. */
   record LinkMended(long from, long to) implements WorldEvent {}
 
-  /** All directions work again. */
+  /** All links were restored. */
   record LinksHealed() implements WorldEvent {}
 
-  /** Why a message does not arrive. */
+  /** The reason that a message was lost. */
   enum Loss {
-    /** Chance. */
+    /** Random packet loss. */
     CHANCE,
-    /** The direction is cut. */
+    /** The link is cut. */
     CUT,
-    /** The receiver does not run. */
+    /** The receiver is not running. */
     NOBODY_THERE
   }
 
-  /** In words; a turn has a line for each event and effect. */
+  /** Returns a description of this event. A turn has one line per event and effect. */
   default String text() {
     return switch (this) {
       case Turned turned -> text(turned);

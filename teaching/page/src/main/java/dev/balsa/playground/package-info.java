@@ -1,11 +1,10 @@
 /**
- * A small world around the shipped core that runs the same in the JVM and in a browser.
+ * A small deterministic simulation of the core that runs identically in the JVM and in a browser.
  *
- * <p>{@link dev.balsa.playground.World} has a network, time, and slow disks that lose unsynced
- * writes; {@link dev.balsa.playground.Plan} holds the decisions of its seed, {@link
- * dev.balsa.playground.Happening} is an event, and {@link dev.balsa.playground.Digests} prove that
- * two machines saw the same events. All classes only use features that the translator to JavaScript
- * supports.
+ * <p>{@link dev.balsa.playground.World} simulates the network, the clock and the disks according to
+ * a {@link dev.balsa.playground.Plan}, and emits {@link dev.balsa.playground.WorldEvent}s. {@link
+ * dev.balsa.playground.Digests} is used to verify that two platforms produce the same events. All
+ * classes use only features that TeaVM can translate to JavaScript.
  */
 @NullMarked
 package dev.balsa.playground;

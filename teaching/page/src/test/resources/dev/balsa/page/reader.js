@@ -101,7 +101,10 @@ globalThis.reader = (() => {
       all('#ring :is(.message, .word, .lost, .client)').map(each => each.outerHTML).sort(), one('#all-logs').innerText, one('#node').innerText,
     ].join('\n'),
 
-    /** The middle of the button that leads on, as "x,y"; empty at the end of the story. @param answer which one to choose */
+    /**
+     * Returns the center of the button that advances the story as "x,y", or an empty string at the end.
+     * @param answer the answer to select
+     */
     nextButton(answer) {
       const answers = all('.answers button');
       const button = answers[answer % answers.length] ?? one('.controls button.go');

@@ -28,7 +28,7 @@ public final class AdminRpc {
   public static final Rpc<ExplainRequest, Explanation> EXPLAIN =
       Rpc.read("balsa.Admin/Explain", Explanation.getDefaultInstance());
 
-  /** Returns the membership as that member knows it. */
+  /** Returns that member's view of the membership. */
   public static final Rpc<MembersRequest, Membership> MEMBERS =
       Rpc.read("balsa.Admin/Members", Membership.getDefaultInstance());
 

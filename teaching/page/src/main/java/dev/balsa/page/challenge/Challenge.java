@@ -110,7 +110,7 @@ public enum Challenge {
   }
 
   /**
-   * Judges a student's moves. A solution causes the failure without the rule, and only without it.
+   * Checks a student's moves. A solution causes the failure without the rule, and only without it.
    *
    * @return why the moves are not a solution, or an empty string if they are one
    * @throws IllegalArgumentException if the moves are malformed

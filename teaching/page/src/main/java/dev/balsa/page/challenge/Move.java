@@ -15,7 +15,7 @@ public record Move(Kind kind, int node, int other, int position) {
   /** The maximum number of moves in an attempt. */
   public static final int MOVES_MAX = 200;
 
-  /** What a move does. */
+  /** The type of a move. */
   public enum Kind {
     /** Delivers the messages in flight. */
     STEP("step", 0),

@@ -91,7 +91,7 @@ record JgroupsMember(RaftHandle handle, MapStateMachine machine) implements Libr
     handle.channel().close();
   }
 
-  /** Hands the commands to the state machine. */
+  /** Passes commands to the state machine. */
   private record Commands(MapStateMachine machine) implements StateMachine {
     @Override
     public byte[] apply(byte[] data, int offset, int length, boolean serializeResponse) {

@@ -1,4 +1,4 @@
-/** JGroups-raft under the load of Balsa's benchmark. */
+/** Runs Balsa's benchmark against JGroups-raft. */
 @NullMarked
 package dev.balsa.bench.jgroups;
 

@@ -39,7 +39,7 @@ record JraftMember(RaftGroupService service, Node node, MapStateMachine machine)
     options.setLogUri(directory.resolve("log").toString());
     options.setRaftMetaUri(directory.resolve("meta").toString());
     options.setSnapshotUri(directory.resolve("snapshot").toString());
-    options.setSnapshotIntervalSecs(0); // The state machine writes none.
+    options.setSnapshotIntervalSecs(0); // The state machine does not support snapshots.
     RaftGroupService service = new RaftGroupService("bench", peer(config.address()), options);
     return new JraftMember(service, service.start(), machine);
   }
@@ -82,7 +82,7 @@ record JraftMember(RaftGroupService service, Node node, MapStateMachine machine)
     }
   }
 
-  /** Hands the commands to the state machine. */
+  /** Passes commands to the state machine. */
   private static final class Commands extends StateMachineAdapter {
     private final MapStateMachine machine;
 

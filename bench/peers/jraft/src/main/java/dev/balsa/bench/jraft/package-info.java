@@ -1,4 +1,4 @@
-/** SOFAJRaft under the load of Balsa's benchmark. */
+/** Runs Balsa's benchmark against SOFAJRaft. */
 @NullMarked
 package dev.balsa.bench.jraft;
 
