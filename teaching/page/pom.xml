@@ -11,7 +11,7 @@
 
   <artifactId>balsa-page</artifactId>
   <name>Balsa page</name>
-  <description>Builds the web page that runs the core in a browser. The program ships the page, not this module.</description>
+  <description>Builds the web page that runs the core in a browser. The distribution includes the page, but not this module.</description>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>

@@ -16,7 +16,7 @@
       <artifactId>jraft-core</artifactId>
       <version>1.3.15</version>
     </dependency>
-    <!-- Without it SLF4J complains about the missing log. -->
+    <!-- Suppresses the SLF4J warning about a missing provider. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>

@@ -1,4 +1,4 @@
-/** A program on the module path. */
+/** An application on the module path. */
 module example {
   requires dev.balsa;
 }

@@ -4,7 +4,7 @@ import dev.balsa.Balsa;
 import dev.balsa.ReplicatedList;
 import java.nio.file.Path;
 
-/** Sells seats. Each seat is sold once, whichever member is asked. */
+/** Sells seats. Each seat is sold only once, regardless of which member handles the request. */
 final class TicketOffice {
   private final ReplicatedList<String> seats;
 
@@ -16,12 +16,12 @@ final class TicketOffice {
     seats.add(seat);
   }
 
-  /** Null if all are sold. */
+  /** Returns the next seat, or null if all are sold. */
   String sell() {
     return seats.removeFirst();
   }
 
-  /** Runs three members in one process, to be short; usually each has a process of its own. */
+  /** Runs three members in one process for brevity. Normally each has its own process. */
   public static void main(String[] args) {
     var cluster = Balsa.cluster("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
     try (var one = cluster.directory(Path.of("target/data/1")).start(1);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @BalsaTest(members = 3)
 class TicketOfficeTest {
   @Test
-  void noSeatIsSoldTwiceThoughTheLeaderDies(TestCluster cluster) {
+  void noSeatIsSoldTwiceAfterLeaderCrash(TestCluster cluster) {
     int first = cluster.leader();
     TicketOffice office = new TicketOffice(cluster.member(first));
     office.offer("1");

@@ -14,11 +14,13 @@ import io.etcd.jetcd.watch.WatchResponse;
 import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
 
-/** Registers the address of a service under a lease, finds it, and sees it expire. */
+/** Registers a service's address under a lease, looks it up, and watches it expire. */
 public final class ServiceDiscovery {
   private ServiceDiscovery() {}
 
-  /** The arguments are the client URLs of the members; {@code http://localhost:2379} if none. */
+  /**
+   * Runs the example. The arguments are client URLs; the default is {@code http://localhost:2379}.
+   */
   public static void main(String[] arguments) throws Exception {
     run(System.out, arguments.length > 0 ? arguments : new String[] {"http://localhost:2379"});
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ServiceDiscoveryTest {
   @Test
-  void theAddressIsFoundAndExpires(@TempDir Path folder) throws Exception {
+  void findsAddressAndObservesExpiry(@TempDir Path folder) throws Exception {
     String url = freeUrl();
     Process member =
         new ProcessBuilder(
@@ -41,7 +41,7 @@ class ServiceDiscoveryTest {
   }
 
   @Test
-  void thePageShowsThisProgram() throws IOException {
+  void documentationMatchesSource() throws IOException {
     String page = Files.readString(Path.of("../../docs/server/clients.md"));
     String shown = page.split("```java\n")[1].split("```")[0];
     String source = Files.readString(Path.of("src/main/java/example/ServiceDiscovery.java"));

@@ -3,7 +3,7 @@ package example;
 import dev.balsa.Balsa;
 import java.nio.file.Path;
 
-/** Three members in one process, to be short; usually each has a process of its own. */
+/** Runs three members in one process for brevity. Normally each has its own process. */
 final class HelloWorld {
   private HelloWorld() {}
 
@@ -12,14 +12,14 @@ final class HelloWorld {
         greet(Path.of("target/data"), "127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002"));
   }
 
-  /** Writes at one member and reads at another. */
+  /** Writes through one member and reads through another. */
   static String greet(Path data, String... addresses) {
     var cluster = Balsa.cluster(addresses);
     try (var one = cluster.directory(data.resolve("1")).start(1);
         var two = cluster.directory(data.resolve("2")).start(2);
         var three = cluster.directory(data.resolve("3")).start(3)) {
       one.map("greetings", String.class).put("hello", "world");
-      two.close(); // two of three are a majority and go on
+      two.close(); // the remaining two members are still a majority
       return three.map("greetings", String.class).get("hello");
     }
   }

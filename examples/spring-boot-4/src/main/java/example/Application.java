@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Counts the visits of all members together. */
+/** Counts visits across all members. */
 @SpringBootApplication
 public class Application {
   public static void main(String[] args) {

@@ -10,7 +10,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Makes the application a member of a cluster. Copy it into yours. */
+/** Makes the application a cluster member. Copy this class into your application. */
 @Configuration(proxyBeanMethods = false)
 class BalsaConfiguration {
   /**
@@ -25,7 +25,7 @@ class BalsaConfiguration {
     return Balsa.cluster(members).directory(directory).start(member);
   }
 
-  /** For /actuator/health/readiness and /actuator/health/liveness. */
+  /** Supplies /actuator/health/readiness and /actuator/health/liveness. */
   @Bean
   ApplicationAvailabilityBean availability(Balsa balsa) {
     return new ApplicationAvailabilityBean() {

@@ -61,7 +61,7 @@ class ApplicationTest {
   }
 
   @Test
-  void theyCountTogetherOnTheNettyOfSpringBoot() throws Exception {
+  void membersShareCounterUsingSpringBootsNetty() throws Exception {
     assertEquals("1", post(0, "/visits").body());
     assertEquals("2", post(1, "/visits").body());
     assertTrue(get(2, "/actuator/metrics/balsa.log.entries").body().contains("COUNT"));
@@ -70,7 +70,7 @@ class ApplicationTest {
   }
 
   @Test
-  void oneIsReadyAsLongAsItKnowsALeader() throws Exception {
+  void readyOnlyWhileLeaderIsKnown() throws Exception {
     assertEquals(200, get(2, "/actuator/health/readiness").statusCode());
     applications.get(0).close();
     applications.get(1).close();
@@ -82,7 +82,7 @@ class ApplicationTest {
   }
 
   @Test
-  void aRequestThatHasBegunIsAnsweredWhileItsApplicationCloses() throws Exception {
+  void inFlightRequestCompletesDuringShutdown() throws Exception {
     var answer = CompletableFuture.supplyAsync(() -> post(0, "/slow-visits"));
     applications.get(0).getBean(SlowVisits.class).begun.await();
     applications.get(0).close();
@@ -90,7 +90,7 @@ class ApplicationTest {
   }
 
   @Test
-  void theMemberOutlivesTheBeansThatUseIt() {
+  void memberOutlivesDependentBeans() {
     LastVisits visits = applications.get(0).getBean(LastVisits.class);
     visits.isEnabled = true;
     applications.get(0).close();
@@ -134,7 +134,7 @@ class ApplicationTest {
     }
   }
 
-  /** Begins to use the member only when the web server waits for the last requests. */
+  /** Uses the member only once the web server has started its graceful shutdown. */
   @RestController
   static class SlowVisits implements SmartLifecycle {
     private final Application.Visits visits;

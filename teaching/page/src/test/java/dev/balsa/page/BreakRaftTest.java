@@ -53,7 +53,7 @@ final class BreakRaftTest {
 
   @ParameterizedTest
   @CsvSource({"desktop, 1280, 800", "phone, 390, 664"})
-  void aStudentSolvesEveryChallengeAndTheGraderAcceptsTheFile(String device, int width, int height)
+  void graderAcceptsSolutionsToAllChallenges(String device, int width, int height)
       throws Exception {
     chromium.resize(width, height);
     for (Challenge challenge : Challenge.values()) {
@@ -96,7 +96,7 @@ final class BreakRaftTest {
   }
 
   @Test
-  void aRememberedSolutionKeepsTheVersionOfTheCoreThatItWasMadeWith() throws Exception {
+  void savedSolutionKeepsItsCoreVersion() throws Exception {
     String link =
         "#break-raft/pre-vote?student=%s&start=%d&core=00000000&moves=heal"
             .formatted(STUDENT, Challenge.PRE_VOTE.startId(STUDENT));
@@ -107,7 +107,7 @@ final class BreakRaftTest {
   }
 
   @Test
-  void theLastHintPlaysASolutionThatEarnsNothing() throws InterruptedException {
+  void lastHintPlaysSolutionWithoutCredit() throws InterruptedException {
     visit("break-raft/read-confirmation");
     click("#hint");
     click("#hint");

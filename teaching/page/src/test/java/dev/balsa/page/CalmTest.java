@@ -10,16 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing moves without an action of the user, and nothing flashes. */
+/** Checks that nothing moves without user input and that nothing flashes. */
 @BrowserTest
 final class CalmTest {
-  /**
-   * A quarter of the middle of the eye's field, as WCAG 2.3.1 counts it: smaller flashes are
-   * harmless.
-   */
+  /** The area threshold of WCAG 2.3.1: a quarter of the central visual field. */
   private static final int FLASH_POINTS_MIN = 341 * 256 / 4;
 
-  /** Of the greatest brightness there is. */
+  /** As a fraction of the maximum luminance. */
   private static final double FLASH_LIGHT_MIN = 0.1;
 
   private Chromium chromium;
@@ -33,12 +30,12 @@ final class CalmTest {
   @ValueSource(
       strings = {
         "balsa.story.open('one-server')",
-        // Messages are on their way, and waits run down.
+        // Messages are in flight and election timers are running.
         "balsa.story.open('replication'), balsa.playback.goTo(230000)",
         "balsa.story.open('quiz')",
         "balsa.sources.choose('recorded')"
       })
-  void whoPrefersLessMotionSeesNoneInAPause(String scene) throws IOException, InterruptedException {
+  void pausedPageIsStillWithReducedMotion(String scene) throws IOException, InterruptedException {
     chromium.prefer("prefers-reduced-motion: reduce");
     chromium.value(scene);
     BufferedImage before = chromium.picture();
@@ -47,17 +44,17 @@ final class CalmTest {
   }
 
   @Test
-  void nothingMovesBeforeTheVisitorHasAskedForIt() throws IOException, InterruptedException {
+  void nothingMovesBeforeUserInput() throws IOException, InterruptedException {
     BufferedImage before = chromium.picture();
     framesPass(30);
     assertThat(brighter(before, chromium.picture(), 0)).isZero();
     assertThat(chromium.value("balsa.playback.now")).isEqualTo("0");
   }
 
-  /** An election, a write, a crash and the next election, as fast as they are. */
+  /** Plays an election, a write, a crash and another election in real time. */
   @Test
   void nothingFlashes() throws IOException, InterruptedException {
-    // The picture makes room for logs and files once, and without moving there.
+    // The one-time layout change for logs and files must not be animated.
     chromium.prefer("prefers-reduced-motion: reduce");
     chromium.value(
         """
@@ -92,7 +89,7 @@ final class CalmTest {
             .formatted(count));
   }
 
-  /** How many points became brighter or darker by more than a share of the greatest brightness. */
+  /** Returns the number of pixels whose luminance changed by more than the given fraction. */
   private static int brighter(BufferedImage before, BufferedImage now, double least) {
     int count = 0;
     for (int x = 0; x < now.getWidth(); x++) {

@@ -54,7 +54,7 @@ final class ChallengesTest {
 
   @ParameterizedTest
   @EnumSource(Challenge.class)
-  void theModelSolutionBreaksTheWeakenedCoreAndIsHarmlessOnTheShippedOne(Challenge challenge) {
+  void modelSolutionBreaksOnlyWeakenedCore(Challenge challenge) {
     for (String student : STUDENTS) {
       String moves = challenge.solution(student);
       assertThat(weakened.apply(link(challenge, student, moves), student))
@@ -67,7 +67,7 @@ final class ChallengesTest {
 
   @ParameterizedTest
   @EnumSource(Challenge.class)
-  void theModelSolutionNeedsItsLastMove(Challenge challenge) {
+  void modelSolutionNeedsItsLastMove(Challenge challenge) {
     String moves = challenge.solution("A1");
     assertThat(fault(challenge, moves.substring(0, moves.lastIndexOf(','))))
         .isEqualTo("the moves do not cause the failure");
@@ -91,7 +91,7 @@ final class ChallengesTest {
   }
 
   @Test
-  void aFailureThatAlsoHappensWithTheRuleIsNoSolution() {
+  void rejectsFailureThatAlsoOccursWithRule() {
     // C becomes a candidate while the leader is away, and its higher term later deposes the leader.
     String model = Challenge.PRE_VOTE.solution("A1");
     char c = model.charAt("isolate-".length());
@@ -102,20 +102,20 @@ final class ChallengesTest {
   }
 
   @Test
-  void aCutLosesTheMessagesInFlightEvenIfItIsRestoredImmediately() {
+  void cutDropsInFlightMessagesEvenIfRestoredImmediately() {
     String moves =
         Challenge.ONE_VOTE.solution("A1").replaceFirst("step", "isolate-1,isolate-2,heal,step");
     assertThat(fault(Challenge.ONE_VOTE, moves)).contains("do not cause");
   }
 
   @Test
-  void aReadThatMissesOnlyANoOpIsNotStale() {
+  void readThatMissesOnlyNoOpIsNotStale() {
     String moves = Challenge.READ_CONFIRMATION.solution("A1").replaceAll("write-.,run,", "");
     assertThat(fault(Challenge.READ_CONFIRMATION, moves)).contains("do not cause");
   }
 
   @Test
-  void aCopiedLinkFails() {
+  void rejectsCopiedLink() {
     Challenge challenge = Challenge.CURRENT_TERM_COMMIT;
     String moves = challenge.solution("A1");
     assertThat(weakened.apply(link(challenge, "A1", moves), "a1").getLast()).isEmpty();
@@ -152,7 +152,7 @@ final class ChallengesTest {
   }
 
   @Test
-  void aSubstitutionMustMatchExactlyOnce() {
+  void substitutionMustMatchExactlyOnce() {
     var substitution = new WeakenedCore.Substitution(Challenge.ONE_VOTE, "Voting", "a()", "b()");
     for (String source : List.of("c()", "a() + a()")) {
       assertThatIOException()

@@ -49,7 +49,7 @@ final class Chromium implements AutoCloseable {
   /**
    * Starts a browser.
    *
-   * @param folder for what it keeps; empty
+   * @param folder an empty directory for its profile
    */
   Chromium(Path program, Path folder) throws IOException, InterruptedException {
     List<String> command =
@@ -101,7 +101,7 @@ final class Chromium implements AutoCloseable {
     }
   }
 
-  /** Calls a method of the protocol, and returns its answer. */
+  /** Calls a protocol method and returns the response. */
   String ask(String method, String parameters) throws InterruptedException {
     asked++;
     socket
@@ -115,7 +115,7 @@ final class Chromium implements AutoCloseable {
   private String await(String start) throws InterruptedException {
     while (true) {
       String answer = answers.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      assertThat(answer).as("an answer that begins with %s", start).isNotNull();
+      assertThat(answer).as("a response that starts with %s", start).isNotNull();
       if (answer.startsWith(start)) {
         return answer;
       }
@@ -124,16 +124,16 @@ final class Chromium implements AutoCloseable {
 
   /** Opens a document and waits until it is loaded. */
   void open(String address) throws InterruptedException {
-    // A change behind the # alone would load nothing.
+    // Changing only the URL fragment would not reload the page.
     ask("Page.navigate", "\"url\":\"about:blank\"");
     await("{\"method\":\"Page.loadEventFired\"");
     ask("Page.navigate", "\"url\":\"" + address + "\"");
     await("{\"method\":\"Page.loadEventFired\"");
   }
 
-  /** The value of an expression, or what its promise comes to, as text. */
+  /** Evaluates an expression, awaits it if it is a promise, and returns the result as a string. */
   String value(String expression) throws InterruptedException {
-    // The answer needs no parser if it holds only what addresses may hold.
+    // URL-encoding the result avoids the need for a JSON parser.
     String asking =
         "(async () => encodeURIComponent(String(await (%s))))()"
             .formatted(expression)
@@ -150,7 +150,7 @@ final class Chromium implements AutoCloseable {
     return URLDecoder.decode(value.group(1).replace("+", "%2B"), UTF_8);
   }
 
-  /** Presses a key, as {@code KeyboardEvent.key} names it. */
+  /** Presses the key with the given {@code KeyboardEvent.key} name. */
   void press(String key) throws InterruptedException {
     String text = key.equals("Enter") ? "\\r" : key.length() == 1 ? key : "";
     int code =
@@ -173,7 +173,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /**
-   * Has the page see settings of the system, and no others.
+   * Emulates the given media features and resets all others.
    *
    * @param settings such as {@code prefers-color-scheme: dark}
    */
@@ -186,10 +186,10 @@ final class Chromium implements AutoCloseable {
     ask("Emulation.setEmulatedMedia", "\"features\":[" + features + "]");
   }
 
-  /** What one sees of the page. */
+  /** Takes a screenshot. */
   BufferedImage picture() throws IOException, InterruptedException {
     Matcher data = DATA.matcher(ask("Page.captureScreenshot", "\"optimizeForSpeed\":true"));
-    assertThat(data.find()).as("a picture").isTrue();
+    assertThat(data.find()).as("a screenshot").isTrue();
     return ImageIO.read(new ByteArrayInputStream(Base64.getDecoder().decode(data.group(1))));
   }
 

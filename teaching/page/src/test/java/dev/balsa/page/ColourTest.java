@@ -15,10 +15,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing is said by colour alone. */
+/** Checks that no information is conveyed by color alone. */
 @BrowserTest
 final class ColourTest {
-  /** Node 1 leads, 2 follows, 3 wants votes, 4 has stopped; logs and messages are of each kind. */
+  /**
+   * Node 1 is the leader, 2 a follower, 3 a candidate and 4 stopped. Covers all entry and message
+   * styles.
+   */
   private static final String ALL_LOOKS =
       """
       {"kind":"recording","schema":1,"members":[{"id":1,"address":"a"},{"id":2,"address":"b"},\
@@ -42,7 +45,7 @@ final class ColourTest {
 
   private static final String LANE = "lane ";
 
-  /** What has to be told apart, by where it is drawn. */
+  /** The states that must be distinguishable, grouped by where they are drawn. */
   private static final Map<String, List<String>> STATES =
       Map.of(
           "roles",
@@ -51,10 +54,12 @@ final class ColourTest {
           "entries", List.of("td.committed", "td.written", "td.unsynced", "td.unknown", "td.none"),
           "messages", List.of(".message .full", ".lost"));
 
-  /** Of all points; the weakest pair, a dashed ring and a dotted one, has 0.065. */
+  /**
+   * As a fraction of all pixels. The closest pair, a dashed and a dotted ring, differs by 0.065.
+   */
   private static final double DIFFERENCE_MIN = 0.05;
 
-  /** Of 255. */
+  /** On a scale of 0 to 255. */
   private static final int CLEARLY_LIGHTER = 32;
 
   private Chromium chromium;
@@ -72,10 +77,10 @@ final class ColourTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"achromatopsia", "protanopia", "deuteranopia", "tritanopia"})
-  void eyesThatSeeFewerColoursTellStatesApart(String eyes)
+  void statesAreDistinguishableWithColorBlindness(String eyes)
       throws IOException, InterruptedException {
     show(ALL_LOOKS);
-    // Words say it as well; here the shapes have to do it alone.
+    // Hide the labels so that only the shapes are compared.
     chromium.value(
         "document.querySelectorAll('#ring text, td').forEach(each => { each.style.fontSize = 0; })");
     see(eyes);
@@ -96,10 +101,10 @@ final class ColourTest {
     assertThat(alike).isEmpty();
   }
 
-  /** Terms 1 and 6 have the same colour. */
+  /** Terms 1 and 6 have the same color. */
   @ParameterizedTest
   @ValueSource(strings = {"none", "active"})
-  void aTermIsANumberWhereverItIsAColour(String forced) throws IOException, InterruptedException {
+  void termColorIsAlwaysAccompaniedByNumber(String forced) throws IOException, InterruptedException {
     chromium.prefer("prefers-reduced-motion: reduce", "forced-colors: " + forced);
     show(ALL_LOOKS);
     BufferedImage first = chromium.picture();
@@ -120,7 +125,7 @@ final class ColourTest {
     chromium.ask("Emulation.setEmulatedVisionDeficiency", "\"type\":\"" + deficiency + "\"");
   }
 
-  /** The part of a picture where something is drawn. */
+  /** Crops a screenshot to an element. */
   private BufferedImage cut(BufferedImage picture, String what) throws InterruptedException {
     boolean isLane = what.startsWith(LANE);
     String box =
@@ -134,7 +139,7 @@ final class ColourTest {
     if (!isLane) {
       return picture.getSubimage(at[0], at[1], at[2], at[3]);
     }
-    // Above the lanes there are times, and to their left the numbers of the nodes.
+    // Skip the time axis above the lanes and the node labels to their left.
     int height = (at[3] - 18) / 4;
     return picture.getSubimage(
         at[0] + 20,
@@ -144,8 +149,7 @@ final class ColourTest {
   }
 
   /**
-   * The share of points that are clearly lighter or darker in one of two pictures, laid on each
-   * other's middle.
+   * Returns the fraction of pixels whose luminance clearly differs between two centered images.
    */
   private static double difference(BufferedImage one, BufferedImage other) {
     int width = Math.min(one.getWidth(), other.getWidth());

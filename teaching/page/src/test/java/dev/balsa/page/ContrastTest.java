@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Text stands out 4.5 : 1 from its ground, and what else carries meaning 3 : 1: in light, in dark,
- * and with the colours that a system forces on all pages, whatever theme was chosen here before.
+ * Checks for a contrast of 4.5:1 for text and 3:1 for other meaningful elements. Covers the light
+ * and dark themes and forced colors, regardless of the previously selected theme.
  */
 @BrowserTest
 final class ContrastTest {
@@ -54,7 +54,7 @@ final class ContrastTest {
     "light, active, dark",
     "dark, active, light"
   })
-  void eachColourStandsOutFromWhereItIsUsed(String scheme, String forced, String theme)
+  void colorsContrastWithTheirBackgrounds(String scheme, String forced, String theme)
       throws InterruptedException {
     prefer(scheme, forced, theme);
     assertThat(
@@ -90,7 +90,7 @@ final class ContrastTest {
 
   @ParameterizedTest
   @CsvSource({"light, none", "dark, none", "light, active", "dark, active"})
-  void eachTextCanBeRead(String scheme, String forced) throws InterruptedException {
+  void allTextHasSufficientContrast(String scheme, String forced) throws InterruptedException {
     prefer(scheme, forced, "system");
     for (String part :
         List.of(
@@ -117,7 +117,7 @@ final class ContrastTest {
                       if (!texts.currentNode.data.trim() || !element.checkVisibility()) continue;
                       if (element.matches('svg *, .unseen')) continue;
                       const grounds = [];
-                      // Forced colours come with a plate behind each text.
+                      // With forced colors, the browser draws a backplate behind all text.
                       const hasPlate = matchMedia('(forced-colors: active)').matches
                         && getComputedStyle(element).forcedColorAdjust !== 'none';
                       for (let under = element; under && !hasPlate; under = under.parentElement) {

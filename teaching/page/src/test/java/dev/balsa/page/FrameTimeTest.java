@@ -11,17 +11,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * How long the page computes. It is counted in time of the processor, which other programs do not
- * prolong much.
- */
+/** Checks the page's rendering time. It measures CPU time, which other processes barely affect. */
 @BrowserTest
 final class FrameTimeTest {
   private static final int FRAMES = 41;
   private static final double FRAME_MILLIS_MAX = 8;
   private static final double FIRST_PAINT_MILLIS_MAX = 1000;
 
-  /** Nine nodes with 200 messages between them and 10,000 entries; each frame brings new ones. */
+  /** Nine nodes with 200 messages in flight and 10,000 entries; each frame adds entries. */
   private static final String BUSY =
       """
       (() => {
@@ -63,7 +60,7 @@ final class FrameTimeTest {
   }
 
   @Test
-  void aFrameWith200MessagesOnTheirWayIsSoonComputed() throws InterruptedException {
+  void frameWith200MessagesIsWithinBudget() throws InterruptedException {
     chromium.value(BUSY);
     chromium.value("balsa.playback.playing = true");
     double[] millis = new double[FRAMES];
@@ -87,7 +84,7 @@ final class FrameTimeTest {
   }
 
   @Test
-  void theFirstPictureIsSoonThere() throws IOException, InterruptedException {
+  void firstPaintIsWithinBudget() throws IOException, InterruptedException {
     double before = millis(TASK);
     chromium.open(FinishedPage.address());
     chromium.value(

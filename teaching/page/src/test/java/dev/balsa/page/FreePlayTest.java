@@ -7,12 +7,12 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a visitor can do and achieve after the story, with keys only. */
+/** Tests free play, using only the keyboard. */
 @BrowserTest
 final class FreePlayTest {
   private static Chromium chromium;
 
-  /** Five nodes that run, and have all committed a value. */
+  /** Opens five running nodes that have all committed a value. */
   @BeforeEach
   void open() throws IOException, InterruptedException {
     chromium = OpenPage.anew();
@@ -21,7 +21,7 @@ final class FreePlayTest {
   }
 
   @Test
-  void aNewNodeGetsAVoteAndLeadsAndTheRunCanBeSent() throws IOException, InterruptedException {
+  void addedNodeBecomesLeaderAndRunCanBeShared() throws IOException, InterruptedException {
     chromium.press("n");
     chromium.press("v");
     untilTrue("balsa.playback.state.members[6].configuration?.voters.length === 6");
@@ -40,7 +40,7 @@ final class FreePlayTest {
   }
 
   @Test
-  void goingBackAndDoingSomethingElseIsAnotherRun() throws InterruptedException {
+  void actionAfterRewindBranchesRun() throws InterruptedException {
     String before = chromium.value("balsa.playback.run.end - 1000");
     chromium.press("1");
     chromium.press("c");
@@ -57,11 +57,11 @@ final class FreePlayTest {
   }
 
   @Test
-  void goalsTickThemselvesOff() throws InterruptedException {
+  void goalsAreCheckedOffAutomatically() throws InterruptedException {
     assertThat(chromium.value("balsa.story.reached.size")).isEqualTo("0");
     chromium.press(
         chromium.value("balsa.playback.state.members.find(node => node?.role === 'leader').id"));
-    // The leader must not give up before it has written.
+    // The leader must not step down before it appends the write.
     chromium.value("balsa.playback.slower = 1000");
     chromium.press("x");
     chromium.press("w");
@@ -84,7 +84,7 @@ final class FreePlayTest {
     assertThat(chromium.value("document.querySelectorAll('.goals .done').length")).isEqualTo("4");
   }
 
-  /** Waits in the page, frame by frame. */
+  /** Polls a condition in the page on every frame. */
   private static void untilTrue(String condition) throws InterruptedException {
     chromium.value(
         "new Promise(done => { const look = () => %s ? done() : requestAnimationFrame(look); look(); })"

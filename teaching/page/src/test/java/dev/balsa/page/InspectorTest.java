@@ -27,7 +27,7 @@ final class InspectorTest {
   }
 
   @Test
-  void aLeaderShowsItsFigure2State() throws InterruptedException {
+  void leaderShowsItsFigure2State() throws InterruptedException {
     click("document.querySelector('.node.leader .disc')");
     assertThat(inspector())
         .contains("currentTerm 1 votedFor " + leader, "index 3, term 1", "commitIndex 2")
@@ -41,7 +41,7 @@ final class InspectorTest {
   }
 
   @Test
-  void aMessageShowsItsFieldsAndCanBeDropped() throws InterruptedException {
+  void messageShowsItsFieldsAndCanBeDropped() throws InterruptedException {
     String receiver = clickEntryInFlight();
     assertThat(inspector())
         .contains(
@@ -53,7 +53,7 @@ final class InspectorTest {
   }
 
   @Test
-  void aDelayedMessageArrivesLaterAndTheLinkRepeatsTheRun()
+  void delayedMessageArrivesLaterAndLinkReproducesRun()
       throws IOException, InterruptedException {
     String receiver = clickEntryInFlight();
     chromium.value("(document.getElementById('delay-message').click(), balsa.playback.pause())");

@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** People who cannot see the picture learn the same from sentences. */
+/** Checks that screen readers receive the same information that the picture shows. */
 @BrowserTest
 final class ListenerTest {
   private static final int MOMENTS = 10;
 
-  /** Node 5 leads, writes and crashes; another one takes over, and node 5 returns. */
+  /** Node 5 becomes leader, writes and crashes; another node takes over, and node 5 restarts. */
   private static final String RUN =
       """
       balsa.story.open('free-play');
@@ -31,9 +31,9 @@ final class ListenerTest {
       """;
 
   /**
-   * What may be said, and what has to be true then.
+   * An announcement and the condition that it implies.
    *
-   * @param truth about {@code members}; {@code %s} are the numbers in the sentence
+   * @param truth an expression over {@code members}; each {@code %s} is a number from the sentence
    */
   private record Claim(Pattern sentence, String truth) {}
 
@@ -61,10 +61,10 @@ final class ListenerTest {
   }
 
   @Test
-  void whatIsSaidIsWhatTheModelKnows() throws InterruptedException {
+  void announcementsMatchModel() throws InterruptedException {
     Set<String> heard = new TreeSet<>();
     for (int moment = 0; moment < MOMENTS || heard.size() < CLAIMS.size(); moment++) {
-      assertThat(moment).as("moments; heard were %s", heard).isLessThan(3 * MOMENTS);
+      assertThat(moment).as("steps; announced so far: %s", heard).isLessThan(3 * MOMENTS);
       chromium.value("balsa.playback.step(1)");
       String tree = chromium.ask("Accessibility.getFullAXTree", "");
       assertThat(tree).contains(members());
@@ -89,14 +89,14 @@ final class ListenerTest {
   }
 
   @Test
-  void aCellOfALogIsReadAsWords() throws InterruptedException {
+  void logCellsHaveAccessibleText() throws InterruptedException {
     chromium.prefer("prefers-reduced-motion: reduce");
     chromium.value("balsa.playback.goTo(490000)");
     assertThat(chromium.ask("Accessibility.getFullAXTree", ""))
         .contains("\"value\":\"soup 1\"", "\"value\":\"5 leader\"");
   }
 
-  /** What the model knows of each member, as its button in the picture should say it. */
+  /** Returns the expected accessible label of each member. */
   private String[] members() throws InterruptedException {
     return chromium
         .value(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the page shows of lines that come while one looks, and what it asks for. */
+/** Tests the live view and the requests that it sends to the server. */
 @BrowserTest
 final class LiveTest {
   private static final String KEY = "0123456789abcdefghijklmn";
@@ -41,7 +41,7 @@ final class LiveTest {
   @TempDir private static Path folder;
   private static Chromium chromium;
 
-  /** What the page is sent next; an empty text ends the stream. */
+  /** The lines to send to the page. An empty string closes the stream. */
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
   private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
@@ -116,7 +116,7 @@ final class LiveTest {
     }
   }
 
-  /** Has the page know that time goes by, and waits until it shows something. */
+  /** Waits until the page shows the given text. */
   private void untilShown(String text) throws InterruptedException {
     chromium.value(
         """
@@ -127,7 +127,7 @@ final class LiveTest {
   }
 
   @Test
-  void itShowsThePresentAndSaysHowFarBehindItIs() throws InterruptedException {
+  void showsCurrentStateAndLag() throws InterruptedException {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
     untilShown("All nodes are up");
     untilShown("s behind");
@@ -141,7 +141,7 @@ final class LiveTest {
   }
 
   @Test
-  void aLeaderThatReachesNoMajorityIsNoGoodNews() throws InterruptedException {
+  void reportsLeaderWithoutMajority() throws InterruptedException {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
     untilShown("All nodes are up");
     lines.add(
@@ -153,7 +153,7 @@ final class LiveTest {
     untilShown("Node 1 cannot commit writes: it reaches 1 node, including itself.");
   }
 
-  /** What three idle nodes tell in a minute, with a write in each second. */
+  /** Returns one minute of events from three nodes, with one write per second. */
   private static String minute(int minute) {
     StringBuilder text = new StringBuilder();
     for (int tick = 0; tick < 600; tick++) {
@@ -183,7 +183,10 @@ final class LiveTest {
     return text + "{\"kind\":\"now\",\"nanos\":" + end + ",\"lag\":300000000}\n";
   }
 
-  /** The heap after a collection, when the page has shown a minute. */
+  /**
+   * Waits until the page has reached the given minute, and returns the heap size after a
+   * collection.
+   */
   private long heapAfter(int minute) throws InterruptedException {
     chromium.value(
         """
@@ -198,7 +201,7 @@ final class LiveTest {
   }
 
   @Test
-  void anHourOfLinesTakesNoMoreMemoryThanTwentyMinutes() throws InterruptedException {
+  void memoryStaysBoundedOverAnHour() throws InterruptedException {
     for (int minute = 0; minute < 20; minute++) {
       lines.add(minute(minute));
     }
@@ -210,7 +213,7 @@ final class LiveTest {
   }
 
   @Test
-  void whoeverLooksAtThePastCanComeBackToThePresent() throws InterruptedException {
+  void canReturnToLiveAfterRewinding() throws InterruptedException {
     lines.add("{\"kind\":\"now\",\"nanos\":3000000000,\"lag\":300000000}\n");
     untilShown("All nodes are up");
     chromium.value("balsa.playback.goTo(0)");
@@ -221,7 +224,7 @@ final class LiveTest {
   }
 
   @Test
-  void buttonsAskTheServerWithTheKey() throws InterruptedException {
+  void buttonsSendRequestsWithKey() throws InterruptedException {
     untilShown("Crash node 1");
     assertThat(asked.take()).isEqualTo(KEY + " ");
     chromium.value("document.getElementById('crash').click()");
@@ -231,7 +234,7 @@ final class LiveTest {
   }
 
   @Test
-  void whatWasNotDoneIsSaid() throws InterruptedException {
+  void showsRejectedAction() throws InterruptedException {
     untilShown("Crash node 1");
     refusal = "This was not done: node 1 does not answer";
     chromium.value("document.getElementById('ask').click()");
@@ -239,7 +242,7 @@ final class LiveTest {
   }
 
   @Test
-  void whenTheStreamEndsThePageSaysSoAndKeepsWhatItKnows() throws InterruptedException {
+  void reportsClosedStreamAndKeepsState() throws InterruptedException {
     untilShown("Crash node 1");
     lines.add("");
     untilShown("The connection to Balsa was lost");

@@ -8,16 +8,13 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The finished page in one browser, which ends with the tests. */
+/** Opens the built page in a shared browser, which is closed when the JVM exits. */
 final class OpenPage {
   private static @Nullable Chromium chromium;
 
   private OpenPage() {}
 
-  /**
-   * Opens the page anew, without a network, as a visitor with a usual screen and no wishes finds
-   * it.
-   */
+  /** Reloads the page offline, with a standard screen size and default preferences. */
   static synchronized Chromium anew() throws IOException, InterruptedException {
     if (chromium == null) {
       chromium = start();

@@ -18,7 +18,6 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the files become one document. */
 final class PageFileTest {
   private static final Path REAL = Path.of("src/main/page");
   private static final String CORE = "const a = 1;\nexport { a as begin, b$ as run };\n";
@@ -33,7 +32,7 @@ final class PageFileTest {
   @TempDir private Path folder;
 
   @Test
-  void eachModuleStandsOnceAndAfterThoseItImports() throws IOException {
+  void includesEachModuleOnceAfterItsImports() throws IOException {
     write("index.html", "<title>x</title>\n<script type=\"module\" src=\"a.js\"></script>");
     write("a.js", "import * as core from './core.js';\nimport { b } from './b.js';\nb(core);\n");
     write("b.js", "/* Why\n * so. */\nimport { c } from './c.js';\n\nexport const b = c;\n");
@@ -45,7 +44,7 @@ final class PageFileTest {
   }
 
   @Test
-  void commentsAndIndentsStayInTheSources() throws IOException {
+  void stripsCommentsAndIndentation() throws IOException {
     write("index.html", "<title>x</title>\n<script type=\"module\" src=\"a.js\"></script>");
     write("a.js", "/* What\n * it is. */\nf({\n  /** One. */\n  b: '/* text */',\n}); /* end */\n");
     assertThat(PageFile.join(folder, CORE, "0"))
@@ -53,14 +52,14 @@ final class PageFileTest {
   }
 
   @Test
-  void aCoreWithoutExportsIsRefused() {
+  void rejectsCoreWithoutExports() {
     assertThatThrownBy(() -> PageFile.join(folder, "const a = 1;", "0"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("exports nothing");
+        .hasMessageContaining("has no exports");
   }
 
   @Test
-  void thePageAllowsOnlyItsOwnScriptAndStyle() throws IOException {
+  void allowsOnlyItsOwnScriptAndStyle() throws IOException {
     assertThat(PageFile.join(REAL, CORE, "0"))
         .containsPattern(
             "default-src 'none'; .*script-src 'sha256-[^']+'; style-src 'sha256-[^']+'\"")
@@ -68,7 +67,7 @@ final class PageFileTest {
   }
 
   @Test
-  void withoutTheCoreItIsSmall() throws IOException {
+  void pageWithoutCoreIsWithinSizeLimit() throws IOException {
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
       gzip.write(PageFile.join(REAL, CORE, "0").getBytes(UTF_8));
@@ -88,9 +87,9 @@ final class PageFileTest {
     }
   }
 
-  /** To correct a sentence or to translate the page, no other files are needed. */
+  /** Editing or translating the page's text must not require changes to other files. */
   @Test
-  void sentencesStandInTheFilesOfTexts() throws IOException {
+  void sentencesAppearOnlyInTextFiles() throws IOException {
     List<String> sentences = new ArrayList<>();
     for (Path script : sources()) {
       if (script.toString().endsWith(".js")) {

@@ -9,10 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The finished page, from a file and without a network, in the Chromium on the path; without one
- * these tests are skipped.
- */
+/** Tests the built page offline, in the Chromium on the {@code PATH}. */
 @BrowserTest
 final class PageTest {
   private static final int SEEDS_OF_THE_QUIZ = 20;
@@ -29,7 +26,7 @@ final class PageTest {
   }
 
   @Test
-  void theSameSeedAndStepsGiveTheSameDigestAsInTheJvm() throws InterruptedException {
+  void digestMatchesJvm() throws InterruptedException {
     for (int seed = 1; seed <= 20; seed++) {
       BrowserWorld.begin(seed, 5, 150, 50, 11_000, 17_000, 1_500, 4_000);
       BrowserWorld.run(600_000);
@@ -56,14 +53,14 @@ final class PageTest {
   }
 
   @Test
-  void everyAnswerOfTheQuizIsProvedByARun() throws InterruptedException {
+  void everyQuizAnswerIsDemonstratedByRun() throws InterruptedException {
     assertThat(Integer.parseInt(chromium.value("balsa.questions.length")))
         .isGreaterThanOrEqualTo(QUESTIONS_MIN);
     assertThat(broken("balsa.questions.map(question => question.proof)", SEEDS_OF_THE_QUIZ))
         .isEmpty();
   }
 
-  /** Plays scenarios with their own seed and others; names those that do not do what they claim. */
+  /** Runs scenarios with their own seed and with others, and lists those whose claim fails. */
   private static String broken(String scenarios, int seeds) throws InterruptedException {
     StringBuilder broken =
         new StringBuilder(chromium.value("balsa.broken(%s)".formatted(scenarios)));
@@ -75,7 +72,7 @@ final class PageTest {
   }
 
   @Test
-  void theStoryCanBePlayedWithKeysOnlyAndAsksForNothingElsewhere() throws InterruptedException {
+  void storyWorksWithKeyboardAndLoadsNoResources() throws InterruptedException {
     assertThat(tabTo(".go")).isLessThanOrEqualTo(TABS_TO_NEXT_MAX);
     while (!isFocused("a[href=\"#quiz\"]")) {
       if (isFocused(".question")) {
@@ -104,14 +101,14 @@ final class PageTest {
         return tabs;
       }
     }
-    throw new AssertionError("Tab does not lead to " + selector);
+    throw new AssertionError("Tab does not reach " + selector);
   }
 
   private static boolean isFocused(String selector) throws InterruptedException {
     return chromium.value("document.activeElement.matches('" + selector + "')").equals("true");
   }
 
-  /** Waits in the page, frame by frame. */
+  /** Polls a condition in the page on every frame. */
   private static void untilTrue(String condition) throws InterruptedException {
     chromium.value(
         "new Promise(done => { const look = () => %s ? done() : requestAnimationFrame(look); look(); })"
@@ -119,7 +116,7 @@ final class PageTest {
   }
 
   @Test
-  void aLinkCarriesARunAndProvesIt() throws InterruptedException {
+  void linkReproducesAndVerifiesRun() throws InterruptedException {
     chromium.value("balsa.story.open('restart'), balsa.story.setFree()");
     chromium.value("document.getElementById('share').click()");
     String link = chromium.value("location.hash");
@@ -138,7 +135,7 @@ final class PageTest {
   }
 
   @Test
-  void theRunOfEveryRaftChapterCanBeSentAsALink() throws InterruptedException {
+  void everyRaftChapterCanBeSharedAsLink() throws InterruptedException {
     String chapters = chromium.value("balsa.chapters.filter(c => !c.isModel).map(c => c.id)");
     for (String chapter : chapters.split(",", -1)) {
       chromium.value("balsa.story.open('%s/99'), balsa.story.setFree()".formatted(chapter));
@@ -171,7 +168,7 @@ final class PageTest {
         "v=1&n=5&seed=1&at=1&do=2,kill,1;1,kill,1",
         "v=1&n=5&seed=1&at=1&do=1,propose,1,,%E0"
       })
-  void aLinkThatCannotBeReadIsRefusedByName(String link) throws InterruptedException {
+  void rejectsMalformedLinkWithReason(String link) throws InterruptedException {
     chromium.open(address + "#" + link);
     assertThat(chromium.value("document.getElementById('notice').textContent"))
         .startsWith("This link cannot be opened: ");
@@ -179,7 +176,7 @@ final class PageTest {
   }
 
   @Test
-  void whatStrangersWriteIsTextOnly() throws InterruptedException {
+  void untrustedInputIsRenderedAsText() throws InterruptedException {
     chromium.value(
         """
         (() => {

@@ -14,7 +14,7 @@ import javax.imageio.ImageIO;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Takes the pictures of the page that the README shows; copy them to {@code docs} to use them. */
+/** Takes the screenshots for the README. Copy them to {@code docs} to use them. */
 @BrowserTest
 final class PictureTest {
   private static final int BYTES_MAX = 150_000;
@@ -25,14 +25,14 @@ final class PictureTest {
       """
       (async () => {
         balsa.story.open('partition/9');
-        /* What is new shows itself for a moment. */
+        /* New elements are highlighted briefly. */
         await Promise.all(document.getAnimations().map(each => each.finished));
       })()
       """;
 
   @ParameterizedTest
   @ValueSource(strings = {"light", "dark"})
-  void theReadmeShowsAPictureThatIsSoonLoaded(String scheme)
+  void readmeScreenshotIsWithinSizeLimit(String scheme)
       throws IOException, InterruptedException {
     Chromium chromium = OpenPage.anew();
     chromium.ask(
@@ -47,7 +47,7 @@ final class PictureTest {
     assertThat(file.length()).isLessThan(BYTES_MAX);
   }
 
-  /** The same picture with the colours that it has most of, which makes it three times smaller. */
+  /** Reduces an image to its most frequent colors, which makes it a third of the size. */
   private static BufferedImage withFewColours(BufferedImage picture) {
     Map<Integer, Integer> counts = new HashMap<>();
     for (int rgb :

@@ -48,7 +48,7 @@ final class QuizTest {
   }
 
   @Test
-  void theAnswerKeyOfTheLabMatchesThePage() throws InterruptedException {
+  void labAnswerKeyMatchesPage() throws InterruptedException {
     assertThat(chromium.value("balsa.questions.map(q => q.id + '=' + q.correct)").split(",", -1))
         .containsExactlyInAnyOrderElementsOf(
             key.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()).toList());
@@ -90,7 +90,7 @@ final class QuizTest {
   }
 
   @Test
-  void theCorrectOptionAppearsEquallyOftenInEveryPosition() throws InterruptedException {
+  void correctOptionIsUniformlyDistributed() throws InterruptedException {
     chromium.value(SEED_RANDOM);
     String counts =
         chromium.value(
@@ -113,7 +113,7 @@ final class QuizTest {
 
   @ParameterizedTest
   @CsvSource({"1280, 800", "390, 664"})
-  void theSavedFileHasTheAnswersOfTheBestAttempt(int width, int height, @TempDir Path downloads)
+  void savedFileHasAnswersOfBestAttempt(int width, int height, @TempDir Path downloads)
       throws IOException, InterruptedException {
     chromium.resize(width, height);
     // Nothing can be clicked during a view transition.
@@ -167,7 +167,7 @@ final class QuizTest {
   }
 
   @Test
-  void theQuizWorksWithTheKeyboardAlone() throws InterruptedException {
+  void quizWorksWithKeyboardOnly() throws InterruptedException {
     tabTo(".parts button");
     chromium.press("ArrowRight");
     chromium.press("Enter");

@@ -111,7 +111,7 @@ final class RealNodesTest {
 
   /** The guided lab and {@code lab --page} both start and observe their nodes in this way. */
   @Test
-  void withTheButtonsOfThePage() throws Exception {
+  void withPageButtons() throws Exception {
     try (LocalCluster cluster =
             new LabNodes(layout, Launch.java(NodeMain.class), List.of()).cluster();
         Observation observation = Observation.ofChildren(layout, cluster, "VARIABLE");
@@ -126,7 +126,7 @@ final class RealNodesTest {
 
   /** In tmux or in separate terminals, no process but the nodes can write the recording. */
   @Test
-  void withNodesThatWereStartedByHand() throws Exception {
+  void withManuallyStartedNodes() throws Exception {
     Path recording = layout.folder().resolve(Recording.FILE);
     startByHand(1);
     Await.until("node 1 is recording", () -> Files.exists(recording));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the page makes of recordings, which strangers may have written. */
+/** Tests how the page shows recordings, which are untrusted input. */
 @BrowserTest
 final class RecordedTest {
   private static final String HEAD =
@@ -20,7 +20,7 @@ final class RecordedTest {
       {"id":1,"address":"127.0.0.1:8000"},{"id":2,"address":"127.0.0.1:8001"},{"id":3,"address":"127.0.0.1:8002"}]}
       """;
 
-  /** Node 1 leads, writes, and is killed; after 600 ms node 2 leads. */
+  /** Node 1 becomes leader, writes and is killed; node 2 takes over after 600 ms. */
   private static final String RUN =
       HEAD
           + """
@@ -66,7 +66,7 @@ final class RecordedTest {
   }
 
   @Test
-  void aVerdictSaysHowTheClusterWasAtEachMoment() throws InterruptedException {
+  void verdictDescribesClusterAtEachMoment() throws InterruptedException {
     show(RUN);
     assertThat(storyAt(250)).contains("All nodes are up", "Node 1 is the leader of term 1");
     assertThat(storyAt(1300)).contains("No leader", "unavailable for 300 ms", "node 1 stopped");
@@ -78,7 +78,7 @@ final class RecordedTest {
   }
 
   @Test
-  void oneClickGoesToATimeWithoutALeader() throws InterruptedException {
+  void clickSeeksToOutage() throws InterruptedException {
     show(RUN);
     assertThat(storyAt(1900))
         .contains("800 ms in total", "200 msfirst election", "600 msnode 1 stopped");
@@ -88,7 +88,7 @@ final class RecordedTest {
   }
 
   @Test
-  void aLeaderThatFellSilentWasGoneSinceItsLastWord() throws InterruptedException {
+  void outageOfUnresponsiveLeaderStartsAtItsLastMessage() throws InterruptedException {
     show(
         RUN.replace(
                 "{\"kind\":\"stopped\",\"node\":1,\"nanos\":6000000000}",
@@ -100,7 +100,7 @@ final class RecordedTest {
   }
 
   @Test
-  void whomFollowersFollowLeadsAlsoIfItsOwnLinesBeginLater() throws InterruptedException {
+  void infersLeaderFromFollowers() throws InterruptedException {
     show(
         HEAD
             + """
@@ -122,7 +122,7 @@ final class RecordedTest {
   }
 
   @Test
-  void whatWasNotObservedIsUnknownAndNotEmpty() throws InterruptedException {
+  void unobservedStateIsShownAsUnknown() throws InterruptedException {
     show(RUN);
     storyAt(2000);
     assertThat(text("files")).contains("not observed").doesNotContain("$ cat", "empty", "{}");
@@ -148,7 +148,7 @@ final class RecordedTest {
   }
 
   @Test
-  void aFileWhoseBeginningWasMissedIsUnknown() throws InterruptedException {
+  void fileWithMissedBeginningIsUnknown() throws InterruptedException {
     show(
         HEAD
             + """
@@ -161,7 +161,7 @@ final class RecordedTest {
   }
 
   @Test
-  void aSimulatedNodeHasNoFilesToShow() throws InterruptedException {
+  void simulatedNodeShowsNoFiles() throws InterruptedException {
     assertThat(text("files")).contains("currentTerm").doesNotContain("$");
   }
 
@@ -187,7 +187,7 @@ final class RecordedTest {
   }
 
   @Test
-  void aMemberIsBehindOnlyIfItsStatusIsNotMerelyOlder() throws InterruptedException {
+  void olderStatusDoesNotCountAsLag() throws InterruptedException {
     String later = "\"nanos\":3000000000";
     show(
         HEAD
@@ -199,7 +199,7 @@ final class RecordedTest {
   }
 
   @Test
-  void aPartitionedClusterIsNotExpectedToElectALeader() throws InterruptedException {
+  void partitionedClusterIsNotExpectedToElectLeader() throws InterruptedException {
     show(
         HEAD
             + state(1, "pre-candidate", 0)
@@ -212,7 +212,7 @@ final class RecordedTest {
   }
 
   @Test
-  void aContinuedRecordingSkipsThePauseEvenAfterAReboot() throws InterruptedException {
+  void continuedRecordingSkipsPauseEvenAfterReboot() throws InterruptedException {
     show(
         RUN
             + """
@@ -226,7 +226,7 @@ final class RecordedTest {
   }
 
   @Test
-  void anOperatorSeesNamesLearnersAndMembershipChanges() throws InterruptedException {
+  void operatorViewShowsNamesLearnersAndMembershipChanges() throws InterruptedException {
     String a = "{\"id\":1,\"name\":\"infra1\",\"address\":\"a:1\"}";
     String b = "{\"id\":2,\"name\":\"infra2\",\"address\":\"b:1\",\"learner\":%s}";
     String change = "{\"kind\":\"members\",\"nanos\":%d000000,\"members\":[%s]}\n";
@@ -252,14 +252,14 @@ final class RecordedTest {
     "live, ./balsa lab --page, ./balsa page --endpoints",
     "recorded, ./balsa lab --auto, Choose a recording"
   })
-  void anEmptySourceSaysHowToFillIt(String source, String one, String other)
+  void emptySourceShowsInstructions(String source, String one, String other)
       throws InterruptedException {
     chromium.value("balsa.sources.choose('" + source + "')");
     assertThat(text("story")).contains("Nothing to show yet", one, other);
   }
 
   @Test
-  void whatStrangersRecordedIsTextOnly() throws InterruptedException {
+  void untrustedRecordingIsRenderedAsText() throws InterruptedException {
     String evil = "<img src=x onerror=document.title=666>";
     show(
         RUN.replace("127.0.0.1:8000", evil)
@@ -291,14 +291,14 @@ final class RecordedTest {
           HEAD {"kind":"commit","node":1,"index":"<b>"}                         | “index” is “<b>”
           HEAD {"kind":"persist","node":1,"sequence":1,"entries":[[1]]}         | “entries” is
           """)
-  void aRecordingThatCannotBeReadIsRefusedByName(String recording, String why)
+  void rejectsMalformedRecordingWithReason(String recording, String why)
       throws InterruptedException {
     show(recording.replace("HEAD ", HEAD));
     assertThat(text("notice")).contains(why);
   }
 
   @Test
-  void aRecordingAboveTheLimitsIsRefusedByName() throws InterruptedException {
+  void rejectsOversizedRecordingWithReason() throws InterruptedException {
     String head = "`" + HEAD.strip() + "\\n`";
     chromium.value("balsa.sources.openText(" + head + " + ' '.repeat(4097))");
     assertThat(text("notice")).contains("Line 2 of this recording is longer than 4096 bytes");

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The page cannot be mistaken: a simulation for a cluster, the past for the present, or a guess for
- * a fact.
+ * Checks that the page distinguishes simulated from real, past from present, and inferred from
+ * observed.
  */
 @BrowserTest
 final class SourceTest {
@@ -36,7 +36,7 @@ final class SourceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {360, 1280})
-  void whatOneLooksAtIsAlwaysInSight(int width) throws InterruptedException {
+  void sourceAndSpeedAreAlwaysVisible(int width) throws InterruptedException {
     chromium.resize(width, 640);
     assertThat(inSight()).contains("Simulated", "25 times slower", "Play");
     chromium.value("balsa.story.open('free-play'), balsa.playback.play()");
@@ -47,7 +47,7 @@ final class SourceTest {
     chromium.value("balsa.playback.goTo(950000)");
     assertThat(inSight()).contains("1,234 events of member 2 could not be recorded here.");
 
-    // The page asks its server. Here it has none, so the test answers once.
+    // There is no server here, so stub fetch with a single response.
     chromium.value(
         """
         (() => {
@@ -70,7 +70,7 @@ final class SourceTest {
   }
 
   @Test
-  void whatOnlyOthersSayOfANodeIsDashed() throws InterruptedException {
+  void inferredNodeStateIsDashed() throws InterruptedException {
     String said =
         """
         {"kind":"state","node":3,"nanos":2000000000,"running":true,"role":"follower","term":1,"vote":0,"leader":1,\
@@ -92,8 +92,8 @@ final class SourceTest {
   }
 
   /**
-   * The chosen source, the sentence, and what stands beside the time line, unless one has to scroll
-   * to see it.
+   * Returns the selected source, the sentence and the playback labels that are visible without
+   * scrolling.
    */
   private List<String> inSight() throws InterruptedException {
     String seen =

@@ -132,7 +132,7 @@ final class StoryTest {
 
   @ParameterizedTest
   @CsvSource({"Three, Correct. Three of five", "All five, Not quite. Three of five"})
-  void anAnswerIsJudgedAndExplained(String answer, String feedback)
+  void answerIsCheckedAndExplained(String answer, String feedback)
       throws IOException, InterruptedException {
     load("#election/7");
     chromium.value(
@@ -142,7 +142,7 @@ final class StoryTest {
   }
 
   @Test
-  void theReaderCanGoBackByStepAndWithTheBrowser() throws IOException, InterruptedException {
+  void canGoBackByStepAndThroughBrowserHistory() throws IOException, InterruptedException {
     load("#restart/6");
     String view = chromium.value("reader.view()");
     chromium.press("ArrowRight");
@@ -156,7 +156,7 @@ final class StoryTest {
   }
 
   @Test
-  void theLastStepLeadsToTheExercises() throws IOException, InterruptedException {
+  void lastStepLeadsToExercises() throws IOException, InterruptedException {
     load("#summary/99");
     assertThat(chromium.value("[...document.querySelectorAll('.controls a')].map(a => a.hash)"))
         .isEqualTo("#quiz,#free-play,#break-raft");
@@ -164,7 +164,7 @@ final class StoryTest {
 
   @ParameterizedTest
   @CsvSource({"#quiz", "#free-play"})
-  void theExercisesRunRaftEvenAfterAChapterWithoutIt(String address)
+  void exercisesRunRaftEvenAfterChapterWithoutIt(String address)
       throws IOException, InterruptedException {
     load("#one-server");
     chromium.value("reader.follow('%s')".formatted(address));

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What can be pressed can be hit, and one sees where the keyboard is. */
+/** Checks the size of click targets and the visibility of the keyboard focus. */
 @BrowserTest
 final class TargetsTest {
   private static final int STOPS_MAX = 80;
 
-  /** Further away from an element there is no outline of it. */
+  /** The maximum distance of a focus outline from its element. */
   private static final int OUTLINE_PIXELS = 8;
 
   private static final int OUTLINE_POINTS_MIN = 40;
@@ -40,7 +40,7 @@ final class TargetsTest {
 
   @ParameterizedTest
   @CsvSource({"1280, false, 24", "360, false, 24", "1024, true, 44", "360, true, 44"})
-  void everythingThatCanBePressedIsLargeEnough(int width, boolean hasFingers, int pixels)
+  void allTargetsAreLargeEnough(int width, boolean hasFingers, int pixels)
       throws InterruptedException {
     touch(hasFingers);
     chromium.resize(width, 800);
@@ -83,7 +83,7 @@ final class TargetsTest {
 
   @ParameterizedTest
   @CsvSource({"1280, 800", "360, 640"})
-  void oneAlwaysSeesWhereTheKeyboardIs(int width, int height)
+  void keyboardFocusIsAlwaysVisible(int width, int height)
       throws IOException, InterruptedException {
     chromium.resize(width, height);
     chromium.value("balsa.story.open('leader-crash/2')");
@@ -117,10 +117,10 @@ final class TargetsTest {
           .isGreaterThan(OUTLINE_POINTS_MIN);
       before = now;
     }
-    throw new AssertionError("Tab leads nowhere");
+    throw new AssertionError("Tab never leaves the page");
   }
 
-  /** How many points in and around a box differ. */
+  /** Returns the number of changed pixels in and around a box. */
   private static int changed(BufferedImage before, BufferedImage now, int[] box) {
     int changed = 0;
     int right = Math.min(now.getWidth(), box[0] + box[2] + OUTLINE_PIXELS);

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The page fits every screen, also with nine nodes and long logs. */
+/** Checks that the page fits every screen, even with nine nodes and long logs. */
 @BrowserTest
 final class WidthsTest {
   private static final int NODES = 9;
   private static final int ENTRIES = 10_000;
 
-  /** Of one log; more than the widest screen has room for. */
+  /** Per log; more than fit on the widest screen. */
   private static final int COLUMNS_MAX = 70;
 
   private static final String NINE_NODES =
@@ -26,11 +26,11 @@ final class WidthsTest {
   @BeforeEach
   void open() throws IOException, InterruptedException {
     chromium = OpenPage.anew();
-    // While the picture changes its place, the browser draws it over the scroll bar as well.
+    // During a layout transition, the browser also draws the picture over the scroll bar.
     chromium.prefer("prefers-reduced-motion: reduce");
   }
 
-  /** A screen of 1280 points has 640 when all is twice as large. */
+  /** A width of 640 corresponds to a 1280-pixel screen at 200% zoom. */
   @ParameterizedTest
   @ValueSource(ints = {360, 390, 640, 768, 1024, 1280, 1920, 3840})
   void nothingScrollsSideways(int width) throws InterruptedException {
@@ -53,7 +53,7 @@ final class WidthsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {360, 1280})
-  void noNodeCoversWhatIsWrittenBelowAnother(int width) throws InterruptedException {
+  void nodesDoNotOverlapLabels(int width) throws InterruptedException {
     chromium.resize(width, 800);
     chromium.value(NINE_NODES);
     assertThat(
@@ -79,7 +79,7 @@ final class WidthsTest {
   /** The size of the picture does not grow with the log. */
   @ParameterizedTest
   @ValueSource(ints = {360, 3840})
-  void ofALongLogOnlyItsEndIsDrawn(int width) throws InterruptedException {
+  void drawsOnlyTailOfLongLog(int width) throws InterruptedException {
     chromium.resize(width, 800);
     chromium.value(
         """

@@ -1,4 +1,4 @@
-/** The finished page in a real browser, and how it is joined. */
+/** Tests of the page's bundling, and of the built page in a real browser. */
 @NullMarked
 package dev.balsa.page;
 

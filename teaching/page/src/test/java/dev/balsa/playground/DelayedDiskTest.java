@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A disk takes its time, and what it has not synced can be lost. */
+/** Tests disk latency and the loss of unsynced writes. */
 final class DelayedDiskTest {
   private static final long FAR_NANOS = Long.MAX_VALUE / 2;
 
-  /** A leader with a hung disk and two writes: one is being written, one waits for it. */
+  /** Returns a world whose leader has a stalled disk, one write in progress and one queued. */
   private static Quiet twoWritesUnderWay(long seed) {
     Quiet quiet = new Quiet(seed);
     long leader = quiet.leader();
@@ -30,7 +30,7 @@ final class DelayedDiskTest {
   }
 
   @Test
-  void aKilledProcessLeavesWhatItWasWriting() {
+  void killCompletesWriteInProgress() {
     Quiet quiet = twoWritesUnderWay(1);
     long leader = leading(quiet);
     quiet.world.kill(leader);
@@ -42,7 +42,7 @@ final class DelayedDiskTest {
   }
 
   @Test
-  void aPowerCutLeavesAPrefixOfWhatWasBeingWritten() {
+  void powerFailureKeepsPrefixOfWriteInProgress() {
     Set<String> outcomes = new TreeSet<>();
     for (long seed = 1; seed <= 30; seed++) {
       Quiet quiet = twoWritesUnderWay(seed);
@@ -54,7 +54,7 @@ final class DelayedDiskTest {
   }
 
   @Test
-  void whatWasLostComesBackFromTheOthers() {
+  void lostEntriesAreRecoveredFromPeers() {
     Quiet quiet = twoWritesUnderWay(2);
     long leader = leading(quiet);
     long other = leader % 3 + 1;

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The lines that a page or a recording reads, and what a world gained for them. */
+/** Tests the event lines and the parts of {@link World} that support them. */
 final class EventLinesTest {
   private final Quiet quiet = new Quiet(1);
   private final EventLines lines = new EventLines(quiet.world);
 
   @Test
-  void theFirstLinesSayWhatEachMemberStartsWith() {
+  void firstLinesReportInitialState() {
     String first = lines.write(quiet.world.seen());
     assertThat(first.lines())
         .hasSize(6)
@@ -24,7 +24,7 @@ final class EventLinesTest {
   }
 
   @Test
-  void aStateIsToldOnceAndAgainWhenItChanges() {
+  void stateIsReportedOnlyWhenItChanges() {
     lines.write(quiet.world.seen());
     assertThat(lines.write(List.of())).isEmpty();
     quiet.world.kill(2);
@@ -36,7 +36,7 @@ final class EventLinesTest {
   }
 
   @Test
-  void commandsAreTextWhateverIsInThem() {
+  void commandsAreEscaped() {
     long leader = quiet.leader();
     quiet.propose(leader, "\"<img>\\\n");
     StringBuilder all = new StringBuilder();
@@ -48,7 +48,7 @@ final class EventLinesTest {
   }
 
   @Test
-  void aRequestAndItsOutcomeHaveTheSameId() {
+  void requestAndOutcomeHaveSameId() {
     long leader = quiet.leader();
     long id = quiet.world.read(leader);
     StringBuilder all = new StringBuilder();
@@ -61,7 +61,7 @@ final class EventLinesTest {
   }
 
   @Test
-  void oneDirectionCanBeMendedAlone() {
+  void linkDirectionsCanBeRestoredSeparately() {
     long leader = quiet.leader();
     long other = leader % 3 + 1;
     quiet.world.cut(leader, other);
@@ -76,20 +76,20 @@ final class EventLinesTest {
   }
 
   @Test
-  void aDeadlineIsInTheTimeOfTheWorld() {
+  void deadlineUsesWorldTime() {
     assertThat(quiet.world.members().get(0).deadlineNanos()).isPositive();
     quiet.world.kill(1);
     assertThat(quiet.world.members().get(0).deadlineNanos()).isEqualTo(-1);
   }
 
   @Test
-  void timeGoesByOnlyWhereNothingIsDue() {
+  void cannotIdlePastScheduledAction() {
     quiet.until(() -> quiet.world.nextNanos() > quiet.world.nowNanos() + 1);
     long nextNanos = quiet.world.nextNanos();
     quiet.world.idleUntil(nextNanos - 1);
     assertThat(quiet.world.nowNanos()).isEqualTo(nextNanos - 1);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> quiet.world.idleUntil(nextNanos))
-        .withMessageContaining("something is due at " + nextNanos);
+        .withMessageContaining("an action is due at " + nextNanos);
   }
 }

@@ -3,7 +3,7 @@ package dev.balsa.playground;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The seeds of these tests, played once in this JVM. */
+/** The result of a seed. Each seed runs once per JVM. */
 record Played(long seed, World world, String line) {
   static final long FIRST = 1;
   static final int COUNT = 100;

@@ -32,11 +32,11 @@ final class Quiet {
         new Plan.Trouble(0, 3_600_000, 0));
   }
 
-  /** Steps until something holds. */
+  /** Steps until a condition holds. */
   void until(BooleanSupplier holds) {
     for (int i = 0; !holds.getAsBoolean(); i++) {
       if (i == STEPS_MAX) {
-        throw new AssertionError("not within " + STEPS_MAX + " steps: " + world.members());
+        throw new AssertionError("condition not met within " + STEPS_MAX + " steps: " + world.members());
       }
       seen.addAll(world.step());
     }
@@ -46,7 +46,7 @@ final class Quiet {
     until(() -> world.nowNanos() >= nanos);
   }
 
-  /** Steps until the cluster has settled under a leader, and returns its id. */
+  /** Steps until the cluster has converged, and returns the leader's ID. */
   long leader() {
     until(world::isSettled);
     return world.members().stream()
@@ -56,7 +56,7 @@ final class Quiet {
         .id();
   }
 
-  /** Steps until another than this one leads, and returns its id. */
+  /** Steps until a different member is the leader, and returns its ID. */
   long leaderBeside(long old) {
     long[] found = {0};
     until(() -> {
@@ -78,7 +78,7 @@ final class Quiet {
     return log.stream().map(entry -> entry.payload().utf8()).filter(s -> !s.isEmpty()).toList();
   }
 
-  /** Steps until a member has handed another write to its disk. */
+  /** Steps until a member has submitted the given command to its disk. */
   void untilWritten(long member, String command) {
     until(() ->
         seen.stream()

@@ -20,7 +20,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each property fires when it does not hold. */
+/** Checks that a violation of each property is detected. */
 final class SafetyTest {
   private final Map<Long, List<Entry>> disks =
       new TreeMap<>(Map.of(1L, new ArrayList<>(), 2L, new ArrayList<>(), 3L, new ArrayList<>()));
@@ -29,7 +29,7 @@ final class SafetyTest {
           new Configuration(List.of(1L, 2L, 3L)), member -> disks.get(member), Violation::fail);
 
   @Test
-  void twoLeadersInATerm() {
+  void detectsTwoLeadersInOneTerm() {
     turn(1, lead(5));
     turn(2, lead(6));
     turn(1, lead(5));
@@ -37,46 +37,46 @@ final class SafetyTest {
   }
 
   @Test
-  void aLeaderWithoutACommittedEntry() {
+  void detectsLeaderWithoutCommittedEntry() {
     commitOnOneAndTwo(entry(1, 1, "a"));
     breaks(Property.LEADER_COMPLETENESS, () -> turn(3, lead(2)));
   }
 
   @Test
-  void aLeaderThatCutsItsLog() {
+  void detectsLeaderTruncatingItsLog() {
     turn(1, write(null, entry(1, 1, "a"), entry(2, 1, "b")));
     turn(1, lead(2));
     breaks(Property.LEADER_APPEND_ONLY, () -> turn(1, write(null, entry(2, 2, "c"))));
   }
 
   @Test
-  void twoEntriesOfOneIndexAndTerm() {
+  void detectsDifferentEntriesWithSameIndexAndTerm() {
     turn(1, write(null, entry(1, 1, "a")));
     turn(2, write(null, entry(1, 1, "a")));
     breaks(Property.LOG_MATCHING, () -> turn(3, write(null, entry(1, 1, "b"))));
   }
 
   @Test
-  void anEntryAfterDifferentOnes() {
+  void detectsSameEntryWithDifferentPredecessors() {
     turn(1, write(null, entry(1, 1, "a"), entry(2, 3, "b")));
     breaks(Property.LOG_MATCHING, () -> turn(2, write(null, entry(1, 2, "c"), entry(2, 3, "b"))));
   }
 
   @Test
-  void aTermThatFalls() {
+  void detectsDecreasingTerm() {
     turn(1, write(new HardState(2, 0)));
     breaks(Property.MONOTONIC_TERM_AND_VOTE, () -> turn(1, write(new HardState(1, 0))));
   }
 
   @Test
-  void aVoteThatChanges() {
+  void detectsChangedVote() {
     turn(1, write(new HardState(2, 0)));
     turn(1, write(new HardState(2, 3)));
     breaks(Property.MONOTONIC_TERM_AND_VOTE, () -> turn(1, write(new HardState(2, 2))));
   }
 
   @Test
-  void aVoteForgottenByARestart() {
+  void detectsVoteLostInRestart() {
     safety.sent(new Message.RequestVoteResponse(1, 2, 4, true));
     safety.stopped(1);
     safety.started(1, new HardState(3, 0), List.of());
@@ -89,7 +89,7 @@ final class SafetyTest {
   }
 
   @Test
-  void aCommitThatIsNotOnTheMembersOwnDisk() {
+  void detectsCommitMissingFromLocalDisk() {
     Entry entry = entry(1, 1, "a");
     turn(1, write(null, entry));
     disks.get(2L).add(entry);
@@ -98,7 +98,7 @@ final class SafetyTest {
   }
 
   @Test
-  void aCommitThatIsOnOneDiskOnly() {
+  void detectsCommitOnMinority() {
     Entry entry = entry(1, 1, "a");
     turn(1, write(null, entry));
     disks.get(1L).add(entry);
@@ -106,14 +106,14 @@ final class SafetyTest {
   }
 
   @Test
-  void aCommitThatAPowerCutTakesAway() {
+  void detectsCommitLostInPowerFailure() {
     commitOnOneAndTwo(entry(1, 1, "a"));
     disks.get(2L).clear();
     breaks(Property.MAJORITY_COMMIT, () -> safety.stopped(2));
   }
 
   @Test
-  void twoCommittedEntriesAtOneIndex() {
+  void detectsTwoCommittedEntriesAtOneIndex() {
     commitOnOneAndTwo(entry(1, 1, "a"));
     Entry other = entry(1, 2, "b");
     turn(3, write(null, other));
@@ -122,7 +122,7 @@ final class SafetyTest {
   }
 
   @Test
-  void aReadThatMissesWhatWasCommitted() {
+  void detectsStaleRead() {
     safety.reading(1);
     commitOnOneAndTwo(entry(1, 1, "a"));
     safety.reading(2);

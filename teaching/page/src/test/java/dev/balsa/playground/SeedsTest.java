@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What the seeds meet: digests of idle worlds would prove nothing. */
+/** Checks the coverage of the seeds, because digests of idle worlds would prove nothing. */
 final class SeedsTest {
   private static final int ENOUGH = 40;
 
-  /** The disks here have room for everything. */
+  /** The marks of leadership transfers, priorities and leases. */
   private static final List<String> OF_LEADERSHIP =
       List.of(
           "follower campaigns at once, its leader wants it",
@@ -32,7 +32,7 @@ final class SeedsTest {
           "vote request read although a leader is alive, the leader wants it",
           "word to campaign at once ignored");
 
-  /** The marks that only changes of the members lead to. */
+  /** The marks that only membership changes produce. */
   private static final Set<Mark> OF_MEMBERSHIP =
       EnumSet.of(
           Mark.CAMPAIGN_WITHOUT_VOTE,
@@ -60,7 +60,7 @@ final class SeedsTest {
   }
 
   @Test
-  void enoughSeedsCutConflictingTails() {
+  void enoughSeedsTruncateConflictingEntries() {
     assertThat(seedsWith(run -> run.count("conflicting tail cut") > 0))
         .isGreaterThanOrEqualTo(ENOUGH);
   }
@@ -71,7 +71,7 @@ final class SeedsTest {
   }
 
   @Test
-  void enoughSeedsMeetAllOfThese() {
+  void enoughSeedsReachCommonMarks() {
     List<String> common =
         List.of(
             "append refused, entries before it are missing",
@@ -90,7 +90,7 @@ final class SeedsTest {
   }
 
   @Test
-  void theSeedsTogetherMeetNearlyAllMarksOfTheCore() {
+  void seedsReachNearlyAllCoreMarks() {
     Set<String> all = texts(EnumSet.allOf(Mark.class));
     Set<String> missed = new TreeSet<>(all);
     // This run has no snapshots, membership changes, full disks, leadership transfers or leases.
@@ -101,7 +101,7 @@ final class SeedsTest {
     assertThat(all).containsAll(OF_FULL_DISKS);
     missed.removeAll(OF_FULL_DISKS);
     Played.ALL.forEach(run -> missed.removeAll(run.world().marks().keySet()));
-    assertThat(missed).as("not met").hasSizeLessThanOrEqualTo(6);
+    assertThat(missed).as("marks not reached").hasSizeLessThanOrEqualTo(6);
   }
 
   private static Set<String> texts(Set<Mark> marks) {
@@ -120,7 +120,7 @@ final class SeedsTest {
   }
 
   @Test
-  void aSeedDecidesAll() {
+  void sameSeedGivesSameDigest() {
     for (long seed = Played.FIRST; seed < Played.FIRST + 10; seed++) {
       assertThat(Played.lines()).contains(Digests.line(seed, Digests.play(seed)));
     }

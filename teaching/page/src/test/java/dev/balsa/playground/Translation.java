@@ -19,7 +19,7 @@ import org.teavm.tooling.TeaVMTargetType;
 import org.teavm.tooling.TeaVMTool;
 import org.teavm.tooling.TeaVMToolException;
 
-/** The classes of this class path, made into programs for browsers. */
+/** Translates the playground to JavaScript and WebAssembly. */
 final class Translation {
   private static final String RUNTIME = "org/teavm/backend/wasm/wasm-gc-module-runtime.js";
 
@@ -72,11 +72,11 @@ final class Translation {
     }
     List<String> problems =
         tool.getProblemProvider().getProblems().stream().map(Translation::text).toList();
-    assertThat(problems).as("what TeaVM does not know").isEmpty();
+    assertThat(problems).as("TeaVM problems").isEmpty();
     assertThat(folder.resolve(file)).isNotEmptyFile();
   }
 
-  /** Surefire may hide the real class path in the manifest of a jar, and then says it here. */
+  /** Surefire may hide the real class path in a jar's manifest, and then reports it here. */
   private static List<File> classPath() {
     String path =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a page will do with a world: go on step by step, look, ask, break and repair. */
+/** Tests stepping a world, sending requests, and injecting and repairing faults. */
 final class WorldTest {
   @Test
-  void aWorldWithoutTroubleElectsALeaderAndCommits() {
+  void electsLeaderAndCommitsWithoutFaults() {
     Quiet quiet = new Quiet(1);
     long leader = quiet.leader();
     quiet.propose(leader, "hello");
@@ -26,7 +26,7 @@ final class WorldTest {
   }
 
   @Test
-  void answersAreInTheTurns() {
+  void turnsContainResponses() {
     Quiet quiet = new Quiet(2);
     long request = quiet.world.read(quiet.leader());
     quiet.until(() ->
@@ -36,7 +36,7 @@ final class WorldTest {
   }
 
   @Test
-  void aStoppedMemberHearsNothingAndStartsFromItsDisk() {
+  void stoppedMemberLosesMessagesAndRestartsFromDisk() {
     Quiet quiet = new Quiet(3);
     long leader = quiet.leader();
     quiet.world.kill(leader);
@@ -51,7 +51,7 @@ final class WorldTest {
   }
 
   @Test
-  void aCutLinkLosesWhatIsOnItsWayUntilHealed() {
+  void cutLinkLosesMessagesUntilHealed() {
     Quiet quiet = new Quiet(4);
     long leader = quiet.leader();
     for (long other = 1; other <= 3; other++) {
@@ -67,7 +67,7 @@ final class WorldTest {
   }
 
   @Test
-  void aPausedMemberTakesNoTurn() {
+  void pausedMemberTakesNoTurn() {
     Quiet quiet = new Quiet(5);
     long leader = quiet.leader();
     long untilNanos = quiet.world.nowNanos() + 3_000 * Quiet.MILLI_NANOS;
@@ -82,12 +82,14 @@ final class WorldTest {
   }
 
   @Test
-  void withoutHintsALeaderGoesBackByOneEntryForEachRefusal() {
+  void withoutHintsLeaderBacksUpOneEntryPerRejection() {
     assertThat(refusalsUntilEqual(false)).isLessThanOrEqualTo(2);
     assertThat(refusalsUntilEqual(true)).isGreaterThanOrEqualTo(6);
   }
 
-  /** How often an old leader with six uncommitted entries refuses those of a new one. */
+  /**
+   * Returns the number of rejections needed to repair a former leader's six uncommitted entries.
+   */
   private static long refusalsUntilEqual(boolean withheld) {
     Quiet quiet = new Quiet(10);
     long old = quiet.leader();
@@ -106,7 +108,7 @@ final class WorldTest {
     if (withheld) {
       quiet.world.withholdHints();
     }
-    // Another leader, which has yet to find out where the logs agree.
+    // Force a new leader, which must find the point at which the logs match.
     quiet.world.kill(second);
     quiet.world.start(second);
     quiet.world.heal();
@@ -119,7 +121,7 @@ final class WorldTest {
   }
 
   @Test
-  void anotherMachineGetsTheLogThenAVote() {
+  void joiningMachineCatchesUpAndBecomesVoter() {
     Quiet quiet = new Quiet(11);
     long leader = quiet.leader();
     quiet.propose(leader, "one");
@@ -138,7 +140,7 @@ final class WorldTest {
   }
 
   @Test
-  void aLeaderHandsLeadershipOver() {
+  void transfersLeadership() {
     Quiet quiet = new Quiet(12);
     long old = quiet.leader();
     long next = old % 3 + 1;
@@ -147,7 +149,7 @@ final class WorldTest {
   }
 
   @Test
-  void whoComesTooLateForTheLogGetsASnapshot() {
+  void laggingMemberReceivesSnapshot() {
     for (long seed = 0; seed < 20; seed++) {
       Quiet quiet = new Quiet(seed);
       long leader = quiet.leader();
@@ -166,7 +168,7 @@ final class WorldTest {
       quiet.until(() -> quiet.world.logStart(late).equals(quiet.world.logStart(leader)));
       assertThat(Quiet.commands(quiet.world.durableLog(late))).containsExactly("one", "two");
 
-      // What a snapshot stands for is still there after a power cut, and goes on from there.
+      // The snapshot survives a power failure, and the log continues from it.
       quiet.world.cutPower(late);
       quiet.world.cutPower(leader);
       quiet.world.start(late);
@@ -178,7 +180,7 @@ final class WorldTest {
   }
 
   @Test
-  void messagesGetLostAndDoubledAsThePlanSays() {
+  void messagesAreLostAndDuplicatedAccordingToPlan() {
     Plan calm = Quiet.plan(6);
     Plan rough =
         new Plan(
@@ -205,7 +207,7 @@ final class WorldTest {
   }
 
   @Test
-  void wordsTellEveryKindOfHappening() {
+  void describesEveryKindOfEvent() {
     Quiet quiet = new Quiet(7);
     long leader = quiet.leader();
     quiet.world.hangDisk(leader, 0);
@@ -231,7 +233,7 @@ final class WorldTest {
   }
 
   @Test
-  void aMemberThatIsNotThereIsNamed() {
+  void rejectsUnknownMember() {
     World world = new World(Quiet.plan(8));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> world.kill(4))
@@ -240,7 +242,7 @@ final class WorldTest {
   }
 
   @Test
-  void aPlanThatCannotBeIsNamed() {
+  void rejectsInvalidPlan() {
     Plan plan = Quiet.plan(9);
     assertThatIllegalArgumentException()
         .isThrownBy(() ->
@@ -265,7 +267,7 @@ final class WorldTest {
   }
 
   @Test
-  void theProgramWantsTwoNumbers() {
+  void mainRequiresTwoArguments() {
     assertThatIllegalArgumentException().isThrownBy(() -> Digests.main(new String[] {"1"}));
   }
 }

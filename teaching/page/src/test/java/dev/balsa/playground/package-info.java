@@ -1,4 +1,4 @@
-/** Worlds played in the JVM and in a JavaScript engine. */
+/** Tests that run worlds in the JVM and in JavaScript engines. */
 @NullMarked
 package dev.balsa.playground;
 

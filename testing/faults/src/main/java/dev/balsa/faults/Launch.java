@@ -100,7 +100,7 @@ public record Launch(List<String> prefix) {
         return new Launch(prefix);
       }
     }
-    throw new IllegalStateException("no main class among the options of this program: " + words);
+    throw new IllegalStateException("no main class in the JVM arguments: " + words);
   }
 
   private static List<String> restoreInterrupt(boolean interruptIgnored) {

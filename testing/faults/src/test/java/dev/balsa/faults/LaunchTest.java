@@ -40,13 +40,13 @@ class LaunchTest {
   }
 
   @Test
-  void ctrlCIsSwitchedOnAgainForWhatIsStartedInTheBackground() {
+  void restoresSigintInBackgroundProcesses() {
     assertThat(Launch.of("java", List.of("-jar", "x.jar"), true).prefix())
         .startsWith("env", "--default-signal=INT", "java");
   }
 
   @Test
-  void withoutMainClassThereIsNothingToStart() {
+  void rejectsArgumentsWithoutMainClass() {
     assertThatThrownBy(() -> Launch.of("java", List.of("-ea"), false))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("-ea");

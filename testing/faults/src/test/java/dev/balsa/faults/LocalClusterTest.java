@@ -37,7 +37,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void aMemberThatExitsIsReportedWithItsLog() {
+  void reportsExitedMemberWithItsLog() {
     MemberCommand failing = MemberCommand.node(List.of("sh", "-c", "echo disk full >&2; exit 10"));
 
     assertThatThrownBy(() -> LocalCluster.start(1, failing, directory))
@@ -74,7 +74,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void aPartitionLastsUntilItIsHealedOrTheMemberExits() throws Exception {
+  void partitionLastsUntilHealedOrMemberExits() throws Exception {
     try (LocalCluster cluster = LocalCluster.createWithProxies(3, IDLE, directory)) {
       cluster.startAll();
       cluster.isolate(2);

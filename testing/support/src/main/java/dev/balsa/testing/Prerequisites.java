@@ -18,7 +18,7 @@ public final class Prerequisites {
   /**
    * Skips or fails the current test unless a prerequisite is met.
    *
-   * @param missing what is missing and how to get it
+   * @param missing a message that names the prerequisite and how to install it
    */
   public static void require(boolean met, String missing) {
     if (!met && "true".equals(System.getenv("CI"))) {

@@ -74,7 +74,7 @@ public final class RateLimitingProxy implements AutoCloseable {
         forwardedBytes.addAndGet(count);
       }
     } catch (IOException disconnected) {
-      // Both sockets are closed, which is how the other side learns of it.
+      // Closing both sockets propagates the disconnect to the other side.
     } finally {
       sockets.remove(client);
     }

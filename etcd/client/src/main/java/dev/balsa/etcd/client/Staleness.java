@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * How far a serializable read may lag behind the cluster.
  *
  * @param appliedIndex the index of the last entry that the member had applied
- * @param commitLag the number of further entries that it knew to be committed
+ * @param commitLag the member's commit index minus its applied index
  * @param ageMillis the milliseconds since its last message from a leader; 0 on the leader, -1 if it
- *     has never had one
+ * has never received one
  */
 public record Staleness(long appliedIndex, long commitLag, long ageMillis) {
   static @Nullable Staleness of(Metadata trailers) {

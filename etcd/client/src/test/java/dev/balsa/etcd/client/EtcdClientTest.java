@@ -56,7 +56,7 @@ class EtcdClientTest {
   }
 
   @Test
-  void skipsEndpointsThatDidNotExecuteAWriteAndRemembersTheOneThatDid() throws IOException {
+  void failsOverUnexecutedWriteAndPrefersWorkingEndpoint() throws IOException {
     ScriptedServer leaderless = server(NO_LEADER);
     ScriptedServer healthy = server(OK);
     EtcdClient client = client(closedPort(), leaderless.address(), healthy.address());
@@ -146,7 +146,7 @@ class EtcdClientTest {
 
   @Test
   @SystemTest
-  void afterATimeoutAReadFailsOverAndAWriteIsUnknown() throws IOException {
+  void timedOutReadFailsOverAndTimedOutWriteIsUnknown() throws IOException {
     ScriptedServer stuck = server(OK, SILENCE);
     EtcdClient writer = client(stuck.address());
     writer.call(Rpc.PUT, PUT);
@@ -202,7 +202,7 @@ class EtcdClientTest {
   }
 
   @Test
-  void anInterruptKeepsTheOutcomeAccurate() throws IOException {
+  void interruptKeepsOutcomeAccurate() throws IOException {
     Thread caller = Thread.currentThread();
     afterDelay = retry -> caller.interrupt();
     EtcdClient client = client(server(busy(1), call -> caller.interrupt()).address());
@@ -237,7 +237,7 @@ class EtcdClientTest {
   }
 
   @Test
-  void aSerializableReadReportsItsStalenessIfTheMemberDoes() throws IOException {
+  void serializableReadReportsStalenessIfAvailable() throws IOException {
     Step stale =
         respond(
             RangeResponse.getDefaultInstance(),
@@ -251,7 +251,7 @@ class EtcdClientTest {
   }
 
   @Test
-  void theStreamAfterAFailedOneUsesTheNextEndpoint() throws IOException {
+  void streamAfterFailureUsesNextEndpoint() throws IOException {
     EtcdClient client = client(closedPort(), server(OK).address());
     try (var failed = client.stream(Rpc.WATCH, WatchRequest.getDefaultInstance())) {
       assertThatExceptionOfType(NotDone.class).isThrownBy(() -> failed.next(LONG));

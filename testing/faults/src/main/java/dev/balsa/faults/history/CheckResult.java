@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * The result of one of the {@link Checkers}.
  *
- * @param checked the number of things that the checker examined
- * @param unit what these things are, in the plural
+ * @param checked the number of items examined
+ * @param unit the plural name of these items
  */
 public record CheckResult(String name, long checked, String unit, List<String> violations) {
   /** Returns whether the checker examined something and found no violation. */

@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * What the clients of one fault run observed. Workloads add to the collections, and {@link
- * Checkers} read them afterward. Times are values of {@link System#nanoTime}. Thread-safe.
+ * The client observations of one fault run. Workloads add to the collections, and {@link Checkers}
+ * read them afterward. Times are values of {@link System#nanoTime}. Thread-safe.
  */
 public final class History {
   /** A put, or a deletion if the value is empty. */
@@ -33,7 +33,7 @@ public final class History {
    */
   public record Write(List<String> keys, String value, WriteOutcome outcome, long revision) {}
 
-  /** What the client knows about a write. */
+  /** The outcome of a write, as observed by the client. */
   public enum WriteOutcome {
     /** The write took effect. */
     ACKNOWLEDGED,

@@ -1,4 +1,4 @@
-/** What clients observed during a fault run, and the checkers that verify it. */
+/** The client history of a fault run, and the checkers that verify it. */
 @NullMarked
 package dev.balsa.faults.history;
 

@@ -17,7 +17,7 @@ public enum Fault {
   KILL_ALL(1),
   /** SIGSTOP of one member. */
   PAUSE(1),
-  /** One member is cut off from all others. */
+  /** One member is partitioned from all others. */
   PARTITION(2),
   /** The link between two members is cut. */
   CUT_LINK(2),

@@ -46,7 +46,7 @@ public final class FaultRun {
    */
   public record Recovery(int number, Fault fault, long member, Optional<Duration> failover) {}
 
-  /** Is notified when all members serve requests again. */
+  /** A listener that is notified when all members serve requests again. */
   @FunctionalInterface
   public interface RecoveryListener {
     /** Called on the thread of the run, before the next fault. */
@@ -239,8 +239,8 @@ public final class FaultRun {
       case KILL_TWO -> "kill -9 of " + member + " and one other";
       case KILL_ALL -> "kill -9 of all members, after a snapshot of " + member;
       case PAUSE -> "SIGSTOP of " + member;
-      case PARTITION -> member + " is cut off from all others";
-      case CUT_LINK -> member + " is cut off from one other";
+      case PARTITION -> member + " is partitioned from all others";
+      case CUT_LINK -> member + " is partitioned from one other";
       case MEMBERSHIP -> "a membership change";
       case WRONG_MEMBERS -> member + " is restarted with a wrong member list";
       case STALE_DIRECTORY -> member + " is restarted on an outdated copy of its data";

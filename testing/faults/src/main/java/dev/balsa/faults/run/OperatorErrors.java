@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mistakes that operators make when they restart a member, and what the member must do then. */
+/** Injects operator errors during a restart, and checks how the member reacts. */
 final class OperatorErrors {
   // See docs/reference/exit-codes.md.
   private static final int FENCED = 11;

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  * The threads and connections of the workloads of one run. Only one thread may start and stop them.
  */
 public final class ClientThreads implements AutoCloseable {
-  /** A starting member needs the processor more than clients that cannot reach it. */
+  /** Keeps clients that cannot reach a starting member from competing with it for CPU time. */
   private static final Duration BACKOFF = Duration.ofMillis(100);
 
   private static final List<String> EXPECTED_REJECTIONS =

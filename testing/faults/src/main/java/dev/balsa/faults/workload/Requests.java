@@ -62,7 +62,7 @@ public final class Requests {
     return all;
   }
 
-  /** Returns what a failure implies for the write that it belongs to. */
+  /** Returns the write outcome that a failure implies. */
   static WriteOutcome outcome(ClientException failure) {
     return switch (failure) {
       case ClientException.NotDone _, ClientException.Rejected _ -> WriteOutcome.REJECTED;

@@ -75,7 +75,7 @@ class CheckersTest {
   }
 
   @Test
-  void aValidHistoryPassesAndAnEmptyOneDoesNot() {
+  void validHistoryPassesAndEmptyHistoryFails() {
     assertThat(Checkers.all(valid())).allMatch(CheckResult::passed);
     assertThat(Checkers.all(new History())).noneMatch(CheckResult::passed);
     assertThat(Checkers.uniqueWrites(new History(), "", Map.of()).passed()).isFalse();
@@ -89,7 +89,7 @@ class CheckersTest {
   }
 
   @Test
-  void aWriteOfUnknownOutcomeMayTakeEffectLateButOnlyOnce() {
+  void unknownWriteMayApplyLateButOnlyOnce() {
     History late = valid();
     operation(late, 7, 8, new Action.Read("c"));
     assertThat(Checkers.linearizable(late).passed()).isTrue();
@@ -99,7 +99,7 @@ class CheckersTest {
   }
 
   @Test
-  void aWriteOfUnknownOutcomeIsObservedThroughAComparison() {
+  void unknownWriteIsObservedThroughComparison() {
     History history = valid();
     operation(history, 7, 8, new Action.CompareAndSet("c", "e", true));
 
@@ -172,7 +172,7 @@ class CheckersTest {
   }
 
   @Test
-  void aProgressNotificationBeforeItsEventsIsFound() {
+  void detectsPrematureProgressNotification() {
     fails(
         "watches",
         history -> watched(history, new WatchBatch(List.of(), 2), batch(PUT, FIRST, SECOND)));
@@ -190,7 +190,7 @@ class CheckersTest {
   }
 
   @Test
-  void anErrorThatNoFaultExplainsIsFound() {
+  void detectsUnexpectedError() {
     fails("errors", history -> history.unexpectedErrors.add("INTERNAL"));
   }
 }

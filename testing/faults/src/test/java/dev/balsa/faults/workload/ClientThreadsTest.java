@@ -33,7 +33,7 @@ class ClientThreadsTest {
   }
 
   @Test
-  void theCheckersPassUntilAnotherClientTampersWithTheKeys() throws Exception {
+  void checkersPassUntilKeysAreTamperedWith() throws Exception {
     try (LocalCluster cluster = etcd();
         ClientThreads threads = new ClientThreads(cluster, history, new SplittableRandom(1))) {
       EtcdClient client = cluster.client(1);
@@ -58,7 +58,7 @@ class ClientThreadsTest {
   }
 
   @Test
-  void aMemberThatIsDownExplainsAnErrorButAnInvalidRequestDoesNot() throws Exception {
+  void stoppedMemberExplainsErrorButInvalidRequestDoesNot() throws Exception {
     try (LocalCluster cluster = etcd()) {
       EtcdClient client = cluster.client(1);
       assertThatThrownBy(() -> client.call(Rpc.PUT, Requests.put("", "no key")))
