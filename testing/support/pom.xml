@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <!-- Every module with a src/test directory depends on this one, so its own tests are in tidy. -->
+  <!-- Every module with a src/test directory depends on this one, so it cannot have tests of its own. -->
   <artifactId>balsa-test-support</artifactId>
   <name>Balsa test support</name>
   <description>Tier annotations and fixtures shared by Balsa's own tests. Not published.</description>

@@ -16,7 +16,7 @@ export const svg = (tag, attributes = {}, ...children) =>
   make(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
 
 /** Returns a handler that moves the focus between buttons with the arrow keys, so that they need only one tab stop. */
-export const turnsAmong = buttons => event => {
+export const arrowKeyHandler = buttons => event => {
   const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   if (!way) return;
   event.preventDefault();
@@ -27,7 +27,7 @@ export const turnsAmong = buttons => event => {
 /** Creates a row of buttons with a single tab stop. @param current the index of the button that is the tab stop */
 export function rowOf(attributes, current, buttons) {
   const all = buttons.map(({ text = '', look, ...button }, place) => html('button', { ...button, tabindex: place === current ? 0 : -1 }, text));
-  return html('ol', { ...attributes, onkeydown: turnsAmong(all) }, ...all.map((button, place) =>
+  return html('ol', { ...attributes, onkeydown: arrowKeyHandler(all) }, ...all.map((button, place) =>
     html('li', { class: buttons[place].look, 'aria-current': place === current ? 'step' : undefined }, button)));
 }
 
@@ -49,6 +49,6 @@ export const shortName = name => name.length > NAME_MAX ? `…${name.slice(1 - N
 export const byId = id => document.getElementById(id);
 
 /** Returns the CSS class for a term's color. The term number is always shown as well. */
-export const colourOf = term => `term-${term === 0 ? 0 : (term - 1) % 5 + 1}`;
+export const colorOf = term => `term-${term === 0 ? 0 : (term - 1) % 5 + 1}`;
 
-export const prefersCalm = matchMedia('(prefers-reduced-motion: reduce)');
+export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');

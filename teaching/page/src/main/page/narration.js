@@ -4,7 +4,7 @@ import { texts } from './texts.js';
 const { happened } = texts;
 
 /** A screen reader cannot announce everything, so these events take priority. */
-const MATTERS = new Set(['leader', 'committed', 'stopped']);
+const PRIORITY_EVENTS = new Set(['leader', 'committed', 'stopped']);
 
 export class Narration {
   constructor() {
@@ -24,7 +24,7 @@ export class Narration {
       if (!key) continue;
       const text = typeof happened[key] === 'function' ? happened[key](...facts) : happened[key];
       if (this.sentences.at(-1)?.text !== text) {
-        this.sentences.push({ micros: line.micros, text, matters: MATTERS.has(key) });
+        this.sentences.push({ micros: line.micros, text, matters: PRIORITY_EVENTS.has(key) });
       }
     }
   }

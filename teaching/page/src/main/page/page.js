@@ -2,8 +2,8 @@
 import * as core from './core.js';
 import { Challenges, isChallengeLink } from './challenges/challenges.js';
 import { Changes } from './changes.js';
-import { Deeds } from './deeds.js';
-import { byId, prefersCalm, rich } from './dom.js';
+import { NodeControls } from './node-controls.js';
+import { byId, reducedMotion, rich } from './dom.js';
 import { Files } from './picture/files.js';
 import { legendOf } from './picture/glyphs.js';
 import { Inspector } from './picture/inspector.js';
@@ -29,7 +29,7 @@ import { Watch } from './live/watch.js';
 
 const SLOWER = [200, 100, 50, 25, 10, 4, 1];
 /** Real sources need a wider range of speeds: messages take a millisecond, and recordings can span hours. */
-const SLOWER_OF_REAL = [1000, 100, 25, 4, 1, 0.1, 0.01];
+const REAL_SLOWDOWNS = [1000, 100, 25, 4, 1, 0.1, 0.01];
 /** The minimum time for which a real message is visible, since it may arrive within one frame. */
 const FLIGHT_SEEN_MICROS = 250_000;
 const SPAN_MICROS_MIN = 600_000;
@@ -47,12 +47,12 @@ const challenges = new Challenges({ core, playback, notice, parts: () => story.d
 const logs = new Logs({ chooses: choose });
 const files = new Files();
 const speaker = new Speaker(byId('spoken'));
-const deeds = new Deeds(act);
+const nodeControls = new NodeControls(act);
 const changes = new Changes({ acts: act, chooses: choose });
 const watch = new Watch({ goesTo: micros => { playback.goTo(micros); playback.play(); }, chooses: choose, opens: file => sources.openFile(file) });
-const sources = new Sources({ shows: showSource, says: notice });
+const sources = new Sources({ shows: showSource, onError: notice });
 /** The panel that describes the cluster: the story or a challenge if it is simulated, the verdict if it is real. */
-let teller = story;
+let sidePanel = story;
 
 function choose(id) {
   chosen = id;
@@ -61,7 +61,7 @@ function choose(id) {
 
 function inspectNode(id) {
   /* A real node's state is in the node panel, which the inspector would cover. */
-  if (teller === watch) inspector.close();
+  if (sidePanel === watch) inspector.close();
   else if (!playback.run.core?.isModel) inspector.showNode(id);
   choose(id);
 }
@@ -69,8 +69,8 @@ function inspectNode(id) {
 /** Stops the picture at a moment at which the run can be changed. */
 function inspectMessage(flight) {
   inspector.showMessage(flight);
-  if (teller === challenges) playback.showEnd();
-  else playback.goTo(teller === story ? Math.ceil(playback.now / STEP_MICROS) * STEP_MICROS : playback.now);
+  if (sidePanel === challenges) playback.showEnd();
+  else playback.goTo(sidePanel === story ? Math.ceil(playback.now / STEP_MICROS) * STEP_MICROS : playback.now);
 }
 
 function inspectNextMessage() {
@@ -80,13 +80,13 @@ function inspectNextMessage() {
 }
 
 function actOnMessage(what, one, two, position) {
-  if (teller === challenges) challenges.play(`${what}-${one}-${two}-${position}`);
+  if (sidePanel === challenges) challenges.play(`${what}-${one}-${two}-${position}`);
   else act({ what, one, two, text: `${position}` });
 }
 
 /** Performs a manual action, which leaves the story's script. */
 function act(...actions) {
-  if (teller === watch) {
+  if (sidePanel === watch) {
     playback.follow();
     sources.act(actions);
     return;
@@ -96,24 +96,24 @@ function act(...actions) {
 }
 
 function toggleLink(one, other) {
-  if (teller === challenges) challenges.play(`${isCut(playback.state, one, other) ? 'restore' : 'cut'}-${one}-${other}`);
+  if (sidePanel === challenges) challenges.play(`${isCut(playback.state, one, other) ? 'restore' : 'cut'}-${one}-${other}`);
   if (!mayAct()) return;
   const what = isCut(playback.state, one, other) ? 'mend' : 'cut';
   act({ what, one, two: other }, { what, one: other, two: one });
 }
 
-const mayAct = () => !teller.isEarly && !playback.run.isWhole && !playback.run.isReadOnly;
+const mayAct = () => !sidePanel.isEarly && !playback.run.isWhole && !playback.run.isReadOnly;
 
-const isReading = () => teller === story && story.phase === 'story';
+const isReading = () => sidePanel === story && story.phase === 'story';
 
 const spanOf = ({ begin, end }) => Math.max(SPAN_MICROS_MIN, Math.ceil((end - begin) * 1.04 / 100_000) * 100_000);
 
 /** Switches the source. @param tape the events of a real cluster, or undefined for the simulation */
 function showSource(tape) {
-  teller = tape ? watch : story;
+  sidePanel = tape ? watch : story;
   chosen = tape?.members[0] ?? 1;
-  deeds.writeTo(tape?.head.variable ?? 'lunch');
-  byId('speed').value = tape ? SLOWER_OF_REAL.indexOf(4) : SLOWER.indexOf(25);
+  nodeControls.writeTo(tape?.head.variable ?? 'lunch');
+  byId('speed').value = tape ? REAL_SLOWDOWNS.indexOf(4) : SLOWER.indexOf(25);
   drawSpeed();
   if (!tape) {
     story.open(story.address);
@@ -130,7 +130,7 @@ function showSource(tape) {
 /** Returns the minimum time for which a message is visible. Faster than real time, messages cannot be followed. */
 function flightMicros() {
   const { follows, slower } = playback;
-  if (teller !== watch || slower < 1) return 0;
+  if (sidePanel !== watch || slower < 1) return 0;
   return FLIGHT_SEEN_MICROS / (follows ? 1 : slower);
 }
 
@@ -145,16 +145,16 @@ function draw(all) {
     stage.draw(state, chosen, mayAct());
     logs.draw(state, playing, run.texts);
     files.draw(state.members[chosen], playing, run);
-    deeds.draw(state, chosen);
+    nodeControls.draw(state, chosen);
     changes.draw(state, chosen);
     drawSentence(run.core?.isModel ? { text: texts.onlyAModel } : narration.at(now), playing);
-    teller.check(state, playback, chosen);
-    inspector.draw(state, run, teller === story || teller === challenges && challenges.isPlayable);
+    sidePanel.check(state, playback, chosen);
+    inspector.draw(state, run, sidePanel === story || sidePanel === challenges && challenges.isPlayable);
   }
   if (all) drawFrame();
   if (playback.follows) drawPace();
   stage.drawMoving(state, flightMicros());
-  stage.drawClients(state, teller.clients ?? []);
+  stage.drawClients(state, sidePanel.clients ?? []);
   lanes.draw({ members: ids, now, begin: run.begin, end: run.end, span: spanOf(run), chosen, nameOf: run.nameOf });
   byId('clock').textContent = texts.millis(now);
   byId('time').min = run.begin;
@@ -175,23 +175,23 @@ function drawFrame() {
   const { playing } = playback;
   byId('play').classList.toggle('playing', playing);
   byId('play').setAttribute('aria-label', playing ? texts.pause : texts.play);
-  byId('legend').replaceChildren(...legendOf(teller.isEarly));
+  byId('legend').replaceChildren(...legendOf(sidePanel.isEarly));
   drawPace();
   /* The past of real members cannot be changed. */
-  byId('node').querySelectorAll('form, .deeds').forEach(part => { part.inert = teller === watch && !playback.follows; });
+  byId('node').querySelectorAll('form, .button-row').forEach(part => { part.inert = sidePanel === watch && !playback.follows; });
   const { classList } = document.documentElement;
-  classList.toggle('free', teller === story && story.phase === 'free');
-  classList.toggle('challenge', teller === challenges);
-  classList.toggle('quiz', teller === story && story.phase === 'quiz');
+  classList.toggle('free', sidePanel === story && story.phase === 'free');
+  classList.toggle('challenge', sidePanel === challenges);
+  classList.toggle('quiz', sidePanel === story && story.phase === 'quiz');
   classList.toggle('reading', isReading());
   classList.toggle('scripted', isReading() && story.isOnScript);
   classList.toggle('model', Boolean(playback.run.core?.isModel));
-  if (classList.contains('early') === teller.isEarly) return;
+  if (classList.contains('early') === sidePanel.isEarly) return;
   const turn = () => {
-    classList.toggle('early', teller.isEarly);
+    classList.toggle('early', sidePanel.isEarly);
     logs.showLast();
   };
-  if (teller.isEarly || teller !== story || prefersCalm.matches || !document.startViewTransition) turn();
+  if (sidePanel.isEarly || sidePanel !== story || reducedMotion.matches || !document.startViewTransition) turn();
   else transition ??= document.startViewTransition(() => { transition = undefined; turn(); draw(false); });
 }
 
@@ -210,7 +210,7 @@ function runAddress() {
 
 async function share() {
   try {
-    history.replaceState(null, '', `#${teller === challenges ? challenges.link : isReading() ? story.address : runAddress()}`);
+    history.replaceState(null, '', `#${sidePanel === challenges ? challenges.link : isReading() ? story.address : runAddress()}`);
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
     notice(error.message);
@@ -234,17 +234,17 @@ function openAddress() {
   notice('');
   const link = location.hash.slice(1);
   if (sources.open(link)) return;
-  if (sources.name !== 'simulated' || teller === challenges) sources.choose('simulated');
+  if (sources.name !== 'simulated' || sidePanel === challenges) sources.choose('simulated');
   try {
     if (isChallengeLink(link)) {
-      teller = challenges;
+      sidePanel = challenges;
       byId('motto').textContent = challengeTexts.motto;
       challenges.open(link);
     } else if (link.includes('=')) openLink(link);
     else if (!story.open(link)) throw new LinkError(texts.noSuchChapter(link));
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
-    if (teller === story) story.open('');
+    if (sidePanel === story) story.open('');
     notice(error.message);
   }
   draw(true);
@@ -260,13 +260,13 @@ byId('present').textContent = liveTexts.toNow;
 byId('present').addEventListener('click', () => playback.follow());
 
 function togglePlay() {
-  if (teller === challenges) return;
+  if (sidePanel === challenges) return;
   if (playback.playing) playback.goTo(playback.now);
   else playback.play();
 }
 
 function drawSpeed() {
-  playback.slower = (teller === watch ? SLOWER_OF_REAL : SLOWER)[byId('speed').value];
+  playback.slower = (sidePanel === watch ? REAL_SLOWDOWNS : SLOWER)[byId('speed').value];
   byId('speed').setAttribute('aria-valuetext', paceOf(playback.slower));
   drawPace();
 }
@@ -281,13 +281,13 @@ function drawPace() {
 }
 
 listenToKeys({
-  togglePlay, step: way => isReading() ? story.turn(way) : teller !== challenges && playback.step(way),
+  togglePlay, step: way => isReading() ? story.turn(way) : sidePanel !== challenges && playback.step(way),
   inspectNode: () => inspectNode(chosen), inspectMessage: inspectNextMessage,
-  intercepts: letter => teller === challenges && challenges.press(letter),
+  intercepts: letter => sidePanel === challenges && challenges.press(letter),
   choose: id => { if (playback.state.members[id]) choose(id); },
-  crash: () => deeds.crash(), cut: () => deeds.cut(), write: () => deeds.write(), changes, mayAct,
+  crash: () => nodeControls.crash(), cut: () => nodeControls.cut(), write: () => nodeControls.write(), changes, mayAct,
 });
-listenToTheme(() => { playback.lanes.forgetColours(); draw(true); });
+listenToTheme(() => { playback.lanes.invalidateColors(); draw(true); });
 addEventListener('resize', () => draw(true));
 addEventListener('hashchange', openAddress);
 openAddress();

@@ -18,7 +18,7 @@ export class Playback {
   /** Starts a run and advances it to `end`, performing the given timed actions. */
   open(seed, members, actions = [], end = 0, core = this.core) {
     this.pause();
-    this.#forgetAim();
+    this.#clearStopCondition();
     this.run = new Run(core, seed, members, actions);
     this.run.advanceTo(end);
     this.#readAgain();
@@ -27,7 +27,7 @@ export class Playback {
   /** Shows the live or recorded events of a real cluster. */
   show(tape, micros = 0) {
     this.pause();
-    this.#forgetAim();
+    this.#clearStopCondition();
     this.run = tape;
     this.#readAgain();
     this.now = micros;
@@ -109,7 +109,7 @@ export class Playback {
 
   /** Keeps the run but cancels the story's planned actions. */
   leaveScript() {
-    this.#forgetAim();
+    this.#clearStopCondition();
     this.run.cancelPlanned();
   }
 
@@ -118,7 +118,7 @@ export class Playback {
   }
 
   /** Clears the stop condition. */
-  #forgetAim() {
+  #clearStopCondition() {
     Object.assign(this, { isReached: undefined, then: undefined, slowdown: 1 });
   }
 
@@ -143,7 +143,7 @@ export class Playback {
 
   #reach() {
     const { then } = this;
-    this.#forgetAim();
+    this.#clearStopCondition();
     then?.();
   }
 
@@ -180,7 +180,7 @@ export class Playback {
 
   /** Like `act`, but for a visitor's action: also cancels the story's stop condition. */
   actFreely(...actions) {
-    this.#forgetAim();
+    this.#clearStopCondition();
     this.act(...actions);
     this.play();
   }

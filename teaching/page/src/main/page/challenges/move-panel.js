@@ -26,7 +26,7 @@ export class MovePanel {
     const panel = byId('moves');
     const focused = panel.contains(document.activeElement) && document.activeElement.id;
     const { controls } = challengeTexts;
-    const undo = html('div', { class: 'deeds' },
+    const undo = html('div', { class: 'button-row' },
       html('button', { id: 'undo', disabled: !played, onclick: () => this.undoes(1) }, controls.undo),
       html('button', { id: 'start-over', disabled: !played, onclick: () => this.undoes(played) }, controls.startOver));
     const parts = { all: () => [...this.#drawNode(state, state.members[chosen]), ...this.#drawNetwork(state, undo)], undo: () => [undo], none: () => [] };
@@ -46,17 +46,17 @@ export class MovePanel {
     const isLeader = running && role === 'leader';
     const hears = running && hearsLeader(state, member);
     return [
-      html('div', { class: 'deeds nodes', role: 'group', 'aria-label': controls.chooseNode }, ...membersOf(state).map(each =>
+      html('div', { class: 'button-row nodes', role: 'group', 'aria-label': controls.chooseNode }, ...membersOf(state).map(each =>
         html('button', { id: `choose-${each.id}`, 'aria-pressed': `${each === member}`, onclick: () => this.chooses(each.id) }, controls.node(each.id)))),
       html('p', { class: 'hint' }, controls.state(member, hears)),
-      html('div', { class: 'deeds pairs' },
+      html('div', { class: 'button-row pairs' },
         this.#button('timeout', `timeout-${id}`, isLeader ? controls.heartbeat : controls.timeout, running && !hears),
         this.#button('power', `${running ? 'crash' : 'restart'}-${id}`, running ? controls.crash : controls.restart),
         this.#button('client-write', `write-${id}`, controls.write, isLeader),
         this.#button('client-read', `read-${id}`, controls.read, isLeader),
         this.#button('isolate', `${isIsolated ? 'reconnect' : 'isolate'}-${id}`, isIsolated ? controls.reconnect : controls.isolate),
         this.#button('heal', 'heal', controls.heal, Object.keys(state.cuts).length > 0)),
-      html('div', { class: 'deeds' }, ...others.map(other => {
+      html('div', { class: 'button-row' }, ...others.map(other => {
         const cut = isCut(state, id, other);
         return this.#button(`link-${other}`, `${cut ? 'restore' : 'cut'}-${id}-${other}`, controls.link(cut, id, other));
       })),
@@ -67,7 +67,7 @@ export class MovePanel {
     const { controls } = challengeTexts;
     const flights = inFlight(state);
     return [
-      html('div', { class: 'deeds deliver' },
+      html('div', { class: 'button-row deliver' },
         this.#button('deliver-once', 'step', controls.step, flights.length > 0), this.#button('deliver-all', 'run', controls.run, flights.length > 0)),
       undo,
       html('h3', {}, html('b', {}, controls.inFlight(flights.length))),

@@ -4,7 +4,7 @@
 const SILENT_MICROS = 200_000;
 
 /** After the page connects, an existing leader is reported within this time. */
-const FIRST_NEWS_MICROS = 1_500_000;
+const LEADER_REPORT_MICROS = 1_500_000;
 
 export class Outages {
   constructor() {
@@ -52,7 +52,7 @@ export class Outages {
     }
     this.leaders.set(node, this.leaders.get(node));
     if (!this.current) return;
-    const isKnown = !this.isFirst || this.sawStart || micros > FIRST_NEWS_MICROS;
+    const isKnown = !this.isFirst || this.sawStart || micros > LEADER_REPORT_MICROS;
     if (isKnown) this.ended.push({ ...this.current, to: micros });
     Object.assign(this, { current: undefined, isFirst: false });
   }

@@ -19,7 +19,7 @@ const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 
 export class RecordingError extends Error {}
 
-const refuse = (what, ...facts) => { throw new RecordingError(liveTexts.badRecording[what](...facts)); };
+const reject = (what, ...facts) => { throw new RecordingError(liveTexts.badRecording[what](...facts)); };
 
 const isNumber = value => Number.isSafeInteger(value) || typeof value === 'number' && Number.isFinite(value);
 const isEntry = entry => Array.isArray(entry) && isNumber(entry[0]) && isNumber(entry[1]) && typeof entry[2] === 'string';
@@ -40,7 +40,7 @@ const SHAPES = {
 };
 
 /** The required fields for each kind of line. */
-const NEEDED = {
+const REQUIRED_FIELDS = {
   state: ['node', 'running', 'role', 'term', 'leader', 'commit', 'durable', 'last'],
   started: ['node'], stopped: ['node'], paused: ['node'], resumed: ['node'], dropped: ['node', 'count'],
   role: ['node', 'role', 'term'], leader: ['node', 'leader', 'term'], commit: ['node', 'index'],
@@ -55,16 +55,16 @@ function parse(text, number) {
     const line = JSON.parse(text);
     if (line && typeof line === 'object' && !Array.isArray(line)) return line;
   } catch { /* Rejected below. */ }
-  return refuse('noJson', number);
+  return reject('noJson', number);
 }
 
 /** Parses the header line, which describes the members and the source of the events. */
 export function headOf(text) {
   const head = parse(text, 1);
-  if (head.kind !== 'recording') refuse('noRecording');
-  if (head.schema !== SCHEMA) refuse('otherSchema', head.schema, SCHEMA);
-  if (!areMembers(head.members)) refuse('noMembers', LIMITS.members);
-  if (!['string', 'undefined'].includes(typeof head.variable)) refuse('wrong', 1, 'variable', head.variable);
+  if (head.kind !== 'recording') reject('noRecording');
+  if (head.schema !== SCHEMA) reject('otherSchema', head.schema, SCHEMA);
+  if (!areMembers(head.members)) reject('noMembers', LIMITS.members);
+  if (!['string', 'undefined'].includes(typeof head.variable)) reject('wrong', 1, 'variable', head.variable);
   return head;
 }
 
@@ -83,9 +83,9 @@ export class LineReader {
   read(text) {
     const number = ++this.number;
     const line = parse(text, number);
-    for (const name of ['kind', ...NEEDED[line.kind] ?? []]) if (line[name] === undefined) refuse('missing', number, name);
+    for (const name of ['kind', ...REQUIRED_FIELDS[line.kind] ?? []]) if (line[name] === undefined) reject('missing', number, name);
     for (const [name, value] of Object.entries(line)) {
-      if (SHAPES[name] && !SHAPES[name](value)) refuse('wrong', number, name, value);
+      if (SHAPES[name] && !SHAPES[name](value)) reject('wrong', number, name, value);
     }
     if ([line.node, line.from, line.to].some(id => id && !this.ids.has(id))) return undefined;
     if (line.kind === 'members') this.ids = new Set(line.members.map(member => member.id));
@@ -112,15 +112,15 @@ export class LineReader {
 
 /** Parses a complete recording. @throws RecordingError if it is invalid */
 export function recordingOf(text) {
-  if (text.length > LIMITS.bytes) refuse('tooLarge', LIMITS.bytes);
+  if (text.length > LIMITS.bytes) reject('tooLarge', LIMITS.bytes);
   const lines = [];
   let reader;
   let head;
   for (let from = 0, number = 1; from < text.length; number++) {
     const next = text.indexOf('\n', from);
     const to = next < 0 ? text.length : next;
-    if (number > LIMITS.lines) refuse('tooManyLines', LIMITS.lines);
-    if (to - from > LIMITS.lineBytes) refuse('longLine', number, LIMITS.lineBytes);
+    if (number > LIMITS.lines) reject('tooManyLines', LIMITS.lines);
+    if (to - from > LIMITS.lineBytes) reject('longLine', number, LIMITS.lineBytes);
     const each = text.slice(from, to);
     from = to + 1;
     if (number === 1) {
@@ -131,6 +131,6 @@ export function recordingOf(text) {
       if (line) lines.push(line);
     }
   }
-  if (!head) refuse('empty');
+  if (!head) reject('empty');
   return { head, lines };
 }

@@ -1,5 +1,5 @@
 /* Switches between the event sources: simulated, live and recorded. */
-import { byId, html, turnsAmong } from '../dom.js';
+import { byId, html, arrowKeyHandler } from '../dom.js';
 import { headOf, LIMITS, RecordingError, recordingOf } from './recording.js';
 import { LiveTape, Tape } from './tape.js';
 import { liveTexts } from './texts-live.js';
@@ -29,15 +29,15 @@ async function* linesOf(response) {
 export class Sources {
   /**
    * @param shows called with the tape to show, or with undefined for the simulation
-   * @param says called with an error message
+   * @param onError called with an error message
    */
-  constructor({ shows, says }) {
-    Object.assign(this, { shows, says, tapes: { live: NOTHING, recorded: NOTHING } });
+  constructor({ shows, onError }) {
+    Object.assign(this, { shows, onError, tapes: { live: NOTHING, recorded: NOTHING } });
     this.buttons = Object.entries(liveTexts.sources).map(([name, text]) => html('button', {
       'data-source': name, onclick: () => this.choose(name),
     }, text));
     byId('sources').append(...this.buttons);
-    byId('sources').addEventListener('keydown', turnsAmong(this.buttons));
+    byId('sources').addEventListener('keydown', arrowKeyHandler(this.buttons));
     addEventListener('dragover', event => event.preventDefault());
     addEventListener('drop', event => {
       event.preventDefault();
@@ -75,7 +75,7 @@ export class Sources {
       if (response.headers.get(SOURCE_HEADER) === 'recorded') this.openText(await response.text());
       else await this.#follow(response);
     } catch (error) {
-      this.says(error instanceof RecordingError ? error.message : liveTexts.ended);
+      this.onError(error instanceof RecordingError ? error.message : liveTexts.ended);
       if (!this.name) this.choose('live');
     }
   }
@@ -97,18 +97,18 @@ export class Sources {
     } finally {
       tape?.finish();
     }
-    this.says(liveTexts.ended);
+    this.onError(liveTexts.ended);
   }
 
   /** Sends actions to the server, which applies them to real nodes. */
   async act(actions) {
     const response = await fetch('act', { method: 'POST', headers: { [KEY_HEADER]: this.key }, body: JSON.stringify(actions) });
-    this.says(response.ok ? '' : await response.text());
+    this.onError(response.ok ? '' : await response.text());
   }
 
   /** Opens a file that the visitor selected. */
   async openFile(file) {
-    if (file.size > LIMITS.bytes) this.says(liveTexts.badRecording.tooLarge(LIMITS.bytes));
+    if (file.size > LIMITS.bytes) this.onError(liveTexts.badRecording.tooLarge(LIMITS.bytes));
     else this.openText(await file.text());
   }
 
@@ -117,11 +117,11 @@ export class Sources {
     try {
       const { head, lines } = recordingOf(text);
       this.tapes.recorded = new Tape(head, lines);
-      this.says('');
+      this.onError('');
       this.choose('recorded');
     } catch (error) {
       if (!(error instanceof RecordingError)) throw error;
-      this.says(error.message);
+      this.onError(error.message);
       if (!this.name) this.choose('recorded');
     }
   }

@@ -3,7 +3,7 @@
  * and a member of an operator's cluster its status. Only a file's actual content is labeled with a shell command.
  */
 import { appliedValuesOf } from '../clients.js';
-import { byId, colourOf, html } from '../dom.js';
+import { byId, colorOf, html } from '../dom.js';
 import { commandOf } from '../model.js';
 import { liveTexts } from '../live/texts-live.js';
 
@@ -19,7 +19,7 @@ function simulatedSectionsOf(member) {
   const isPartial = commands.length > ENTRIES_SHOWN_MAX || first > 1;
   const entries = commands.slice(-ENTRIES_SHOWN_MAX).map(entry => ({
     text: panelTexts.entry(entry.index, entry.term, entry.command.join(' = ')),
-    look: `entry ${colourOf(entry.term)}${entry.index <= commit ? '' : ' written'}`,
+    look: `entry ${colorOf(entry.term)}${entry.index <= commit ? '' : ' written'}`,
   }));
   return [
     { heading: panelTexts.log, lines: isPartial ? [{ text: panelTexts.earlierEntries }, ...entries] : entries, note: panelTexts.noCommands },
@@ -40,7 +40,7 @@ function fileSectionsOf({ files = new Map() }) {
     /* Each line keeps its terminator, so that the section's text is exactly the file's. */
     lines: (text?.match(/[^\n]*\n|[^\n]+/g) ?? []).map(line => {
       const [, term] = TERM_OF_LOG_LINE.exec(line) ?? [];
-      return { text: line, look: term ? `entry ${colourOf(Number(term))}` : '' };
+      return { text: line, look: term ? `entry ${colorOf(Number(term))}` : '' };
     }),
     note: error ? panelTexts.fileErrors[error] : panelTexts.emptyFile,
   }));

@@ -1,5 +1,5 @@
 /* Message glyphs for the picture and the legend. The shape indicates the type, and the color indicates the term. */
-import { colourOf, html, svg } from '../dom.js';
+import { colorOf, html, svg } from '../dom.js';
 import { texts } from '../texts.js';
 
 const ENTRIES_DRAWN_MAX = 4;
@@ -12,7 +12,7 @@ function squares(entries) {
   const drawn = entries.slice(0, ENTRIES_DRAWN_MAX);
   return drawn.map(([, term], place) => svg('rect', {
     x: (place - drawn.length / 2) * (ENTRY + 1), y: -ENTRY / 2, width: ENTRY, height: ENTRY, rx: 3.5,
-    class: `full ${colourOf(term)}`,
+    class: `full ${colorOf(term)}`,
   }));
 }
 
@@ -29,7 +29,7 @@ function shapesOf({ message, entries = [], success, granted }) {
   }
 }
 
-export const glyphOf = message => svg('g', { class: `message ${colourOf(message.term)}` }, ...shapesOf(message));
+export const glyphOf = message => svg('g', { class: `message ${colorOf(message.term)}` }, ...shapesOf(message));
 
 /** Returns the glyph of a client request or response: a word in a box. */
 export function wordGlyphOf(word) {

@@ -95,7 +95,7 @@ export class Inspector {
       html('dl', {}, ...fields.flatMap(([name, value]) => [html('dt', {}, name), html('dd', {}, `${value}`)])),
       html('p', {}, note),
       ...position && document.documentElement.matches('.reading') ? [html('p', {}, inspectorTexts.leavesStory)] : [],
-      ...position ? [html('div', { class: 'deeds' }, act('delay'), act('drop'))] : []);
+      ...position ? [html('div', { class: 'button-row' }, act('delay'), act('drop'))] : []);
     byId('inspector').hidden = false;
     if (hadFocus) close.focus({ preventScroll: true });
     this.takesFocus = false;

@@ -1,5 +1,5 @@
 /* The timeline. Each node has a lane that shows its role, its terms as leader and its faults. */
-import { byId, colourOf, shortName } from '../dom.js';
+import { byId, colorOf, shortName } from '../dom.js';
 import { isInternal } from '../model.js';
 
 const LEFT = 16;
@@ -12,7 +12,7 @@ const TICK_PIXELS_MIN = 70;
 const TICKS_MILLIS = [50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 300_000, 1_200_000];
 const MARK_PIXELS = 3;
 const HATCH_PIXELS = 5;
-const COLOURS = ['ink', 'soft', 'line', 'harm', 'paper', 'edge', 'fill', 'on'];
+const COLORS = ['ink', 'soft', 'line', 'harm', 'paper', 'edge', 'fill', 'on'];
 
 /** Builds the lanes from event lines. */
 export class Lanes {
@@ -72,16 +72,16 @@ export class Lanes {
     const [width, height] = [canvas.clientWidth, canvas.clientHeight];
     if (!width) return;
     const scale = devicePixelRatio || 1;
-    const colours = this.colours ??= readColours();
+    const colors = this.colors ??= readColors();
     const labels = members.map(id => shortName(nameOf(id)));
     const left = LEFT + (Math.max(...labels.map(label => label.length)) - 1) * LETTER_PIXELS;
     const x = micros => left + (micros - begin) / span * (width - left - RIGHT);
     const gap = (height - TOP - 3) / members.length;
-    const drawing = { colours, x, gap, height, width, scale, y: node => TOP + (members.indexOf(node) + 0.5) * gap };
+    const drawing = { colors, x, gap, height, width, scale, y: node => TOP + (members.indexOf(node) + 0.5) * gap };
     const pen = penOf(canvas, drawing);
     pen.drawImage(this.#still(drawing, { members, labels, begin, end, span, chosen }), 0, 0, width, height);
     drawTickLabels({ ...drawing, pen }, begin, span, now);
-    pen.fillStyle = colours.ink;
+    pen.fillStyle = colors.ink;
     pen.fillRect(x(now) - 1, 2, 2, height - 2);
     pen.beginPath();
     pen.arc(x(now), 4, 4, 0, 7);
@@ -90,7 +90,7 @@ export class Lanes {
 
   /** Draws the static layer, which does not change when only the cursor moves. */
   #still(drawing, { members, labels, begin, end, span, chosen }) {
-    const { colours, gap, height, width, scale, x, y } = drawing;
+    const { colors, gap, height, width, scale, x, y } = drawing;
     const is = [this.changes, members, labels, begin, end, span, chosen, width, height, scale].join();
     if (this.drawn === is) return this.still;
     this.drawn = is;
@@ -99,7 +99,7 @@ export class Lanes {
     const here = { ...drawing, pen };
     drawTicks(here, begin, span);
     for (const id of members) {
-      pen.fillStyle = id === chosen ? colours.ink : colours.soft;
+      pen.fillStyle = id === chosen ? colors.ink : colors.soft;
       if (gap >= DIGIT_HEIGHT) pen.fillText(labels[members.indexOf(id)], 2, y(id) + 4);
       drawLane(here, id, this.segments[id] ?? [], begin, end);
     }
@@ -115,37 +115,37 @@ export class Lanes {
   }
 
   /** Invalidates the cached colors after a theme change. */
-  forgetColours() {
-    this.colours = undefined;
+  invalidateColors() {
+    this.colors = undefined;
     this.drawn = undefined;
   }
 }
 
-function penOf(canvas, { width, height, scale, colours }) {
+function penOf(canvas, { width, height, scale, colors }) {
   canvas.width = Math.round(width * scale);
   canvas.height = Math.round(height * scale);
   const pen = canvas.getContext('2d');
   pen.scale(scale, scale);
-  pen.font = `11px ${colours.font}`;
+  pen.font = `11px ${colors.font}`;
   return pen;
 }
 
-function readColours() {
+function readColors() {
   const probe = document.createElement('i');
   probe.hidden = true;
   byId('lanes').after(probe);
-  const colour = name => {
+  const color = name => {
     probe.style.color = `var(--${name})`;
     return getComputedStyle(probe).color;
   };
-  const colours = { font: getComputedStyle(probe).fontFamily, terms: [] };
+  const colors = { font: getComputedStyle(probe).fontFamily, terms: [] };
   for (let hue = 0; hue <= 5; hue++) {
-    probe.className = colourOf(hue);
-    colours.terms.push(Object.fromEntries(COLOURS.slice(5).map(name => [name, colour(name)])));
+    probe.className = colorOf(hue);
+    colors.terms.push(Object.fromEntries(COLORS.slice(5).map(name => [name, color(name)])));
   }
-  for (const name of COLOURS.slice(0, 5)) colours[name] = colour(name);
+  for (const name of COLORS.slice(0, 5)) colors[name] = color(name);
   probe.remove();
-  return colours;
+  return colors;
 }
 
 /** Returns the times of the axis ticks, in microseconds. */
@@ -156,13 +156,13 @@ function ticksOf({ width }, begin, span) {
   return ticks;
 }
 
-function drawTicks({ pen, colours, x, height, width }, begin, span) {
-  pen.fillStyle = colours.line;
+function drawTicks({ pen, colors, x, height, width }, begin, span) {
+  pen.fillStyle = colors.line;
   for (const at of ticksOf({ width }, begin, span)) pen.fillRect(x(at), TOP - 3, 1, height - TOP);
 }
 
-function drawTickLabels({ pen, colours, x, width }, begin, span, now) {
-  pen.fillStyle = colours.soft;
+function drawTickLabels({ pen, colors, x, width }, begin, span, now) {
+  pen.fillStyle = colors.soft;
   for (const at of ticksOf({ width }, begin, span)) {
     const label = at >= 1e6 ? `${at / 1e6} s` : at ? `${at / 1e3}` : '0 ms';
     if (Math.abs(x(at) + 12 - x(now)) > 17) pen.fillText(label, x(at) + (at ? 3 : 0), 10);
@@ -170,15 +170,15 @@ function drawTickLabels({ pen, colours, x, width }, begin, span, now) {
 }
 
 /** Lines were lost here, so it is unknown what happened. */
-function drawGap({ pen, colours, x, y, gap }, { node, from, to }) {
+function drawGap({ pen, colors, x, y, gap }, { node, from, to }) {
   const [left, right, top, bottom] = [x(from), Math.max(x(from) + 3, x(to)), y(node) - gap / 2 + 1, y(node) + gap / 2 - 1];
-  pen.fillStyle = colours.paper;
+  pen.fillStyle = colors.paper;
   pen.fillRect(left, top, right - left, bottom - top);
   pen.save();
   pen.beginPath();
   pen.rect(left, top, right - left, bottom - top);
   pen.clip();
-  pen.strokeStyle = colours.soft;
+  pen.strokeStyle = colors.soft;
   pen.lineWidth = 1;
   pen.beginPath();
   for (let at = left - gap; at < right; at += HATCH_PIXELS) {
@@ -190,30 +190,30 @@ function drawGap({ pen, colours, x, y, gap }, { node, from, to }) {
 }
 
 /** A leader is a bar with the number of its term, a follower a thin line, a candidate a dotted one. */
-function drawLane({ pen, colours, x, gap, y }, id, segments, begin, end) {
+function drawLane({ pen, colors, x, gap, y }, id, segments, begin, end) {
   segments.forEach(({ micros, what, term }, place) => {
     const from = x(Math.max(begin, micros));
     const length = Math.max(1, x(segments[place + 1]?.micros ?? end) - from);
-    const colour = colours.terms[Number(colourOf(term).at(-1))];
+    const color = colors.terms[Number(colorOf(term).at(-1))];
     const thick = what === 'leader' ? gap - 1 : what === 'stopped' || what === 'paused' ? 0 : what === 'follower' ? 2 : 4;
-    pen.fillStyle = what === 'leader' ? colour.fill : colour.edge;
+    pen.fillStyle = what === 'leader' ? color.fill : color.edge;
     pen.fillRect(from, y(id) - thick / 2, length, thick);
     if (what.endsWith('candidate')) {
-      pen.fillStyle = colours.paper;
+      pen.fillStyle = colors.paper;
       for (let hole = from + 3; hole < from + length; hole += 6) pen.fillRect(hole, y(id) - 3, 2, 6);
     }
     if (what === 'leader' && length > 14 && gap >= DIGIT_HEIGHT) {
-      pen.fillStyle = colour.on;
-      pen.font = `600 10px ${colours.font}`;
+      pen.fillStyle = color.on;
+      pen.font = `600 10px ${colors.font}`;
       pen.fillText(`${term}`, from + 4, y(id) + 3.5);
-      pen.font = `11px ${colours.font}`;
+      pen.font = `11px ${colors.font}`;
     }
   });
 }
 
-function drawMark({ pen, colours, x, height, y }, { micros, kind, node }) {
+function drawMark({ pen, colors, x, height, y }, { micros, kind, node }) {
   const left = x(micros);
-  pen.strokeStyle = colours.harm;
+  pen.strokeStyle = colors.harm;
   pen.lineWidth = 1.6;
   pen.beginPath();
   if (kind === 'stopped') {
@@ -222,8 +222,8 @@ function drawMark({ pen, colours, x, height, y }, { micros, kind, node }) {
       pen.lineTo(left + 3, y(node) + way);
     }
   } else if (kind === 'proposed') {
-    pen.fillStyle = colours.ink;
-    pen.strokeStyle = colours.paper;
+    pen.fillStyle = colors.ink;
+    pen.strokeStyle = colors.paper;
     pen.arc(left, y(node), 3.4, 0, 7);
     pen.fill();
   } else {

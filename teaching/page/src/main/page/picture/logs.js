@@ -1,5 +1,5 @@
 /* The log table, with a column for each index and a row for each node. */
-import { byId, colourOf, html, shortened } from '../dom.js';
+import { byId, colorOf, html, shortened } from '../dom.js';
 import { commandOf, entryAt, isInternal, membersOf } from '../model.js';
 import { liveTexts } from '../live/texts-live.js';
 import { texts } from '../texts.js';
@@ -10,7 +10,7 @@ const COLUMNS_MAX = 60;
 /** The most columns that fit on a screen. Older ones are not needed during playback. */
 const COLUMNS_SEEN_MAX = 18;
 /** With more rows than this, the row height is reduced. */
-const ROOMY_ROWS_MAX = 5;
+const FULL_HEIGHT_ROWS_MAX = 5;
 
 /** The search for columns looks no further back than this many entries. */
 const ENTRIES_SCANNED_MAX = 600;
@@ -86,7 +86,7 @@ export class Logs {
         ...columns.map(({ from, to }) => html('th', { scope: 'col' }, from < to ? `${from}–${to}` : `${to}`)))),
       html('tbody', {}, ...members.map(member => this.#row(member, columns, moves))));
     byId('logs').classList.toggle('long', columns.length > COLUMNS_MIN);
-    byId('logs').classList.toggle('many', members.length > ROOMY_ROWS_MAX);
+    byId('logs').classList.toggle('many', members.length > FULL_HEIGHT_ROWS_MAX);
     this.showLast();
   }
 
@@ -127,7 +127,7 @@ export class Logs {
     const isCommitted = index <= member.commit;
     const isDurable = !member.running || index <= member.durable;
     const is = `${entry.term} ${entry.text} ${isCommitted}`;
-    const looks = ['entry', colourOf(entry.term), isCommitted ? 'committed' : 'written', isDurable ? '' : 'unsynced',
+    const looks = ['entry', colorOf(entry.term), isCommitted ? 'committed' : 'written', isDurable ? '' : 'unsynced',
       isInternal(entry) ? 'internal' : moves && this.before.get(key) !== is ? 'fresh' : ''];
     this.cells.set(key, is);
     return html('td', {

@@ -1,6 +1,6 @@
 /* The main picture: the nodes in a ring, their roles, and the messages between them. */
 import { appliedValuesOf, isCompleted } from '../clients.js';
-import { byId, colourOf, prefersCalm, shortened, shortName, svg } from '../dom.js';
+import { byId, colorOf, reducedMotion, shortened, shortName, svg } from '../dom.js';
 import { glyphOf, wordGlyphOf } from './glyphs.js';
 import { absenceOf, isCut, membersOf, placeOf, votersOf } from '../model.js';
 import { liveTexts } from '../live/texts-live.js';
@@ -12,7 +12,7 @@ const RING_LENGTH = 2 * Math.PI * RING;
 /** The maximum election timeout, which is drawn as a full ring. */
 const WAIT_MICROS_MAX = 300_000;
 /** The ring is drawn darker when less than this fraction remains. */
-const SOON = 0.12;
+const EXPIRING_FRACTION = 0.12;
 /** The radius within which a message can be clicked. */
 const MESSAGE_TARGET = 17;
 const LOSS_SHOWN_MICROS = 22_000;
@@ -123,7 +123,7 @@ export class Stage {
   #drawNode(body, member, isChosen, place) {
     const { role, term, name } = member;
     const look = absenceOf(member) ?? role;
-    body.group.setAttribute('class', `node ${look} ${colourOf(term)}${isChosen ? ' picked' : ''}${member.isInferred ? ' inferred' : ''}`);
+    body.group.setAttribute('class', `node ${look} ${colorOf(term)}${isChosen ? ' picked' : ''}${member.isInferred ? ' inferred' : ''}`);
     const label = name ? liveTexts.member(member, liveTexts.memberIs[look]) : texts.member(member);
     body.number.textContent = name ? shortName(name) : member.id;
     body.number.classList.toggle('name', name?.length > 2);
@@ -181,7 +181,7 @@ export class Stage {
       const left = Math.max(0, Math.min(1, (state.members[id].deadline - state.micros) / WAIT_MICROS_MAX));
       const ring = this.bodies.find(body => body.id === id).wait;
       ring.setAttribute('stroke-dasharray', `${(left * RING_LENGTH).toFixed(1)} ${RING_LENGTH}`);
-      ring.classList.toggle('soon', left < SOON);
+      ring.classList.toggle('soon', left < EXPIRING_FRACTION);
     }
     const shown = new Set();
     for (const flight of state.flights) {
@@ -219,14 +219,14 @@ export class Stage {
   #drawFlight(flight, done) {
     /* Sequence numbers are not unique across runs. */
     const key = `flight ${flight.seq} ${flight.micros} ${flight.arrives}`;
-    const [x, y, degrees] = this.#onTheWay(flight, prefersCalm.matches ? 0.5 : done);
+    const [x, y, degrees] = this.#pointOnPath(flight, reducedMotion.matches ? 0.5 : done);
     const glyph = this.#once(key, () => {
       const made = glyphOf(flight);
       made.prepend(svg('circle', { r: MESSAGE_TARGET, class: 'target' }));
       /* A message moves, so it reacts to the press and not to the release. */
       made.addEventListener('pointerdown', () => this.inspects(flight));
       /* Without animation, an arrow shows the direction. */
-      if (prefersCalm.matches) made.prepend(svg('path', { d: 'M11,-4l7,4l-7,4z', class: 'arrow', transform: `rotate(${degrees})` }));
+      if (reducedMotion.matches) made.prepend(svg('path', { d: 'M11,-4l7,4l-7,4z', class: 'arrow', transform: `rotate(${degrees})` }));
       return made;
     });
     glyph.setAttribute('transform', `translate(${x.toFixed(1)},${y.toFixed(1)}) scale(${this.zoom})`);
@@ -235,21 +235,21 @@ export class Stage {
 
   #drawWord(word, from, to, done) {
     const key = `word ${word} ${from} ${to}`;
-    const [x, y] = this.#onTheWay({ from, to }, prefersCalm.matches ? 0.5 : done);
+    const [x, y] = this.#pointOnPath({ from, to }, reducedMotion.matches ? 0.5 : done);
     this.#once(key, () => wordGlyphOf(word)).setAttribute('transform', `translate(${x.toFixed(1)},${y.toFixed(1)}) scale(${this.zoom})`);
     return key;
   }
 
   #drawLoss(loss, micros) {
     const key = `loss ${loss.seq} ${loss.micros}`;
-    const [x, y] = this.#onTheWay(loss, loss.why === 'cut' ? 0.5 : 0.96);
+    const [x, y] = this.#pointOnPath(loss, loss.why === 'cut' ? 0.5 : 0.96);
     const cross = this.#once(key, () => svg('path', { d: `M${x - 4},${y - 4}l8,8m0,-8l-8,8`, class: 'lost' }));
     cross.setAttribute('opacity', (1 - (micros - loss.micros) / LOSS_SHOWN_MICROS).toFixed(2));
     return key;
   }
 
   /** Returns the position and direction on the path between two nodes. The two directions curve apart. */
-  #onTheWay({ from, to }, done) {
+  #pointOnPath({ from, to }, done) {
     const [[x1, y1], [x2, y2]] = [this.places[from], this.places[to]];
     const length = Math.hypot(x2 - x1, y2 - y1);
     const [towardsX, towardsY] = [(x2 - x1) / length, (y2 - y1) / length];

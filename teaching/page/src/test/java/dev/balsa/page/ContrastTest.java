@@ -18,9 +18,9 @@ final class ContrastTest {
   private static final String TOOLS =
       """
       const pen = document.createElement('canvas').getContext('2d');
-      const paint = colour => { pen.fillStyle = colour; pen.fillRect(0, 0, 1, 1); };
-      const lightOf = (...colours) => {
-        colours.forEach(paint);
+      const paint = color => { pen.fillStyle = color; pen.fillRect(0, 0, 1, 1); };
+      const lightOf = (...colors) => {
+        colors.forEach(paint);
         const [r, g, b] = [...pen.getImageData(0, 0, 1, 1).data].map(part => part / 255)
           .map(part => part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4);
         return 0.2126 * r + 0.7152 * g + 0.0722 * b;

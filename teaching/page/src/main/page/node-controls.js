@@ -5,7 +5,7 @@ import { between } from './scenario.js';
 import { liveTexts } from './live/texts-live.js';
 import { texts } from './texts.js';
 
-export class Deeds {
+export class NodeControls {
   /** @param acts called with the actions to perform */
   constructor(acts) {
     this.acts = acts;
