@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 /** The entry point of {@code bin/bench}. */
 @Command(
     name = "bin/bench",
-    description = "Runs one of Balsa's benchmarks. docs/reference/performance.md explains the results.",
+    description =
+        "Runs one of Balsa's benchmarks. docs/reference/performance.md explains the results.",
     synopsisSubcommandLabel = "NAME",
     commandListHeading = "Benchmarks:%n",
     footer = {"", "Exit codes: 0 success, 1 the benchmark failed, 2 invalid arguments."},

@@ -60,7 +60,8 @@ final class CountingWatch {
     created.complete(response);
     if (response.getEventsCount() > 0) {
       if (response.getEvents(0).getKv().getModRevision() <= revision) {
-        throw new IllegalStateException("received an out-of-order event after revision " + revision);
+        throw new IllegalStateException(
+            "received an out-of-order event after revision " + revision);
       }
       revision = response.getEventsList().getLast().getKv().getModRevision();
       events.addAndGet(response.getEventsCount());

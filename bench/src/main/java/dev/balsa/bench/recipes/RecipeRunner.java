@@ -25,7 +25,7 @@ final class RecipeRunner {
    * Rates in operations per second.
    *
    * @param puts the baseline, measured immediately before under the same conditions; NaN for local
-   * operations
+   *     operations
    */
   record Rates(double operations, double puts) {}
 

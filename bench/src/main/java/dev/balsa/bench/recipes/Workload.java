@@ -19,15 +19,13 @@ import java.util.stream.IntStream;
  * One row of the benchmark.
  *
  * @param goal the minimum ratio to a put; for {@link Shape#LOCAL}, the minimum operations per
- * second
+ *     second
  * @param scale the number of operations in a slice, as a multiple of the number of puts in a slice
  */
 record Workload(String name, Shape shape, double goal, double scale, Setup setup) {
   /** The threading of a workload and its baseline. */
   enum Shape {
-    /**
-     * Many threads that use distinct names, compared with puts from the same number of threads.
-     */
+    /** Many threads that use distinct names, compared with puts from the same number of threads. */
     PARALLEL,
     /** One thread per member, compared with sequential puts from one thread. */
     CONTENDED,

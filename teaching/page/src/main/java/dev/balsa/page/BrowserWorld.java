@@ -84,12 +84,12 @@ public final class BrowserWorld {
    * Performs an action at the current time.
    *
    * @param what kill, power, start, pause, hang, cut, mend, heal, propose, read, join, change,
-   * transfer, snapshot, withhold-hints, drop or delay
+   *     transfer, snapshot, withhold-hints, drop or delay
    * @param one the target member, or the source of a link
    * @param two the destination of a link; the new member or leader; the duration of a pause or disk
-   * stall in milliseconds; or the size in bytes to which a command is padded with spaces
+   *     stall in milliseconds; or the size in bytes to which a command is padded with spaces
    * @param text the command to propose; the comma-separated IDs of the new voters; or the 1-based
-   * position of a message among those in flight on its link
+   *     position of a message among those in flight on its link
    * @return the resulting event lines
    * @throws IllegalArgumentException if there is no such action or member
    */

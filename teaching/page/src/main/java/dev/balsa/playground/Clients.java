@@ -6,9 +6,7 @@ import dev.balsa.core.RoleName;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Sends random writes and reads, mostly to members in the leader role, including stale leaders.
- */
+/** Sends random writes and reads, mostly to members in the leader role, including stale leaders. */
 final class Clients {
   private static final long NANOS_PER_MICRO = 1_000;
   private static final int TO_ANYBODY_PER_MILLE = 200;

@@ -47,7 +47,7 @@ final class Machine {
    * Creates a stopped member.
    *
    * @param configuration the initial configuration, or {@link Configuration#NONE} for a joining
-   * member
+   *     member
    */
   Machine(World world, Plan plan, Configuration configuration, long id, Chance chance) {
     this.world = world;

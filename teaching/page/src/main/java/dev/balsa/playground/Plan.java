@@ -94,7 +94,7 @@ public record Plan(
    *
    * @param pauseMillisMax the maximum interval between faults, up to one minute; 0 disables faults
    * @param troubledMillis the duration of the fault phase, in which clients send requests; up to
-   * one day
+   *     one day
    * @param settlingMillis the time limit for convergence; up to one day
    */
   public record Trouble(int pauseMillisMax, int troubledMillis, int settlingMillis) {

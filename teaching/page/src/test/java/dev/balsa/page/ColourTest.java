@@ -104,7 +104,8 @@ final class ColourTest {
   /** Terms 1 and 6 have the same color. */
   @ParameterizedTest
   @ValueSource(strings = {"none", "active"})
-  void termColorIsAlwaysAccompaniedByNumber(String forced) throws IOException, InterruptedException {
+  void termColorIsAlwaysAccompaniedByNumber(String forced)
+      throws IOException, InterruptedException {
     chromium.prefer("prefers-reduced-motion: reduce", "forced-colors: " + forced);
     show(ALL_LOOKS);
     BufferedImage first = chromium.picture();
@@ -148,9 +149,7 @@ final class ColourTest {
         height);
   }
 
-  /**
-   * Returns the fraction of pixels whose luminance clearly differs between two centered images.
-   */
+  /** Returns the fraction of pixels whose luminance clearly differs between two centered images. */
   private static double difference(BufferedImage one, BufferedImage other) {
     int width = Math.min(one.getWidth(), other.getWidth());
     int height = Math.min(one.getHeight(), other.getHeight());

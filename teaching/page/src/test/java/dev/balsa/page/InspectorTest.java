@@ -53,8 +53,7 @@ final class InspectorTest {
   }
 
   @Test
-  void delayedMessageArrivesLaterAndLinkReproducesRun()
-      throws IOException, InterruptedException {
+  void delayedMessageArrivesLaterAndLinkReproducesRun() throws IOException, InterruptedException {
     String receiver = clickEntryInFlight();
     chromium.value("(document.getElementById('delay-message').click(), balsa.playback.pause())");
     advance(14_000);

@@ -32,8 +32,7 @@ final class PictureTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"light", "dark"})
-  void readmeScreenshotIsWithinSizeLimit(String scheme)
-      throws IOException, InterruptedException {
+  void readmeScreenshotIsWithinSizeLimit(String scheme) throws IOException, InterruptedException {
     Chromium chromium = OpenPage.anew();
     chromium.ask(
         "Emulation.setDeviceMetricsOverride",

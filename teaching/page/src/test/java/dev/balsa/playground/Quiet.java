@@ -36,7 +36,8 @@ final class Quiet {
   void until(BooleanSupplier holds) {
     for (int i = 0; !holds.getAsBoolean(); i++) {
       if (i == STEPS_MAX) {
-        throw new AssertionError("condition not met within " + STEPS_MAX + " steps: " + world.members());
+        throw new AssertionError(
+            "condition not met within " + STEPS_MAX + " steps: " + world.members());
       }
       seen.addAll(world.step());
     }

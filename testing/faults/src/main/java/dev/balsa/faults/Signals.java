@@ -35,7 +35,8 @@ public final class Signals {
             .start();
     try {
       if (!kill.waitFor(WAIT_SECONDS, TimeUnit.SECONDS) || kill.exitValue() != 0) {
-        throw new IOException("kill " + signal + " " + pid + " failed; the process may have exited");
+        throw new IOException(
+            "kill " + signal + " " + pid + " failed; the process may have exited");
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param appliedIndex the index of the last entry that the member had applied
  * @param commitLag the member's commit index minus its applied index
  * @param ageMillis the milliseconds since its last message from a leader; 0 on the leader, -1 if it
- * has never received one
+ *     has never received one
  */
 public record Staleness(long appliedIndex, long commitLag, long ageMillis) {
   static @Nullable Staleness of(Metadata trailers) {
