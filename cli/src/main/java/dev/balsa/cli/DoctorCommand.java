@@ -30,8 +30,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,
-    description = "Checks whether this machine can run members: Java, directory, disk, ports and "
-        + "optional tools.",
+    description =
+        "Checks whether this machine can run members: Java, directory, disk, ports and "
+            + "optional tools.",
     footer = {
       "",
       "Examples:",
@@ -55,7 +56,10 @@ final class DoctorCommand implements Callable<Integer> {
       description = "Working directory for the nodes (default: the current directory).")
   private Path folder = Path.of("");
 
-  @Option(names = "--size", paramLabel = "N", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--size",
+      paramLabel = "N",
+      description = "Number of nodes (default: ${DEFAULT-VALUE}).")
   private int size = 3;
 
   @Option(
@@ -192,7 +196,9 @@ final class DoctorCommand implements Callable<Integer> {
               millis > SLOW_SYNC_MILLIS ? ", which is slow and delays every write" : ""));
     } catch (IOException failed) {
       return new Check(
-          "disk", Result.BAD, "cannot write to the directory: " + failed + "; choose another with --dir");
+          "disk",
+          Result.BAD,
+          "cannot write to the directory: " + failed + "; choose another with --dir");
     } finally {
       delete(file);
     }
@@ -224,9 +230,7 @@ final class DoctorCommand implements Callable<Integer> {
     try {
       long free = Files.getFileStore(existing()).getUsableSpace();
       return new Check(
-          "space",
-          free < FREE_BYTES_MIN ? Result.NOTE : Result.OK,
-          free / (1 << 20) + " MiB free");
+          "space", free < FREE_BYTES_MIN ? Result.NOTE : Result.OK, free / (1 << 20) + " MiB free");
     } catch (IOException failed) {
       return new Check("space", Result.NOTE, "unknown: " + failed.getMessage());
     }

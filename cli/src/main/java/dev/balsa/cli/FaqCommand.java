@@ -39,7 +39,8 @@ final class FaqCommand implements Callable<Integer> {
     String section = sections.get(question);
     if (section == null) {
       throw new ParameterException(
-          spec.commandLine(), "Unknown topic '" + question + "'; run 'balsa faq' to list all topics");
+          spec.commandLine(),
+          "Unknown topic '" + question + "'; run 'balsa faq' to list all topics");
     }
     out.println(section);
     return ExitCode.DONE.number();

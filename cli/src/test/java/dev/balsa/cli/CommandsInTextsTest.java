@@ -22,9 +22,7 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/**
- * Checks that every command in the documentation and help texts is accepted by the real parser.
- */
+/** Checks that every command in the documentation and help texts is accepted by the real parser. */
 @LintTest
 class CommandsInTextsTest {
   private static final int COLUMNS = 80;

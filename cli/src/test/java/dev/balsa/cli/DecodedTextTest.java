@@ -40,7 +40,9 @@ class DecodedTextTest {
         .startsWith("2\n")
         .contains("cannot be read", "No changes were made");
     String inNamed = "d=$(printf '\\303\\274'); mkdir -p \"$d\" && cd \"$d\" && exec \"$@\"";
-    assertThat(underC(inNamed, "log", "cat", "data")).startsWith("2\n").contains("of the working directory");
+    assertThat(underC(inNamed, "log", "cat", "data"))
+        .startsWith("2\n")
+        .contains("of the working directory");
     assertThat(underC(inNamed, "--help")).startsWith("0\n").contains("Usage: balsa");
     try (var files = Files.list(folder)) {
       assertThat(files).hasSize(1);

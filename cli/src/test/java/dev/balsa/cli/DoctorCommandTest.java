@@ -77,7 +77,9 @@ class DoctorCommandTest {
     Path file = Files.writeString(folder.resolve("file"), "x");
     Run run = doctor(file, BASE_PORT);
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.out()).contains("cannot write to the directory").contains("Not ready: see disk.");
+    assertThat(run.out())
+        .contains("cannot write to the directory")
+        .contains("Not ready: see disk.");
   }
 
   @Test

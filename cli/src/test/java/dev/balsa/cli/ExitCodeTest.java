@@ -7,11 +7,6 @@ import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Sources;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ExitCodeTest {

@@ -207,7 +207,8 @@ class LogCommandsTest {
     assertThat(Run.of("log", "cat", directory.toString()).out())
         .isEqualTo("{\"term\": 3, \"command\": {\"k\": \"f\"}}\n");
     assertThat(Run.of("log", "verify", directory.toString()).out())
-        .contains("The log begins after entry 2 of term 1; earlier entries are covered by a snapshot.")
+        .contains(
+            "The log begins after entry 2 of term 1; earlier entries are covered by a snapshot.")
         .contains("snapshot-0000000000000002-0000000000000001.snap")
         .contains("whole snapshot, 684 bytes");
   }

@@ -266,7 +266,8 @@ class MemberCommandsTest {
   private void invalidChangesAreRejectedWithAReason(Group group) throws Exception {
     Run twice = group.run("member add 2 " + group.peer(2));
     assertThat(twice.code()).isEqualTo(1);
-    assertThat(twice.err()).contains("member 2 is already a voter", "--rejoin", "No changes were made");
+    assertThat(twice.err())
+        .contains("member 2 is already a voter", "--rejoin", "No changes were made");
     assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
     assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
     assertThat(group.run("member remove 9").err()).contains("member 9 has no place");

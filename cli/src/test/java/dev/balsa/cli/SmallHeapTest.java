@@ -135,7 +135,8 @@ class SmallHeapTest {
       throws IOException, InterruptedException {
     LocalCluster cluster = LocalCluster.start(1, command(heapMib, collector), directory);
     Path log = cluster.member(1).output();
-    Await.until("the member logs its quota", () -> Files.readString(log).contains("store quota is "));
+    Await.until(
+        "the member logs its quota", () -> Files.readString(log).contains("store quota is "));
     assertThat(log).content().contains("store quota is " + quotaMib + " MiB;");
     return cluster;
   }

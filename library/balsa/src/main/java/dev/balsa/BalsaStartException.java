@@ -68,7 +68,7 @@ public final class BalsaStartException extends RuntimeException {
             + " cannot start: Netty is missing or incompatible ("
             + what
             + "). Put the same version (4.1 or 4.2) of netty-handler and "
-                + "netty-transport-classes-epoll on the class path",
+            + "netty-transport-classes-epoll on the class path",
         unusable);
   }
 

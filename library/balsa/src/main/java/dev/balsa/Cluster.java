@@ -235,7 +235,8 @@ public record Cluster(
    * was emptied, or is an old copy that the others refuse, it is set aside, into a folder {@code
    * lost-1} inside it, and the member begins again as a learner, in the place of the lost
    * directory, which loses its vote. It votes again when it has caught up. This needs a leader, and
-   * thus a majority of the others. The only member of a cluster stays stopped. See docs/server/repair.md.
+   * thus a majority of the others. The only member of a cluster stays stopped. See
+   * docs/server/repair.md.
    *
    * <p>A running member that the others refuse stops, see {@link Balsa#terminated}, and rejoins
    * when it is started again.

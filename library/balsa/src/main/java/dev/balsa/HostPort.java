@@ -36,6 +36,6 @@ public final class HostPort {
         "\""
             + address
             + "\" is not a valid address; expected host:port, such as 127.0.0.1:8000 or "
-                + "[::1]:8000");
+            + "[::1]:8000");
   }
 }

@@ -78,7 +78,10 @@ final class KeyLayout {
   private static String checked(String name) {
     if (name.isEmpty() || name.length() > LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "structure name must be 1 to " + LENGTH_MAX + " characters long, but has " + name.length());
+          "structure name must be 1 to "
+              + LENGTH_MAX
+              + " characters long, but has "
+              + name.length());
     }
     if (!ALLOWED.matcher(name).matches()) {
       throw new IllegalArgumentException(

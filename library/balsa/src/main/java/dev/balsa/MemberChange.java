@@ -49,8 +49,7 @@ record MemberChange(
                     return wished;
                   }
                   others.set(now);
-                  throw new IllegalStateException(
-                      "the membership changed concurrently");
+                  throw new IllegalStateException("the membership changed concurrently");
                 })
             .whenCompleteAsync(
                 (members, failure) -> {

@@ -83,9 +83,9 @@ public final class MemberList {
         + ", but its cluster has members "
         + now
         + ". The member list only provides addresses. Start it with the cluster's "
-            + "current members, then change the membership with "
+        + "current members, then change the membership with "
         + String.join(", ", commands)
         + " (in an application: changeMembers). If the cluster is new and has no data, "
-            + "clear the data directories of all members and restart them.";
+        + "clear the data directories of all members and restart them.";
   }
 }

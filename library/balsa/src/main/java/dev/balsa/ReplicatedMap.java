@@ -205,7 +205,8 @@ public final class ReplicatedMap<K, V> {
    */
   public ReplicatedMap<K, V> near(Duration staleAtMost) {
     if (!(requests instanceof Requests cluster)) {
-      throw new IllegalStateException("this map is already a near cache, or belongs to a transaction");
+      throw new IllegalStateException(
+          "this map is already a near cache, or belongs to a transaction");
     }
     return new ReplicatedMap<>(
         new NearRequests(cluster, staleAtMost.toMillis()), prefix, keys, values);

@@ -46,7 +46,9 @@ public final class Subscription implements AutoCloseable {
     try {
       return decoder.apply(change);
     } catch (RuntimeException unreadable) {
-      LOGGER.log(System.Logger.Level.WARNING, "cannot decode a change; reporting a gap to the listener: " + unreadable.getMessage());
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "cannot decode a change; reporting a gap to the listener: " + unreadable.getMessage());
       return new MapChange.Gap<>(change.revision());
     }
   }
@@ -57,7 +59,10 @@ public final class Subscription implements AutoCloseable {
         listener.accept(change);
       }
     } catch (Throwable thrown) {
-      LOGGER.log(System.Logger.Level.WARNING, "listener threw an exception; continuing with the next change", thrown);
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "listener threw an exception; continuing with the next change",
+          thrown);
     }
     // Clear any interrupt set by the listener, which would silently stop the subscription.
     Thread.interrupted();

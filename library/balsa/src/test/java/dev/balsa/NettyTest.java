@@ -103,6 +103,9 @@ class NettyTest {
         .contains("BalsaStartException: Member 1 cannot start: Netty is missing or incompatible")
         .contains("of netty-handler and netty-transport-classes-epoll on the class path");
 
-    Clusters.of(1).directory(root.resolve("data")).start(1).close(); // the failed start released the directory
+    Clusters.of(1)
+        .directory(root.resolve("data"))
+        .start(1)
+        .close(); // the failed start released the directory
   }
 }

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that have lost their data rejoin on real files and sockets; see docs/server/repair.md. */
+/**
+ * Members that have lost their data rejoin on real files and sockets; see docs/server/repair.md.
+ */
 @SystemTest
 class RejoiningTest {
 

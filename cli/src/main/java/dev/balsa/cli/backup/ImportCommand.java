@@ -47,8 +47,7 @@ import picocli.CommandLine.Spec;
       "  balsa import snap.db --data-dir new",
       "  balsa import --from 10.0.0.1:2379 --follow --data-dir new",
       "",
-      "Exit codes: 5 corrupt file, 7 source cluster unreachable. See "
-          + "docs/server/migration.md."
+      "Exit codes: 5 corrupt file, 7 source cluster unreachable. See " + "docs/server/migration.md."
     })
 public final class ImportCommand implements Callable<Integer> {
   /** Reads a store into memory. */
@@ -68,7 +67,8 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--skip-hash-check",
-      description = "Skip the SHA-256 check. Required if FILE is the member/snap/db of a stopped etcd.")
+      description =
+          "Skip the SHA-256 check. Required if FILE is the member/snap/db of a stopped etcd.")
   private boolean skipsDigest;
 
   @Option(
@@ -94,7 +94,8 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--idle",
       paramLabel = "SECONDS",
-      description = "Stop following after this many seconds without a write (default: ${DEFAULT-VALUE}).")
+      description =
+          "Stop following after this many seconds without a write (default: ${DEFAULT-VALUE}).")
   private int idleSeconds = 5;
 
   @Option(
@@ -113,8 +114,7 @@ public final class ImportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if ((file == null) == endpoints.isEmpty() || (follows && file != null)) {
       throw new IllegalArgumentException(
-          "specify either a snapshot file or a cluster with --from; --follow requires "
-              + "--from");
+          "specify either a snapshot file or a cluster with --from; --follow requires " + "--from");
     }
     if (keepsRevisions && file == null) {
       throw new IllegalArgumentException(
@@ -196,7 +196,7 @@ public final class ImportCommand implements Callable<Integer> {
       throw new Failure(
           ExitCode.OUT_OF_MEMORY,
           ("The data does not fit in a heap of %s MiB, and a member also keeps all data "
-              + "in memory. Compact the history first, or increase the heap size.")
+                  + "in memory. Compact the history first, or increase the heap size.")
               .formatted(Runtime.getRuntime().maxMemory() >> 20));
     }
   }

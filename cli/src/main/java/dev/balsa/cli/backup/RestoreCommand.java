@@ -92,7 +92,9 @@ public final class RestoreCommand implements Callable<Integer> {
       restored = view.keyCount() + " keys as of revision " + view.revision();
     } else {
       throw new IllegalArgumentException(
-          "--to-index requires a directory from 'balsa backup', but " + source + " is not a directory");
+          "--to-index requires a directory from 'balsa backup', but "
+              + source
+              + " is not a directory");
     }
     spec.commandLine()
         .getOut()

@@ -22,7 +22,10 @@ public final class ClientTlsArguments {
       description = "Client certificate, for members that require one.")
   private @Nullable Path certificate;
 
-  @Option(names = "--key", paramLabel = "FILE", description = "Private key of the client certificate (PEM).")
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "Private key of the client certificate (PEM).")
   private @Nullable Path key;
 
   /** Loads the TLS context from the files, or returns null for plaintext. */

@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "del",
     mixinStandardHelpOptions = true,
-    description = "Deletes a key, or all keys with a prefix, and prints the number of keys deleted.",
+    description =
+        "Deletes a key, or all keys with a prefix, and prints the number of keys deleted.",
     footer = {
       "",
       "Examples:",

@@ -68,8 +68,9 @@ public final class Endpoints {
       names = "--user",
       paramLabel = "NAME:PASSWORD",
       defaultValue = "${env:BALSA_USER}",
-      description = "User to authenticate as (default: BALSA_USER, which keeps the password out of "
-          + "the process list).")
+      description =
+          "User to authenticate as (default: BALSA_USER, which keeps the password out of "
+              + "the process list).")
   private @Nullable String user;
 
   /** Returns whether endpoints were specified on the command line. */
@@ -125,7 +126,8 @@ public final class Endpoints {
 
   EtcdClient client(List<InetSocketAddress> addresses) {
     if (user != null && !user.isEmpty() && !user.contains(":")) {
-      throw new IllegalArgumentException("invalid --user: missing password; expected NAME:PASSWORD");
+      throw new IllegalArgumentException(
+          "invalid --user: missing password; expected NAME:PASSWORD");
     }
     EtcdClient client = new EtcdClient(addresses, settings(timeout()));
     if (user != null && !user.isEmpty()) {

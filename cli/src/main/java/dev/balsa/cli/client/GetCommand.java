@@ -43,7 +43,8 @@ public final class GetCommand implements Callable<Integer> {
 
   @Option(
       names = "--serializable",
-      description = "Read the member's local state, which may be stale, and report how stale it is.")
+      description =
+          "Read the member's local state, which may be stale, and report how stale it is.")
   private boolean serializable;
 
   @Option(names = "--json", description = "Print one JSON object per key.")

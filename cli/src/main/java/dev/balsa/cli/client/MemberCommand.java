@@ -70,8 +70,9 @@ public final class MemberCommand {
       Thread shutdownHook =
           new Thread(
               () -> {
-                err.println("If the change has started, it will continue; check with 'balsa member "
-                    + "list'.");
+                err.println(
+                    "If the change has started, it will continue; check with 'balsa member "
+                        + "list'.");
                 err.flush();
               },
               "shutdownHook");
@@ -84,8 +85,8 @@ public final class MemberCommand {
             "The outcome of the change is not known yet: "
                 + unknown.getMessage()
                 + ". If it has started, it will continue. Run 'balsa member list' to see "
-                    + "its progress, and 'balsa explain' to see which members it is waiting "
-                    + "for.");
+                + "its progress, and 'balsa explain' to see which members it is waiting "
+                + "for.");
       } finally {
         remove(shutdownHook);
       }
@@ -144,10 +145,13 @@ public final class MemberCommand {
       })
   int add(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "ID of the new member; must not be in use.") long id,
+      @Parameters(paramLabel = "ID", description = "ID of the new member; must not be in use.")
+          long id,
       @Parameters(paramLabel = "HOST:PORT", description = "Peer address of the new member.")
           String address,
-      @Option(names = "--learner", description = "Add as a learner, which replicates the log but does not vote.")
+      @Option(
+              names = "--learner",
+              description = "Add as a learner, which replicates the log but does not vote.")
           boolean learner) {
     return common.change(
         spec,
@@ -203,11 +207,11 @@ public final class MemberCommand {
       @Mixin Common common,
       @Parameters(paramLabel = "OLD", description = "ID of the member to remove, running or not.")
           long id,
-      @Parameters(paramLabel = "NEW", description = "ID of the new member; must never have been used.")
-          long by,
       @Parameters(
-              paramLabel = "HOST:PORT",
-              description = "Peer address of the new member.")
+              paramLabel = "NEW",
+              description = "ID of the new member; must never have been used.")
+          long by,
+      @Parameters(paramLabel = "HOST:PORT", description = "Peer address of the new member.")
           String address) {
     return common.change(
         spec,
@@ -228,8 +232,7 @@ public final class MemberCommand {
   int move(
       @Mixin Common common,
       @Parameters(paramLabel = "ID", description = "ID of the member.") long id,
-      @Parameters(paramLabel = "HOST:PORT", description = "New peer address.")
-          String address) {
+      @Parameters(paramLabel = "HOST:PORT", description = "New peer address.") String address) {
     return common.change(
         spec,
         AdminRpc.MOVE_MEMBER,

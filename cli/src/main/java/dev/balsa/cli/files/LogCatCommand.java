@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cat",
     mixinStandardHelpOptions = true,
-    description = "Prints the client commands in a member's log, in the format of the lab's .log files.",
+    description =
+        "Prints the client commands in a member's log, in the format of the lab's .log files.",
     footer = {
       "",
       "Examples:",

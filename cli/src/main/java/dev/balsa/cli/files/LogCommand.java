@@ -6,7 +6,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "log",
     mixinStandardHelpOptions = true,
-    description = "Prints or verifies a member's log. Takes no lock, so the member can keep running.",
+    description =
+        "Prints or verifies a member's log. Takes no lock, so the member can keep running.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {LogCatCommand.class, LogVerifyCommand.class},
     footer = {"", "Examples:", "  balsa log cat --node 1", "  balsa log verify balsa-lab/node1"})

@@ -35,7 +35,10 @@ final class LogFolder {
     @Parameters(paramLabel = "DIR", description = "Data directory of a member.")
     private @Nullable Path directory;
 
-    @Option(names = "--node", paramLabel = "K", description = "Number of a lab node, instead of DIR.")
+    @Option(
+        names = "--node",
+        paramLabel = "K",
+        description = "Number of a lab node, instead of DIR.")
     private int node;
   }
 
@@ -58,7 +61,9 @@ final class LogFolder {
       throw new Failure(
           ExitCode.USAGE,
           Faq.NO_LOG,
-          "There is no directory " + directory + ". Specify a member's data directory, or --node K.",
+          "There is no directory "
+              + directory
+              + ". Specify a member's data directory, or --node K.",
           null);
     }
     FileFormats.check(directory);
@@ -87,7 +92,7 @@ final class LogFolder {
             + ": "
             + damage.why()
             + ". Do not modify the directory. If other members are healthy, move it "
-                + "aside and rejoin as a new member; if this is the only member, restore a "
-                + "backup.");
+            + "aside and rejoin as a new member; if this is the only member, restore a "
+            + "backup.");
   }
 }

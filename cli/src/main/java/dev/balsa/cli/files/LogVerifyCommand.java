@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
     name = "verify",
     mixinStandardHelpOptions = true,
     description =
-        "Verifies every byte of a log, as at startup, and reports the status of each "
-            + "segment.",
+        "Verifies every byte of a log, as at startup, and reports the status of each " + "segment.",
     footer = {
       "",
       "Examples:",

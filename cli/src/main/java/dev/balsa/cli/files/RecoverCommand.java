@@ -58,7 +58,11 @@ import picocli.CommandLine.Spec;
 public final class RecoverCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Option(names = "--id", required = true, paramLabel = "ID", description = "ID of the surviving member.")
+  @Option(
+      names = "--id",
+      required = true,
+      paramLabel = "ID",
+      description = "ID of the surviving member.")
   private long id;
 
   @Option(
@@ -140,7 +144,7 @@ public final class RecoverCommand implements Callable<Integer> {
               + "="
               + self.address()
               + " …', then use 'balsa member add' to add members with new IDs and empty "
-                  + "directories. Do not recover another survivor.");
+              + "directories. Do not recover another survivor.");
     }
     return ExitCode.DONE.number();
   }
@@ -205,8 +209,8 @@ public final class RecoverCommand implements Callable<Integer> {
             + " of "
             + voters
             + " voters have stored it, and this member may not be one of them. Inspect "
-                + "each survivor, and choose the one with the highest last term, breaking "
-                + "ties by the highest last entry. No writes are lost if you can inspect "
+            + "each survivor, and choose the one with the highest last term, breaking "
+            + "ties by the highest last entry. No writes are lost if you can inspect "
             + (voters - majority + 1)
             + " of the "
             + voters
@@ -217,8 +221,8 @@ public final class RecoverCommand implements Callable<Integer> {
   private static boolean agreed(@Nullable Console console, String chosen, PrintWriter out) {
     if (console == null || !console.isTerminal()) {
       throw new Failure(
-          ExitCode.USAGE, "Cannot ask for confirmation without a terminal. Run the command again with "
-              + "--yes.");
+          ExitCode.USAGE,
+          "Cannot ask for confirmation without a terminal. Run the command again with " + "--yes.");
     }
     out.println();
     out.println(

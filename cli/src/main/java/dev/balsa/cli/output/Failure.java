@@ -67,9 +67,13 @@ public final class Failure extends RuntimeException {
           make(
               ExitCode.UNKNOWN,
               unknown,
-              sentence(unknown) + " The outcome is unknown; read the current state before retrying.");
+              sentence(unknown)
+                  + " The outcome is unknown; read the current state before retrying.");
       case ClientException.ResponseLost done ->
-          make(ExitCode.UNKNOWN, done, sentence(done) + " Read the current state instead of retrying.");
+          make(
+              ExitCode.UNKNOWN,
+              done,
+              sentence(done) + " Read the current state instead of retrying.");
       case ClientException.Rejected refused ->
           new Failure(
               ExitCode.FAILED,
@@ -94,9 +98,7 @@ public final class Failure extends RuntimeException {
           new Failure(
               ExitCode.FAILED,
               Faq.UNEXPECTED,
-              "Unexpected error: "
-                  + thrown
-                  + ". Run again with BALSA_DEBUG=1 for a stack trace.",
+              "Unexpected error: " + thrown + ". Run again with BALSA_DEBUG=1 for a stack trace.",
               thrown);
     };
   }

@@ -48,8 +48,7 @@ public final class AsyncOutputStream extends OutputStream {
   }
 
   static String gap(long lines) {
-    return "balsa: dropped " + lines
-        + " log lines: console is blocked\n";
+    return "balsa: dropped " + lines + " log lines: console is blocked\n";
   }
 
   @Override

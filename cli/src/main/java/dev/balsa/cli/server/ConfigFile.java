@@ -82,11 +82,7 @@ final class ConfigFile {
       case String name when name.equals("allowed-cn") && isPeer -> side + "cert-" + key;
       default ->
           throw new IllegalArgumentException(
-              "section "
-                  + section
-                  + " has unknown key "
-                  + key
-                  + "; correct or remove it");
+              "section " + section + " has unknown key " + key + "; correct or remove it");
     };
   }
 

@@ -108,8 +108,8 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
         "Member "
             + hex
             + " has already been bootstrapped, but this data directory is empty. Check "
-                + "--data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl "
-                + "member remove "
+            + "--data-dir. If its data is lost, start it with --rejoin, or run 'etcdctl "
+            + "member remove "
             + hex
             + "' and 'etcdctl member add', and start it with --initial-cluster-state existing.");
   }

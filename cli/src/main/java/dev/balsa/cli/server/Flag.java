@@ -24,7 +24,8 @@ enum Flag {
       NAMED, "URLS", "http://localhost:2380", "The URLs at which peers reach this member."),
   INITIAL_CLUSTER_TOKEN(
       NAMED, "TEXT", "etcd-cluster", "Distinguishes clusters with the same URLs."),
-  INITIAL_CLUSTER_STATE(NAMED, "STATE", "new", "new, or existing if the member was added with 'etcdctl member add'."),
+  INITIAL_CLUSTER_STATE(
+      NAMED, "STATE", "new", "new, or existing if the member was added with 'etcdctl member add'."),
   FORCE_NEW_CLUSTER(
       NAMED, "", "", "Make this the only member of the cluster, after quorum is permanently lost."),
 
@@ -95,7 +96,10 @@ enum Flag {
           + "addresses; * for all."),
   ENABLE_GRPC_GATEWAY(PORTS, "", "true", "Also serve the API as JSON."),
   ENABLE_EVENTS(
-      PORTS, "", "", "Serve /events, which exposes log entries, to local clients; used by 'balsa page'."),
+      PORTS,
+      "",
+      "",
+      "Serve /events, which exposes log entries, to local clients; used by 'balsa page'."),
 
   UNSAFE_WITHOUT_TLS(
       SECURITY,
@@ -117,8 +121,7 @@ enum Flag {
       "",
       "Require client certificates. Unless --id is set, the common name is the user."),
   CLIENT_CRL_FILE(SECURITY, "FILE", "", "The revocation list for client certificates."),
-  CLIENT_CERT_ALLOWED_HOSTNAME(
-      SECURITY, "HOSTS", "", "Host names allowed in client certificates."),
+  CLIENT_CERT_ALLOWED_HOSTNAME(SECURITY, "HOSTS", "", "Host names allowed in client certificates."),
   AUTO_TLS(SECURITY, "", "", "Present a generated certificate to clients."),
   PEER_CERT_FILE(
       SECURITY, "FILE", "", "The certificate presented to peers (PEM); reloaded when it changes."),
@@ -127,10 +130,8 @@ enum Flag {
       SECURITY, "FILE", "", "CA for verifying peer certificates; peers must present one."),
   PEER_CLIENT_CERT_AUTH(SECURITY, "", "", "Require peer certificates."),
   PEER_CRL_FILE(SECURITY, "FILE", "", "The revocation list for peer certificates."),
-  PEER_CERT_ALLOWED_CN(
-      SECURITY, "NAMES", "", "Common names allowed in peer certificates."),
-  PEER_CERT_ALLOWED_HOSTNAME(
-      SECURITY, "HOSTS", "", "Host names allowed in peer certificates."),
+  PEER_CERT_ALLOWED_CN(SECURITY, "NAMES", "", "Common names allowed in peer certificates."),
+  PEER_CERT_ALLOWED_HOSTNAME(SECURITY, "HOSTS", "", "Host names allowed in peer certificates."),
   PEER_AUTO_TLS(
       SECURITY,
       "",
@@ -157,7 +158,8 @@ enum Flag {
       "0",
       "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small heap. The "
           + "smallest quota of all members applies."),
-  AUTO_COMPACTION_MODE(TUNING, "MODE", "periodic", "How to interpret the retention: periodic or revision."),
+  AUTO_COMPACTION_MODE(
+      TUNING, "MODE", "periodic", "How to interpret the retention: periodic or revision."),
   AUTO_COMPACTION_RETENTION(
       TUNING,
       "AMOUNT",
@@ -171,7 +173,10 @@ enum Flag {
       "64MiB",
       "Take a snapshot and compact the log after this many bytes of commands."),
   SNAPSHOT_KEPT(
-      TUNING, "BYTES", "16MiB", "Amount of log to retain after a snapshot, for slightly lagging members."),
+      TUNING,
+      "BYTES",
+      "16MiB",
+      "Amount of log to retain after a snapshot, for slightly lagging members."),
   SNAPSHOT_FREE_MIN(
       TUNING,
       "BYTES",
@@ -186,15 +191,15 @@ enum Flag {
       "BYTES",
       "1MiB",
       "Maximum bytes per second for checking the disk for corruption; 0 to disable."),
-  SCRUB_EVERY(TUNING, "SECONDS", "3600", "Minimum time between the starts of two corruption checks."),
+  SCRUB_EVERY(
+      TUNING, "SECONDS", "3600", "Minimum time between the starts of two corruption checks."),
   CLIENT_RATE(
       TUNING,
       "N",
       "0",
       "Maximum requests per second per client, identified by certificate or address; 0 "
           + "for no limit."),
-  CLIENT_BURST(
-      TUNING, "N", "", "Maximum burst of requests per client (default: twice the rate)."),
+  CLIENT_BURST(TUNING, "N", "", "Maximum burst of requests per client (default: twice the rate)."),
   CLIENT_BYTES(
       TUNING,
       "BYTES",
@@ -205,14 +210,19 @@ enum Flag {
       TUNING, "BYTES", "1572864", "Maximum size of a write, the same on each member."),
   MAX_CONCURRENT_STREAMS(
       TUNING, "N", "4294967295", "Maximum number of concurrent calls on one connection."),
-  GRPC_KEEPALIVE_MIN_TIME(TUNING, "TIME", "5s", "Minimum time that a client must wait between pings."),
+  GRPC_KEEPALIVE_MIN_TIME(
+      TUNING, "TIME", "5s", "Minimum time that a client must wait between pings."),
   GRPC_KEEPALIVE_INTERVAL(TUNING, "TIME", "2h", "Idle time after which the server pings a client."),
   GRPC_KEEPALIVE_TIMEOUT(
       TUNING, "TIME", "20s", "How long the server waits for the response to a ping."),
   WATCH_PROGRESS_NOTIFY_INTERVAL(
       TUNING, "TIME", "10m", "Time between progress notifications on idle watches."),
 
-  METRICS(MONITORING, "DETAIL", "basic", "Level of detail: basic, or extensive to include call durations."),
+  METRICS(
+      MONITORING,
+      "DETAIL",
+      "basic",
+      "Level of detail: basic, or extensive to include call durations."),
   LOG_LEVEL(MONITORING, "LEVEL", "info", "Log level: debug, info, warn or error."),
   LOG_OUTPUTS(MONITORING, "PLACES", "default", "Log destinations: stderr, stdout or file paths."),
   LOG_FORMAT(

@@ -113,7 +113,7 @@ final class FlagSettings {
     if (asked > most) {
       throw new IllegalArgumentException(
           ("%s is %d (%,d MiB), but Balsa keeps the store in memory and a heap of %,d "
-              + "MiB can hold at most %d (%,d MiB); lower the quota or increase the heap size")
+                  + "MiB can hold at most %d (%,d MiB); lower the quota or increase the heap size")
               .formatted(
                   Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
     }

@@ -174,7 +174,7 @@ public final class Flags {
             "command "
                 + argument
                 + " is not supported: Balsa has no proxy mode; point clients directly at "
-                    + "the members");
+                + "the members");
       }
       if (!argument.startsWith("-")) {
         throw new IllegalArgumentException(
@@ -220,8 +220,7 @@ public final class Flags {
     ConfigFile.read(file)
         .forEach((name, value) -> {
           if (!set(name, value)) {
-            warnings.add(
-                "ignoring unrecognized key " + name + " in " + file );
+            warnings.add("ignoring unrecognized key " + name + " in " + file);
           }
         });
   }

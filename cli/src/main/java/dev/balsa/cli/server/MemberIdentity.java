@@ -72,7 +72,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
       ServerLog.warn(
           Flag.FORCE_NEW_CLUSTER
               + " made this member the only member of the cluster; remove the flag "
-                  + "before the next start");
+              + "before the next start");
       return survivor;
     }
     if (members.isEmpty()) {
@@ -96,8 +96,8 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
           "The directory "
               + directory
               + " contains etcd data and was not modified. Run 'etcdctl snapshot save "
-                  + "snap.db' against etcd, then 'balsa import snap.db --data-dir NEW'; see "
-                  + "docs/server/migration.md.");
+              + "snap.db' against etcd, then 'balsa import snap.db --data-dir NEW'; see "
+              + "docs/server/migration.md.");
     }
   }
 

@@ -92,7 +92,12 @@ public final class ServerFlags {
       MemberUrl same = urls.putIfAbsent(url.resolve(), url);
       if (same != null && same.isTls() != url.isTls()) {
         throw new IllegalArgumentException(
-            flag + " contains both " + same + " and " + url + "; use separate ports for http and https");
+            flag
+                + " contains both "
+                + same
+                + " and "
+                + url
+                + "; use separate ports for http and https");
       }
     }
     return urls;

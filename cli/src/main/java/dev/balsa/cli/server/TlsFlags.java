@@ -95,9 +95,7 @@ enum TlsFlags {
         warnings.accept(url + " does not use TLS, so " + given + " do not protect it");
       } else if (plain.equals(unsafe) && !url.resolve().getAddress().isLoopbackAddress()) {
         warnings.accept(
-            "other machines can reach "
-                + url
-                + " without TLS; use it only on a trusted network");
+            "other machines can reach " + url + " without TLS; use it only on a trusted network");
       }
     }
     return security;
@@ -170,7 +168,9 @@ enum TlsFlags {
         throw new IllegalArgumentException(certificate + " requires " + trusted);
       }
       warnings.accept(
-          "without " + trusted + ", any host that can reach the peer port can impersonate a member");
+          "without "
+              + trusted
+              + ", any host that can reach the peer port can impersonate a member");
     }
     TlsRules rules =
         new TlsRules(

@@ -34,7 +34,8 @@ final class UnusedFlags {
       return null;
     }
     return switch (name) {
-      case "unsafe-no-fsync" -> "Balsa always syncs a write to disk before acknowledging it; remove the flag";
+      case "unsafe-no-fsync" ->
+          "Balsa always syncs a write to disk before acknowledging it; remove the flag";
       case "discovery", "discovery-srv", "discovery-token", "discovery-endpoints" ->
           "Balsa has no discovery; list the members in --initial-cluster";
       case "proxy" -> "Balsa has no proxy mode; point clients directly at the members";

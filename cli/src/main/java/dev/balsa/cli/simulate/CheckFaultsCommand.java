@@ -85,8 +85,9 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   @Option(
       names = "--program",
       paramLabel = "FILE",
-      description = "The 'balsa' executable that runs the members (default: this one, with a 256 MB "
-          + "heap).")
+      description =
+          "The 'balsa' executable that runs the members (default: this one, with a 256 MB "
+              + "heap).")
   private @Nullable Path program;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")

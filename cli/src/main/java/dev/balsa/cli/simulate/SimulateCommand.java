@@ -72,8 +72,9 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--threads",
       paramLabel = "T",
-      description = "With --seeds, the number of clusters to run in parallel (default: the number of "
-          + "processors).")
+      description =
+          "With --seeds, the number of clusters to run in parallel (default: the number of "
+              + "processors).")
   private @Nullable Integer threads;
 
   @Option(names = "--json", description = "Print only the result, as one JSON object.")
@@ -87,7 +88,10 @@ public final class SimulateCommand implements Callable<Integer> {
         description = "Run N consecutive seeds (default: 100).")
     private long seeds = 100;
 
-    @Option(names = "--seed", paramLabel = "S", description = "Replay one seed and print its trace.")
+    @Option(
+        names = "--seed",
+        paramLabel = "S",
+        description = "Replay one seed and print its trace.")
     private @Nullable Long seed;
 
     @Option(
@@ -98,7 +102,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
         names = "--speed",
-        description = "Measure the speed of five members on one core, in CPU time and including checks.")
+        description =
+            "Measure the speed of five members on one core, in CPU time and including checks.")
     private boolean speed;
   }
 

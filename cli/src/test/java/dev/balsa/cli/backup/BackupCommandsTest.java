@@ -145,7 +145,12 @@ class BackupCommandsTest {
     refused(ExitCode.DAMAGED, "not an etcd snapshot", "import", text, target);
     refused(ExitCode.DAMAGED, "not an etcd snapshot", "restore", text, target);
     refused(ExitCode.DAMAGED, "it is no backup", "restore", path(""), target);
-    refused(ExitCode.USAGE, "No such file or directory: " + path("absent"), "import", path("absent"), target);
+    refused(
+        ExitCode.USAGE,
+        "No such file or directory: " + path("absent"),
+        "import",
+        path("absent"),
+        target);
     refused(ExitCode.USAGE, "new or empty folder", "import", text, "--data-dir", path(""));
     refused(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
     refused(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);

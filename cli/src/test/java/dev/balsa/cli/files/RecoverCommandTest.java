@@ -76,7 +76,8 @@ class RecoverCommandTest {
     assertThat(holding.get("lastIndex").asLong()).isPositive();
     assertThat(holding.get("voters")).hasSize(3);
     assertThat(recover(data, address).out())
-        .contains("last known voters        1, 2, 3", "once 2 of 3 voters have stored it", "last entry");
+        .contains(
+            "last known voters        1, 2, 3", "once 2 of 3 voters have stored it", "last entry");
     assertThat(recover(data, address, "--as", "balsa").code()).isEqualTo(2);
     assertThat(recover(data, address, "--as", "balsa-2").err()).contains("again with --yes");
 

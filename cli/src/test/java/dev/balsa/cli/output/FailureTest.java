@@ -47,8 +47,7 @@ class FailureTest {
   }
 
   @Test
-  void corruptionAtRuntimeHasSameExitCodeAsAtStartup(@TempDir Path folder)
-      throws IOException {
+  void corruptionAtRuntimeHasSameExitCodeAsAtStartup(@TempDir Path folder) throws IOException {
     LogSettings settings = LogSettings.STANDARD.withSizes(4096, 1024);
     SegmentedLog.open(FileDisk.at(folder), settings).close();
     Path segment = folder.resolve("0000000001.segment");
@@ -58,10 +57,10 @@ class FailureTest {
     DamagedLogException damage =
         catchThrowableOfType(
             DamagedLogException.class, () -> SegmentedLog.open(FileDisk.at(folder), settings));
-    Failure failure = Failure.stopped(2, new UncheckedIOException("scrub found corruption", damage));
+    Failure failure =
+        Failure.stopped(2, new UncheckedIOException("scrub found corruption", damage));
     assertThat(failure.code()).isEqualTo(ExitCode.DAMAGED);
-    assertThat(failure.text())
-        .isEqualTo("Member 2 failed and has stopped: scrub found corruption");
+    assertThat(failure.text()).isEqualTo("Member 2 failed and has stopped: scrub found corruption");
   }
 
   @Test
@@ -76,7 +75,11 @@ class FailureTest {
         ExitCode.UNAVAILABLE,
         Faq.UNAVAILABLE,
         "No leader.");
-    becomes(new RequestException.Unknown("outcome unknown"), ExitCode.UNKNOWN, Faq.UNKNOWN, "Outcome unknown.");
+    becomes(
+        new RequestException.Unknown("outcome unknown"),
+        ExitCode.UNKNOWN,
+        Faq.UNKNOWN,
+        "Outcome unknown.");
     becomes(
         new UncheckedIOException(new BindException("in use")),
         ExitCode.ADDRESS_BUSY,

@@ -50,7 +50,6 @@ class AsyncOutputStreamTest {
     assertThat(lines).hasSize(fit + 2);
     assertThat(lines.subList(0, fit)).containsOnly(text);
     assertThat(lines.subList(fit, fit + 2))
-        .containsExactly(
-            "balsa: dropped 7 log lines: console is blocked", "the end");
+        .containsExactly("balsa: dropped 7 log lines: console is blocked", "the end");
   }
 }

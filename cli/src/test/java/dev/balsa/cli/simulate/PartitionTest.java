@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class PartitionTest {
   @Test
-  void partitionedLeaderStepsDownUntilHealed(@TempDir Path directory)
-      throws Exception {
+  void partitionedLeaderStepsDownUntilHealed(@TempDir Path directory) throws Exception {
     MemberCommand command = MemberCommand.etcd(Launch.java(Main.class).with("etcd"));
     try (LocalCluster cluster = LocalCluster.createWithProxies(2, command, directory)) {
       cluster.startAll();

@@ -27,7 +27,7 @@ public final class Backups {
    *
    * @param cluster the new cluster; its directory must be missing or empty
    * @throws IllegalArgumentException if the directory is not empty, or the cluster lacks this
-   * member
+   *     member
    * @throws FormerClusterRunningException if the cluster that was backed up is still running
    * @throws IOException if the backup is corrupt or the disk fails; no directory is left behind
    */

@@ -40,7 +40,7 @@ public final class TextCodec {
         "no text codec for "
             + type.getName()
             + ": only String, Integer, Long, UUID and enums are supported; write a Codec "
-                + "for other types");
+            + "for other types");
   }
 
   private static <T> Codec<T> through(Class<T> type, Function<String, ?> parser) {
@@ -58,7 +58,12 @@ public final class TextCodec {
           if (!encodeUtf8(value instanceof Enum<?> constant ? constant.name() : value.toString())
               .equals(bytes)) {
             throw new CodecException(
-                "\"" + text + "\" is not a canonical " + type.getSimpleName() + "; expected " + value);
+                "\""
+                    + text
+                    + "\" is not a canonical "
+                    + type.getSimpleName()
+                    + "; expected "
+                    + value);
           }
           return value;
         });
@@ -78,8 +83,7 @@ public final class TextCodec {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
       return Bytes.wrap(encoded.array(), encoded.arrayOffset(), encoded.remaining());
     } catch (CharacterCodingException e) {
-      throw new CodecException(
-          "cannot encode text as UTF-8: it contains an unpaired surrogate", e);
+      throw new CodecException("cannot encode text as UTF-8: it contains an unpaired surrogate", e);
     }
   }
 

@@ -134,7 +134,8 @@ public final class ClassCalls {
   private Constant constant(int position) {
     Constant constant = constants.get(position);
     if (constant == null) {
-      throw new IllegalArgumentException("constant pool index " + position + " does not start an entry");
+      throw new IllegalArgumentException(
+          "constant pool index " + position + " does not start an entry");
     }
     return constant;
   }

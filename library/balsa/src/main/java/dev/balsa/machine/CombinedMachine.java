@@ -100,7 +100,10 @@ public final class CombinedMachine implements StateMachine {
       type.commands().decode(command.command());
       return null;
     } catch (RuntimeException unreadable) {
-      return "the state machine " + type.name() + " cannot decode the command: " + unreadable.getMessage();
+      return "the state machine "
+          + type.name()
+          + " cannot decode the command: "
+          + unreadable.getMessage();
     }
   }
 
@@ -108,7 +111,7 @@ public final class CombinedMachine implements StateMachine {
     return "this application has no state machine "
         + name
         + ", but the cluster uses it: register it before starting the member, as in "
-            + "cluster.machine("
+        + "cluster.machine("
         + name
         + "::new)";
   }
@@ -131,7 +134,7 @@ public final class CombinedMachine implements StateMachine {
               "the state machine "
                   + each.getKey()
                   + " cannot save its state; skipping the snapshot, so the log will keep "
-                      + "growing: "
+                  + "growing: "
                   + e.getMessage(),
               e);
           return null;
@@ -195,7 +198,7 @@ public final class CombinedMachine implements StateMachine {
             "the state machine "
                 + name
                 + " cannot load its state from the snapshot, which may have been written "
-                    + "by another application version: "
+                + "by another application version: "
                 + e.getMessage(),
             e);
       }

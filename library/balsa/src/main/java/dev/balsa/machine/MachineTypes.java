@@ -21,7 +21,7 @@ public final class MachineTypes {
    *
    * @param commands the command codec, or null for the default
    * @throws IllegalArgumentException if the class does not declare its type arguments, or one of
-   * them has no codec
+   *     them has no codec
    */
   public static <C, R, S> MachineType<C, R, S> of(
       Supplier<? extends Machine<C, R, S>> maker, @Nullable Codec<C> commands) {
@@ -95,6 +95,6 @@ public final class MachineTypes {
     throw new IllegalArgumentException(
         type.getName()
             + " must declare concrete type arguments, as in: implements Machine<Command, "
-                + "Result, State>");
+            + "Result, State>");
   }
 }

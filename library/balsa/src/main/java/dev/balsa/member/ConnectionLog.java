@@ -64,8 +64,7 @@ final class ConnectionLog implements NetListener {
       case NetEvent.Disconnected gone -> {
         if (gone.direction() == Direction.OUTBOUND) {
           lost.add(gone.member());
-          LOG.log(
-              Level.INFO, line("lost its connection to", gone.member()) + ": " + gone.text());
+          LOG.log(Level.INFO, line("lost its connection to", gone.member()) + ": " + gone.text());
         }
       }
       case NetEvent.Refused refused -> log(refused);
@@ -112,7 +111,9 @@ final class ConnectionLog implements NetListener {
 
   private String text(Refused refused) {
     String other =
-        (refused.member() == 0 ? "an unidentified peer" : "member " + MemberId.text(refused.member()))
+        (refused.member() == 0
+                ? "an unidentified peer"
+                : "member " + MemberId.text(refused.member()))
             + (refused.remote() == null ? "" : " at " + refused.remote());
     String who =
         refused.byPeer()

@@ -158,9 +158,7 @@ public final class LeaderCallbacks {
     }
   }
 
-  /**
-   * Reports the loss of leadership, and waits up to the given time for the callbacks to return.
-   */
+  /** Reports the loss of leadership, and waits up to the given time for the callbacks to return. */
   public void close(long waitMillis) {
     lock.lock();
     try {

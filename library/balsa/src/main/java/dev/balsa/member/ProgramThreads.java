@@ -57,7 +57,7 @@ public interface ProgramThreads extends NanoClock {
    * Maps a result on a thread of {@link #callbacks}.
    *
    * @param meaning the mapping function; if it throws, the returned future fails with that
-   * exception
+   *     exception
    * @return a future for the mapped result, which fails with the same exception as the source
    */
   default <A extends @Nullable Object, T extends @Nullable Object> CompletableFuture<T> after(

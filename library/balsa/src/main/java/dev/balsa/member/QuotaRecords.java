@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
  * clock and needs no responses. Not thread-safe.
  */
 final class QuotaRecords {
-  /**
-   * The store size at which the first record is written. Every member can hold a smaller store.
-   */
+  /** The store size at which the first record is written. Every member can hold a smaller store. */
   private static final long FIRST_RECORD_BYTES = 1 << 20;
 
   /** The retry delay, which gives a lagging member time to apply its own request. */

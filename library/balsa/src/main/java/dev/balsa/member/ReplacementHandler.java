@@ -39,7 +39,9 @@ final class ReplacementHandler implements NetListener, ReplicaReplacement.Listen
   public void begins(long former, long successor) {
     LOG.log(
         Level.WARNING,
-        name(former) + " has lost its data directory and is rejoining as " + MemberId.text(successor));
+        name(former)
+            + " has lost its data directory and is rejoining as "
+            + MemberId.text(successor));
   }
 
   @Override

@@ -18,9 +18,7 @@ public record BlockingCall(ProgramThreads threads, long longestMillis) {
     return result(answer, () -> hasEnded(answer));
   }
 
-  /**
-   * Like {@link #join}, but keeps waiting after an interrupt and restores the interrupt status.
-   */
+  /** Like {@link #join}, but keeps waiting after an interrupt and restores the interrupt status. */
   <A> A joinUninterruptibly(CompletableFuture<A> answer) {
     return result(answer, () -> Uninterruptibly.await(() -> hasEnded(answer)));
   }

@@ -52,7 +52,9 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
       refused.throwUnless(KvError.LEASE_NOT_FOUND);
       throw new NotDone(
           NotDone.Reason.LOST,
-          "the time to live of " + key + " elapsed before the put was applied; it is safe to retry");
+          "the time to live of "
+              + key
+              + " elapsed before the put was applied; it is safe to retry");
     }
   }
 

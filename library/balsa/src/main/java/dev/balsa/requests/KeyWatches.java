@@ -69,7 +69,7 @@ public final class KeyWatches {
    * Starts watching a key range.
    *
    * @param action runs after a change, possibly spuriously, and when the member stops; must not
-   * block
+   *     block
    */
   public synchronized Watch watch(KeyRange keys, Runnable action) {
     Watch watch = new Watch(keys, action);

@@ -21,7 +21,8 @@ public enum MemberGauge {
   COMMIT_INDEX("Index of the last entry known to be committed."),
   APPLIED_INDEX("Index of the last applied entry."),
   SNAPSHOT_INDEX("Index of the last entry in the latest snapshot."),
-  LEADER_CONTACT_MILLIS("Milliseconds since the last contact with the leader, or -1 if there has been none."),
+  LEADER_CONTACT_MILLIS(
+      "Milliseconds since the last contact with the leader, or -1 if there has been none."),
   DISK_IS_FULL("1 if the disk is full and writes are rejected."),
   MEMBERS_CHANGING("1 while a membership change is in progress."),
   STORE_KEYS("Number of keys in the store."),

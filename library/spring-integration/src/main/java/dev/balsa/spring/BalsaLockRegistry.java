@@ -24,7 +24,7 @@ public final class BalsaLockRegistry implements LockRegistry<DistributedLock> {
    * are independent locks. For a plain name, this is the same lock as {@link Balsa#lock}.
    *
    * @throws IllegalArgumentException if the key is not a string, because the string form of other
-   * objects may differ between members
+   *     objects may differ between members
    */
   @Override
   public DistributedLock obtain(Object lockKey) {

@@ -215,7 +215,10 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
               try {
                 action.run();
               } catch (Throwable thrown) {
-                LOGGER.log(System.Logger.Level.WARNING, "onLost callback of " + this + " threw an exception", thrown);
+                LOGGER.log(
+                    System.Logger.Level.WARNING,
+                    "onLost callback of " + this + " threw an exception",
+                    thrown);
               }
             }));
     return this;

@@ -17,9 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * one.
  *
  * @param address the member's address, stored in keys so that operators can identify holders and
- * waiters
+ *     waiters
  * @param elections the member's elections, oldest first, each with the action that closes it when
- * the member closes
+ *     the member closes
  * @param inTransaction the threads that are running a transaction body
  */
 public record RecipeContext(

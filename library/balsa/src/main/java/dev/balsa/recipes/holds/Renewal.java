@@ -33,7 +33,7 @@ record Renewal(long sentNanos, long sentWallMillis, int ttlSeconds) {
    * clock detects suspension, during which the monotonic clock may stop.
    *
    * @param wallMillis must be read first, so that a pause between the readings is not mistaken for
-   * a suspension
+   *     a suspension
    */
   boolean covers(long wallMillis, long nanos) {
     long passedNanos = nanos - sentNanos;

@@ -108,7 +108,7 @@ class LocksTest {
   void readersShareAndDoNotOvertakeAWriter(TestCluster cluster) throws Exception {
     DistributedReadWriteLock lock = cluster.member(1).readWriteLock("l");
     lock.readLock().lock();
-    assertThatThrownBy(lock.writeLock()::lock).hasMessageContaining("would wait for itself");
+    assertThatThrownBy(lock.writeLock()::lock).hasMessageContaining("would deadlock");
     Hold reader = cluster.member(2).readWriteLock("l").readLock().acquire();
     var writer = cluster.member(1).async(lock.writeLock()::acquire);
     cluster.advance(ofSeconds(1));
