@@ -11,7 +11,7 @@
 
   <artifactId>balsa-simulator</artifactId>
   <name>Balsa simulator</name>
-  <description>The instrument: a whole cluster in one thread from one seed, and checks of what must hold.</description>
+  <description>A deterministic, single-threaded cluster simulator with invariant and linearizability checks.</description>
 
   <properties>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
@@ -30,7 +30,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Many seeds pay for the optimizing compiler and a large young generation. Active with -Pfaults, too. -->
+    <!-- Long runs benefit from the optimizing compiler and a large young generation. Also active with -Pfaults. -->
     <profile>
       <id>faults</id>
       <activation>
@@ -43,7 +43,7 @@
         <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xms1g -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
       </properties>
     </profile>
-    <!-- As for "balsa simulate". Other systems than Linux refuse the option. -->
+    <!-- Same as for "balsa simulate". Only Linux supports this option. -->
     <profile>
       <id>huge-pages</id>
       <activation>

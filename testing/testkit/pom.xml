@@ -11,7 +11,7 @@
 
   <artifactId>balsa-testkit</artifactId>
   <name>Balsa test kit</name>
-  <description>Tests of programs that embed Balsa: real library, simulated members, faults on demand.</description>
+  <description>Test support for applications that embed Balsa: the real library on simulated members.</description>
 
   <dependencies>
     <dependency>
@@ -22,7 +22,7 @@
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-simulator</artifactId>
     </dependency>
-    <!-- The program brings its own version. -->
+    <!-- The application provides its own version. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

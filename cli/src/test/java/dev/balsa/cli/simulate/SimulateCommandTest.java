@@ -65,7 +65,7 @@ class SimulateCommandTest {
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
         .startsWith("Plan[seed=11,")
-        .contains(" member 1 ", "seed 11 ends at ", "seed 11 passed.");
+        .contains(" member 1 ", "seed 11 finished at ", "seed 11 passed.");
     assertThat(Run.of("simulate", "--seed", "11").out()).isEqualTo(run.out());
     assertThat(Run.of("simulate", "--seed", "11", "--json").out().strip())
         .isEqualTo("{\"seed\":11,\"holds\":true}");

@@ -271,7 +271,8 @@ final class LivenessPhase {
         || members().stream().anyMatch(this::isChanging)) {
       if (world.nowNanos() >= deadline) {
         throw new BrokenProperty(
-            "the configuration becomes stable", configuration() + " did not become stable" + state());
+            "the configuration becomes stable",
+            configuration() + " did not become stable" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }
@@ -380,7 +381,8 @@ final class LivenessPhase {
         return false;
       }
       if (!process.witnesses() && process.store().stateHash() != first.store().stateHash()) {
-        throw new BrokenProperty("equal logs produce equal states", "state hashes differ" + state());
+        throw new BrokenProperty(
+            "equal logs produce equal states", "state hashes differ" + state());
       }
     }
     return true;

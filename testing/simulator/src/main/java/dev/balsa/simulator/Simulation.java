@@ -76,7 +76,7 @@ public final class Simulation {
      * Runs the seeds. Memory use does not grow with the number of seeds.
      *
      * @throws InterruptedException if the current thread is interrupted; runs in progress complete
-     * in the background
+     *     in the background
      * @throws IllegalStateException if a run fails with a JVM error
      */
     public Report run(Watcher watcher) throws InterruptedException {
@@ -189,7 +189,7 @@ public final class Simulation {
    *
    * @param seeds the number of seeds per round, at least 1; the first five-member seeds are used
    * @param shippedTimeouts whether to use the timeouts of {@link Settings#STANDARD} instead of the
-   * randomly chosen ones, which are usually shorter
+   *     randomly chosen ones, which are usually shorter
    * @param warmUpSeconds the CPU time to spend on warm-up rounds
    * @param seconds the CPU time to measure for; the last round always completes
    */

@@ -1,10 +1,10 @@
 package dev.balsa.simulator;
 
-/** State machines in stories that do something else than those of the others. */
+/** Scenario steps that make a state machine diverge. */
 public final class Bending {
   private Bending() {}
 
-  /** The next command is applied otherwise by a member. */
+  /** Makes a member diverge on the next command. */
   public static void bend(Scenario scenario, long member) {
     scenario.world().corruption().bendAtOnce(scenario.world().machine(member));
   }

@@ -11,19 +11,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What one recorded disk may be found to hold after a crash at some point. */
+/** Generates the states in which a crash can leave a recorded disk. */
 final class CrashImages {
   /*
-   * A killed process leaves all finished writes, and any prefix of the write in which it died. A
-   * power loss leaves the synced bytes, any unsynced sectors, and the names up to any change. If
-   * only a few sectors are uncertain, all subsets are made; of many, each alone, all but each,
-   * each prefix and some random subsets.
+   * A killed process leaves all completed writes and any prefix of the interrupted write. A power
+   * failure leaves the synced bytes, any subset of the unsynced sectors, and any prefix of the
+   * directory changes. With few unsynced sectors, all subsets are generated. With many, a sample
+   * is: single sectors, their complements, prefixes and random subsets.
    */
   private static final int ALL_SUBSETS_OF = 6;
   private static final int SOME = 12;
   private static final int PARTS_OF_A_WRITE = 12;
 
-  /** Takes an image; the files in it are its own. */
+  /** Receives a disk image, whose files are independent copies. */
   interface Visitor {
     void visit(String how, Map<String, Inode> files);
   }
@@ -41,13 +41,13 @@ final class CrashImages {
     return files.computeIfAbsent(recorded, any -> new Inode());
   }
 
-  /** The disk carries out one more step. */
+  /** Applies the next recorded step. */
   void carryOut(DiskStep step) {
     switch (step) {
       case DiskStep.Write write -> write(file(write.file), write.position, write.bytes);
       case DiskStep.Sync sync -> file(sync.file()).sync(null);
       case DiskStep.FailedSync failed ->
-          throw new IllegalArgumentException("nothing fails here: " + failed);
+          throw new IllegalArgumentException("unexpected failed step: " + failed);
       case DiskStep.Bind bind -> heldNames.add(bind);
       case DiskStep.Rename rename -> heldNames.add(rename);
       case DiskStep.SyncNames none -> {
@@ -79,7 +79,7 @@ final class CrashImages {
     return names;
   }
 
-  /** Shows everything that a crash before or in a step may leave. */
+  /** Visits every image that a crash before or during the given step can leave. */
   void visitAll(@Nullable DiskStep next, Visitor visitor) {
     visitor.visit("killed", copies(names(heldNames.size())));
     if (next instanceof DiskStep.Write write) {
@@ -126,12 +126,12 @@ final class CrashImages {
     }
   }
 
-  /** Whether a sector survives; those of all files are counted together. */
+  /** Selects the surviving sectors, which are numbered across all files. */
   private interface Kept {
     boolean includes(int sector);
   }
 
-  /** A file that has no name that counts is removed unread, so its sectors are not looked at. */
+  /** Recovery deletes other files without reading them, so their sectors are irrelevant. */
   private static boolean counts(String name) {
     return name.endsWith(".segment");
   }

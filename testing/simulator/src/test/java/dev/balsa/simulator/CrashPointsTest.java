@@ -22,10 +22,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * After a crash at any step of a disk, the log opens with all durable records and perhaps a prefix
- * of the unfinished write; nothing else, and the same at a second start. The steps are those of the
- * members of a simulated cluster: votes, appends, tails that a new leader replaced, new segments,
- * and the starts after crashes.
+ * After a crash at any disk step, the log opens with all durable records and at most a prefix of
+ * the unfinished write, and a second start recovers the same state. The steps are recorded in a
+ * simulated cluster and cover votes, appends, truncations, new segments and crash recovery.
  */
 @QuickTest
 @FaultsTest
@@ -51,8 +50,8 @@ class CrashPointsTest {
         "%,d distinct images of %d runs recovered in %.1f s%n",
         images, runs, (System.nanoTime() - start) / 1e9);
     assertThat(images).isGreaterThanOrEqualTo(IMAGES);
-    assertThat(rolled).as("images of several segments").isGreaterThan(images / 20);
-    assertThat(replaced).as("images while a tail was replaced").isGreaterThan(images / 100);
+    assertThat(rolled).as("images with multiple segments").isGreaterThan(images / 20);
+    assertThat(replaced).as("images taken during a truncation").isGreaterThan(images / 100);
   }
 
   private void play(long seed) {
@@ -73,7 +72,7 @@ class CrashPointsTest {
     }
   }
 
-  /** A life in which everything happens that a disk can see. */
+  /** Runs a scenario that covers every kind of disk operation. */
   private static void tell(Scenario s, SeededRandom random) {
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < 4; i++) {
@@ -120,7 +119,7 @@ class CrashPointsTest {
                 + first.hardState()
                 + " and "
                 + first.entries().size()
-                + " entries, where certain was "
+                + " entries, but the durable state was "
                 + moment.allowed())
         .isTrue();
     disk.exit();

@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Every step that one member's disk carried out, and what the log may hold before each. */
+/** Records every step of one member's disk and the valid log states before each step. */
 final class CrashRecording {
-  /** What a log may be found to hold. */
+  /** The recovered contents of a log. */
   record State(HardState hardState, List<Entry> entries) {}
 
-  /** What a crash at one point may leave. */
+  /** The states that a crash at one point may leave. */
   static final class Allowed {
     private final HardState certainState;
     private final List<Entry> certain = new ArrayList<>();
@@ -33,10 +33,7 @@ final class CrashRecording {
       inFlight = member.inFlight();
     }
 
-    /**
-     * Whether a state has all durable records, and beyond them only a prefix of the unfinished
-     * write.
-     */
+    /** Returns whether a state has all durable records and at most a prefix of the other writes. */
     boolean includes(State found) {
       HardState hardState = certainState;
       List<Entry> entries = new ArrayList<>(certain);
@@ -62,7 +59,7 @@ final class CrashRecording {
       return false;
     }
 
-    /** Whether something in flight takes the place of something certain. */
+    /** Returns whether an in-flight write overwrites durable entries. */
     boolean replaces() {
       for (Effect.Persist write : inFlight) {
         if (!write.entries().isEmpty() && write.entries().getFirst().index() <= certain.size()) {
@@ -72,7 +69,7 @@ final class CrashRecording {
       return false;
     }
 
-    /** Tells it from what other crashes may leave. */
+    /** Returns a hash that distinguishes this set of states from others. */
     long key() {
       long last = inFlight.isEmpty() ? 0 : inFlight.getLast().sequence();
       return 31 * (31 * (31L * certain.size() + certainState.hashCode()) + last) + inFlight.size();
@@ -84,7 +81,7 @@ final class CrashRecording {
     }
   }
 
-  /** A step, or the end. */
+  /** A crash point; the step is null at the end of the recording. */
   record Moment(@Nullable DiskStep step, Allowed allowed) {}
 
   private final Member member;
@@ -96,7 +93,7 @@ final class CrashRecording {
     this.settings = settings;
   }
 
-  /** Records a member that has not started. */
+  /** Starts recording a member that has not started yet. */
   static CrashRecording of(World world, long member) {
     Machine machine = world.machine(member);
     CrashRecording recording =
@@ -109,12 +106,11 @@ final class CrashRecording {
     moments.add(new Moment(step, new Allowed(member)));
   }
 
-  /** The bounds of the log. */
   LogSettings settings() {
     return settings;
   }
 
-  /** All steps in order, and the end. */
+  /** Returns the crash points before each step, followed by the one at the end. */
   List<Moment> moments() {
     List<Moment> all = new ArrayList<>(moments);
     all.add(new Moment(null, new Allowed(member)));

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The same seed is the same run: without that, no failure could be looked into. */
+/** Checks that a seed always produces the same run, so that failures are reproducible. */
 @QuickTest
 @FaultsTest
 class DeterminismTest {
@@ -19,7 +19,7 @@ class DeterminismTest {
   private static final long SAFETY_NANOS = 10_000_000_000L;
 
   @Test
-  void theSameSeedIsTheSameRun() {
+  void sameSeedProducesSameRun() {
     Set<Long> digests = new HashSet<>();
     for (long seed = 1; seed <= SEEDS; seed++) {
       Outcome once = run(seed);
@@ -29,7 +29,7 @@ class DeterminismTest {
       assertThat(again.marks().all()).as("marks of seed %d", seed).isEqualTo(once.marks().all());
       digests.add(once.digest());
     }
-    assertThat(digests).as("another seed is another run").hasSize(SEEDS);
+    assertThat(digests).as("different seeds produce different runs").hasSize(SEEDS);
   }
 
   private static Outcome run(long seed) {

@@ -7,13 +7,13 @@ import dev.balsa.simulator.machine.Incarnation;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** What stories about leadership, and about reads that rest on it, ask for. */
+/** Scenario steps for leadership transfers and lease reads. */
 public final class Leading {
   private static final long SEEDS = 5;
 
   private Leading() {}
 
-  /** Tells a story in which leaders hold leases, of clocks that are off by up to a tenth. */
+  /** Runs a scenario with leases that tolerate a clock drift of 10%. */
   public static void playWithLeases(int members, Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Scenario scenario = Scenario.withLeases(seed, members);
@@ -22,7 +22,7 @@ public final class Leading {
     }
   }
 
-  /** Asks a member to read as freshly as it is told. */
+  /** Starts a read with the given consistency. */
   public static CompletableFuture<String> get(
       Scenario story, long member, Consistency consistency, String key) {
     Incarnation process = story.process(member);
@@ -35,14 +35,14 @@ public final class Leading {
     return answer;
   }
 
-  /** The same, which must succeed. */
+  /** Performs a read with the given consistency, which must succeed. */
   public static String read(Scenario story, long member, Consistency consistency, String key) {
     CompletableFuture<String> answer = get(story, member, consistency, key);
     story.ends(answer);
     return answer.join();
   }
 
-  /** Asks a member to hand leadership over; ends with the member that leads then. */
+  /** Starts a leadership transfer; the future completes with the new leader. */
   public static CompletableFuture<String> transfer(Scenario story, long member, long to) {
     Incarnation process = story.process(member);
     CompletableFuture<String> over =

@@ -12,23 +12,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** What stories about changes of the members ask for. */
+/** Scenario steps for membership changes. */
 public final class Moving {
   private static final long SEEDS = 5;
 
   private Moving() {}
 
   /**
-   * Tells a story several times.
+   * Runs a scenario with several seeds.
    *
-   * @param members how many there are at first
-   * @param machines how many there are with those that wait to be added
+   * @param members the initial number of members
+   * @param machines the number of machines, including spares
    */
   public static void play(int members, int machines, Consumer<Scenario> story) {
     tell(members, machines, false, story);
   }
 
-  /** The same of members that take a snapshot soon and keep no log before it. */
+  /** Like {@link #play}, but with frequent snapshots and no log retained before them. */
   public static void playWithSnapshots(int members, int machines, Consumer<Scenario> story) {
     tell(members, machines, true, story);
   }
@@ -49,7 +49,7 @@ public final class Moving {
     }
   }
 
-  /** Asks a member to change the members. */
+  /** Starts a membership change on a member. */
   public static CompletableFuture<String> change(
       Scenario story, long member, UnaryOperator<MembershipTarget> change) {
     Incarnation process = story.process(member);
@@ -59,26 +59,26 @@ public final class Moving {
     return over;
   }
 
-  /** The leader that has committed an entry of its term, so that it accepts membership changes. */
+  /** Returns the leader once it has committed an entry of its term and accepts changes. */
   public static long leader(Scenario story) {
     long leader = story.leader();
     story.write(leader, "leader", "" + leader);
     return leader;
   }
 
-  /** Asks the leader, which must do it. */
+  /** Performs a membership change on the leader, which must succeed. */
   public static void changed(Scenario story, UnaryOperator<MembershipTarget> change) {
     CompletableFuture<String> over = change(story, leader(story), change);
     story.ends(over);
     over.join();
   }
 
-  /** The members that a member knows, committed or not. */
+  /** Returns a member's active configuration, committed or not. */
   public static Configuration members(Scenario story, long member) {
     return story.process(member).raft().configuration();
   }
 
-  /** Whether a member stopped because it was removed. */
+  /** Returns whether a member stopped because it was removed. */
   public static boolean hasLeft(Scenario story, long member) {
     return story.world().machine(member).hasLeft();
   }

@@ -19,7 +19,7 @@ public final class Returning {
 
   private Returning() {}
 
-  /** Runs a scenario in which members rejoin by themselves, several times. */
+  /** Runs a scenario with automatic rejoining, with several seeds. */
   public static void play(int members, Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Plan plan =
@@ -36,16 +36,15 @@ public final class Returning {
     }
   }
 
-  /** A machine loses power and its data directory, and starts again. */
+  /** Wipes a machine's data directory and restarts it. */
   public static void wipe(Scenario story, long machine) {
     story.world().machine(machine).loss().wipe();
     story.start(machine);
   }
 
   /**
-   * An operator copies the directory of a member that runs, something happens, and then the machine
-   * loses power and starts again with the copy. No member has been started in between, so the
-   * handshake cannot tell.
+   * Backs up a running member's directory, runs an action, and restarts the machine from the
+   * backup. No member boots in between, so the handshake cannot detect the rollback.
    */
   public static void putBack(Scenario story, long machine, Runnable meanwhile) {
     DataLoss loss = story.world().machine(machine).loss();
@@ -55,17 +54,17 @@ public final class Returning {
     story.start(machine);
   }
 
-  /** The member that runs on a machine now. */
+  /** Returns the ID of the member currently on a machine. */
   public static long member(Scenario story, long machine) {
     return story.world().machine(machine).member();
   }
 
-  /** Whether another member than the first one runs on a machine, as the way back wants it. */
+  /** Returns whether a machine runs a replacement of its original member. */
   public static boolean succeeds(Scenario story, long machine) {
     return MemberId.isSuccessor(member(story, machine));
   }
 
-  /** Waits until the member on a machine votes, and the change that made it do so is over. */
+  /** Waits until the member on a machine is a voter in a stable configuration. */
   public static void awaitVote(Scenario story, long machine) {
     story.await(
         "the vote of machine " + machine,
@@ -75,7 +74,7 @@ public final class Returning {
         });
   }
 
-  /** A second machine with the number of a member, by mistake, asks that member to join. */
+  /** Sends a join request from a second machine that uses a member's ID by mistake. */
   public static void knocksByMistake(Scenario story, long number, long at) {
     Objects.requireNonNull(story.world().machine(at).process())
         .transport()
@@ -83,7 +82,7 @@ public final class Returning {
         .joinRequestedByMistake(MemberId.successor(number, () -> 1L << 20));
   }
 
-  /** Join requests that were refused because the replaced member was heard from recently. */
+  /** Returns the number of join requests rejected because the replaced member was still active. */
   public static long sentAway(Scenario story) {
     return story.times(SimMarks.JOIN_REQUESTED_EARLY);
   }

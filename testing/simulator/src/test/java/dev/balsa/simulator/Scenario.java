@@ -29,14 +29,14 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * A simulated cluster to tell a story with: nothing goes wrong unless the story says so. Every
- * property is checked all the time, and in the end a majority must go on. Times are in election
- * timeouts.
+ * A simulated cluster for scripted tests, with no faults except those that the test injects. All
+ * properties are checked continuously, and a majority must make progress at the end. Durations are
+ * in election timeouts.
  *
- * <p>One idea: the words in which stories are told.
+ * <p>One idea: the steps from which scenarios are written.
  */
 public final class Scenario {
-  /** The longest command. */
+  /** The maximum command size. */
   public static final int COMMAND_BYTES_MAX = CalmPlan.COMMAND_BYTES_MAX;
 
   private static final long SEEDS = 5;
@@ -68,22 +68,22 @@ public final class Scenario {
     world.machines().forEach(Machine::start);
   }
 
-  /** Tells a story of members with the settings they are shipped with, several times. */
+  /** Runs a scenario with the default settings, with several seeds. */
   public static void playAsShipped(int members, Consumer<Scenario> story) {
     tell(seed -> new Scenario(CalmPlan.asShipped(seed, members)), story);
   }
 
-  /** Tells a story with a network and disks that do all they can, several times. */
+  /** Runs a scenario with a reliable network and disks, with several seeds. */
   public static void play(int members, Consumer<Scenario> story) {
     tell(seed -> new Scenario(seed, members, CalmPlan.CALM), story);
   }
 
-  /** Tells a story with a network that doubles, delays, reorders and loses, several times. */
+  /** Runs a scenario with a network that duplicates, delays, reorders and drops messages. */
   public static void playNoisy(int members, Consumer<Scenario> story) {
     tell(seed -> new Scenario(seed, members, CalmPlan.NOISY), story);
   }
 
-  /** The same of members that take a snapshot after every 2,000 bytes and keep no log before it. */
+  /** Runs a scenario with a snapshot every 2,000 bytes and no log retained before it. */
   public static void playWithSnapshots(int members, boolean noisy, Consumer<Scenario> story) {
     Plan.Network network = noisy ? CalmPlan.NOISY : CalmPlan.CALM;
     tell(
@@ -101,27 +101,26 @@ public final class Scenario {
     }
   }
 
-  /** Tells a story after which no majority is left. */
+  /** Runs a scenario without the final liveness check, because no majority may remain. */
   public static void playToItsDeath(int members, Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       story.accept(new Scenario(seed, members, CalmPlan.CALM));
     }
   }
 
-  /** A story to be told by the caller, with segments of the log as short as they can be. */
+  /** Creates a scenario with the minimum segment size. */
   static Scenario withShortSegments(long seed, int members) {
     int segmentBytes = LogSettings.segmentBytesLeast(COMMAND_BYTES_MAX);
     return new Scenario(
         seed, members, CalmPlan.CALM, segmentBytes, SnapshotLimits.STANDARD, LeadershipPlan.PLAIN);
   }
 
-  /** A story to be told by the caller, of leaders that hold leases. */
+  /** Creates a scenario with leases enabled. */
   static Scenario withLeases(long seed, int members) {
     LeadershipPlan leadership = new LeadershipPlan(List.of(), 0, 100, 0, 0, 0, 0);
     return new Scenario(seed, members, CalmPlan.CALM, 16_384, SnapshotLimits.STANDARD, leadership);
   }
 
-  /** A story to be told by the caller, with a plan of its own. */
   static Scenario of(Plan plan) {
     return new Scenario(plan);
   }
@@ -139,16 +138,16 @@ public final class Scenario {
     return (long) (timeouts * world.plan().electionNanos());
   }
 
-  /** Lets time pass. */
+  /** Advances simulated time. */
   public void run(double timeouts) {
     world.runUntil(world.nowNanos() + nanos(timeouts));
   }
 
-  /** Lets time pass until something holds, which must not take long. */
+  /** Advances simulated time until a condition holds, and fails on a timeout. */
   public void await(String what, BooleanSupplier holds) {
     long deadline = world.nowNanos() + nanos(PATIENCE);
     while (!holds.getAsBoolean()) {
-      assertThat(world.nowNanos()).as("%s in time", what).isLessThan(deadline);
+      assertThat(world.nowNanos()).as("waiting for %s", what).isLessThan(deadline);
       run(0.02);
     }
   }
@@ -157,12 +156,12 @@ public final class Scenario {
   public void awaitExactly(String what, BooleanSupplier holds) {
     long deadline = world.nowNanos() + nanos(PATIENCE);
     while (!holds.getAsBoolean()) {
-      assertThat(world.nextNanos()).as("%s in time", what).isLessThan(deadline);
+      assertThat(world.nextNanos()).as("waiting for %s", what).isLessThan(deadline);
       world.step();
     }
   }
 
-  /** The leader of the newest term, once there is one. */
+  /** Waits for a leader of the latest term and returns it. */
   public long leader() {
     await("a leader", () -> newestLeader() != 0);
     return newestLeader();
@@ -183,12 +182,12 @@ public final class Scenario {
     return leader;
   }
 
-  /** Whether a member leads some term. */
+  /** Returns whether a member is in the leader role, in any term. */
   public boolean leads(long member) {
     return world.machine(member).leads();
   }
 
-  /** All members but some. */
+  /** Returns all members except the given ones. */
   public List<Long> others(Long... members) {
     List<Long> rest = new ArrayList<>();
     for (Machine machine : world.machines()) {
@@ -199,17 +198,14 @@ public final class Scenario {
     return rest;
   }
 
-  /** The term of a member that runs. */
   public long term(long member) {
     return process(member).raft().term();
   }
 
-  /** The last index of a member that runs. */
   public long lastIndex(long member) {
     return process(member).raft().lastIndex();
   }
 
-  /** Up to where a member that runs has applied. */
   public long appliedIndex(long member) {
     return process(member).node().status().appliedIndex();
   }
@@ -217,116 +213,111 @@ public final class Scenario {
   Incarnation process(long member) {
     Incarnation process = world.machine(member).process();
     if (process == null) {
-      throw new AssertionError("member " + member + " does not run");
+      throw new AssertionError("member " + member + " is not running");
     }
     return process;
   }
 
-  /** Whether a member runs. */
   public boolean isUp(long member) {
     return world.machine(member).isUp();
   }
 
-  /** Starts a member and waits until it runs. */
+  /** Starts a member and waits until it is running. */
   public void start(long member) {
     world.machine(member).start();
     await("member " + member, () -> isUp(member));
   }
 
-  /** Tries to start a member that is damaged. */
+  /** Attempts to start a member whose disk is corrupt. */
   public void tryToStart(long member) {
     world.machine(member).start();
     run(1);
   }
 
-  /** Kills a process. */
   public void kill(long member) {
     world.machine(member).kill();
   }
 
-  /** Stops a node on purpose. */
+  /** Stops a node gracefully. */
   public void stop(long member) {
     world.machine(member).stop();
   }
 
-  /** Cuts the power of some machines. */
+  /** Simulates a power failure on the given machines. */
   public void cutPower(Long... members) {
     for (long member : members) {
       world.machine(member).cutPower();
     }
   }
 
-  /** Cuts the power of all machines and starts them again. */
+  /** Simulates a power failure on all machines and restarts them. */
   public void cutPowerOfAll() {
     world.machines().forEach(Machine::cutPower);
     world.machines().forEach(machine -> start(machine.id()));
   }
 
-  /** A process does nothing for a while. */
   public void pause(long member, double timeouts) {
     world.machine(member).pause(world.nowNanos() + nanos(timeouts));
   }
 
-  /** A state machine does nothing for a while. */
   public void pauseApplier(long member, double timeouts) {
     world.machine(member).pauseApplier(world.nowNanos() + nanos(timeouts));
   }
 
-  /** A disk does nothing for a while. */
   public void hangDisk(long member, double timeouts) {
     world.machine(member).hangDisk(world.nowNanos() + nanos(timeouts));
   }
 
-  /** A clock runs many times too slowly from now on, as no clock should. */
+  /** Slows a member's clock to a tenth of its rate, far beyond the tolerated drift. */
   public void slowClock(long member) {
     world.machine(member).setClock(SimClock.RIGHT / 10);
   }
 
-  /** What one member sends to another arrives only after a while. */
+  /** Delays the messages from one member to another. */
   public void holdUp(long from, long to, double timeouts) {
     world.network().clog(from, to, world.nowNanos() + nanos(timeouts));
   }
 
-  /** The next sync of a disk fails. */
+  /** Makes the next sync of a member's disk fail. */
   public void failSync(long member) {
     world.machine(member).disk().arm(SimDisk.Fault.SYNC);
   }
 
-  /** A disk has no room from now on for anything but what it holds. */
+  /** Limits the capacity of a member's disk to its current usage. */
   public void fillDisk(long member) {
     world.machine(member).disk().fill(0);
   }
 
-  /** A disk has room again. */
+  /** Removes the capacity limit of a member's disk. */
   public void freeDisk(long member) {
     world.machine(member).disk().disarm();
   }
 
-  /** Nothing passes between two members. */
+  /** Partitions two members from each other. */
   public void cut(long one, long other) {
     cutOneWay(one, other);
     cutOneWay(other, one);
   }
 
-  /** Nothing passes from one member to another. */
+  /** Drops all messages from one member to another. */
   public void cutOneWay(long from, long to) {
     world.network().block(from, to, true);
   }
 
-  /** Nothing passes between a member and any other. */
+  /** Partitions a member from all others. */
   public void isolate(long member) {
     others(member).forEach(other -> cut(member, other));
   }
 
-  /** Everything passes everywhere. */
+  /** Heals all partitions. */
   public void join() {
     world.network().healAll();
   }
 
   /**
-   * Damages durable data of a member.
+   * Corrupts a member's durable data. In a single-member cluster this may destroy the only copy.
    *
-   * @param damage one of {@code FLIPPED_BITS} and so on; a lone member may lose its only good copy
+   * @param damage the name of a {@link Damage} constant
    */
   public void corrupt(long member, String damage) {
     Damage kind = Damage.valueOf(damage);
@@ -336,27 +327,26 @@ public final class Scenario {
         () -> world.size() == 1 ? machine.disk().damage(kind) : machine.loss().damage(kind));
   }
 
-  /** Makes each later sync of a member's disk take this much longer. */
+  /** Adds the given delay to each subsequent sync of a member's disk. */
   public void delaySyncs(long member, double timeouts) {
     world.machine(member).delaySyncs(nanos(timeouts));
   }
 
-  /** Returns the index of the last entry that a member knows to be on its disk. */
   public long durableIndex(long member) {
     return process(member).raft().durableIndex();
   }
 
-  /** Returns whether a member's disk has begun a sync and not completed it. */
+  /** Returns whether a sync is in progress on a member's disk. */
   public boolean isSyncing(long member) {
     return world.machine(member).disk().syncsInFlight() > 0;
   }
 
-  /** How often a rare event happened. */
+  /** Returns how often a rare event has occurred. */
   public long times(String mark) {
     return world.marks().count(mark);
   }
 
-  /** Asks a member to write. */
+  /** Starts a write on a member. */
   public CompletableFuture<String> put(long member, String key, String value) {
     Incarnation process = process(member);
     PutRequest put = PutRequest.of(Bytes.utf8(key), Bytes.utf8(value));
@@ -366,14 +356,14 @@ public final class Scenario {
     return answer;
   }
 
-  /** Asks a member to write some values one after the other, and does not wait. */
+  /** Starts the given number of writes without waiting for them. */
   public void propose(long member, String key, int values) {
     for (int value = 1; value <= values; value++) {
       var _ = put(member, key, "" + value);
     }
   }
 
-  /** Asks a member to read; the answer is empty if there is nothing. */
+  /** Starts a read on a member; the result is empty if the key is absent. */
   public CompletableFuture<String> get(long member, String key) {
     Incarnation process = process(member);
     CompletableFuture<String> answer =
@@ -389,30 +379,30 @@ public final class Scenario {
     return range.kvs().isEmpty() ? "" : range.kvs().getFirst().value().utf8();
   }
 
-  /** Writes, which must succeed. */
+  /** Performs a write, which must succeed. */
   public void write(long member, String key, String value) {
     CompletableFuture<String> answer = put(member, key, value);
     ends(answer);
     answer.join();
   }
 
-  /** Reads, which must succeed. */
+  /** Performs a read, which must succeed. */
   public String read(long member, String key) {
     CompletableFuture<String> answer = get(member, key);
     ends(answer);
     return answer.join();
   }
 
-  /** Lets time pass until a request has ended, which it must. */
+  /** Waits until a request completes, successfully or not. */
   public void ends(CompletableFuture<String> request) {
-    await("an answer", request::isDone);
+    await("a response", request::isDone);
   }
 
-  /** Why a request failed, which it must. */
+  /** Waits for a request that must fail and returns its exception. */
   public RequestException failure(CompletableFuture<String> request) {
     ends(request);
     try {
-      throw new AssertionError("it succeeded with " + request.join());
+      throw new AssertionError("expected a failure, but got " + request.join());
     } catch (CompletionException e) {
       if (e.getCause() instanceof RequestException failure) {
         return failure;
@@ -421,7 +411,7 @@ public final class Scenario {
     }
   }
 
-  /** Waits until some members hold the same log and have applied all of it. */
+  /** Waits until the given members have the same log and have applied all of it. */
   public void settle(List<Long> members) {
     await(
         "equal logs on " + members,

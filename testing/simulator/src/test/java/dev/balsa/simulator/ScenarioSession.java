@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A client of a {@link Scenario} that has a session and asks one member, or another one later. */
+/** A {@link Scenario} client with a session, which is connected to one member at a time. */
 public final class ScenarioSession {
   private static final Bytes LIST = Bytes.utf8("list:");
   private static final long TICK_NANOS = 50_000_000;
@@ -31,9 +31,9 @@ public final class ScenarioSession {
   private boolean silent;
 
   /**
-   * A session that is not open yet.
+   * Creates a client whose session is not open yet.
    *
-   * @param member the member that it uses
+   * @param member the member to connect to
    */
   public ScenarioSession(Scenario scenario, long member, SessionLimits limits) {
     this.world = scenario.world();
@@ -63,7 +63,7 @@ public final class ScenarioSession {
     Incarnation process = world.machine(member).process();
     if (process == null) {
       return CompletableFuture.failedFuture(
-          new NotDone(NotDone.Reason.NO_LEADER, "the member does not run"));
+          new NotDone(NotDone.Reason.NO_LEADER, "the member is not running"));
     }
     CompletableFuture<Bytes> answer = process.node().propose(command).copy();
     open.add(answer);
@@ -71,7 +71,7 @@ public final class ScenarioSession {
     return answer;
   }
 
-  /** Asks another member from now on; the connection to the one before is broken. */
+  /** Switches to another member and breaks the connection to the previous one. */
   public void turnTo(long newMember) {
     member = newMember;
     List<CompletableFuture<Bytes>> broken = List.copyOf(open);
@@ -79,23 +79,23 @@ public final class ScenarioSession {
     broken.forEach(answer -> answer.completeExceptionally(new Unknown("no connection")));
   }
 
-  /** Does not even show that it lives, or does again. */
+  /** Suspends or resumes the session's keep-alives. */
   public void silent(boolean newSilent) {
     silent = newSilent;
   }
 
-  /** Appends to the one list of the story. */
+  /** Appends a value to the scenario's shared list. */
   public CompletableFuture<String> append(String value) {
     Bytes command =
         Commands.encode(new PutSequentialRequest(LIST, Bytes.utf8(value)), StoreLimits.STANDARD);
     return session.propose(command).thenApply(done -> value);
   }
 
-  /** What a member holds of the list. */
+  /** Returns the list as stored on the current member. */
   public List<String> list() {
     @Nullable Incarnation process = world.machine(member).process();
     if (process == null) {
-      throw new AssertionError("member " + member + " does not run");
+      throw new AssertionError("member " + member + " is not running");
     }
     return process.store().range(RangeRequest.prefix(LIST)).kvs().stream()
         .map(KeyValue::value)

@@ -10,16 +10,16 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Rot in data that no request reads: a running member still finds it, and in time. */
+/** Checks that a running member detects corruption in unread data within a bounded time. */
 class ScrubTest {
   private static final int SEEDS = 24;
   private static final int WRITES = 24;
 
-  /** A round begins after 100 election timeouts at the latest; reading takes a few more. */
+  /** A scrub round starts within 100 election timeouts, and reading takes a few more. */
   private static final double TIMEOUTS = 130;
 
   @Test
-  void whatIsSealedIsReadAgainAndRotInItFoundWithinABoundedTime() throws IOException {
+  void detectsCorruptionInSealedSegmentsWithinBoundedTime() throws IOException {
     int found = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
       found += play(seed) ? 1 : 0;
@@ -44,7 +44,7 @@ class ScrubTest {
       assertThat(s.times(SimMarks.DAMAGE_FOUND_RUNNING)).isEqualTo(1);
       return true;
     }
-    // Then the rot is in an unused place, or in data that is still being written.
+    // The corruption must then be in unused space or in the active segment.
     machine.kill();
     try {
       OpenedLog.of(machine.disk(), machine.logSettings(), rotten);

@@ -42,20 +42,20 @@ class SeedsTest {
   private static final int MARKS_LEAST = 40;
   private static final int TIMES_EACH = 10;
 
-  /** Needs a message from before a loss. */
+  /** Marks that seeds do not reach, because they require a message from before a data loss. */
   private static final List<String> OUT_OF_REACH =
       List.of("answer beyond the leader's log ignored");
 
   @Test
   @FaultsTest
-  void seedsThatOnceFailedHold() throws IOException, InterruptedException {
+  void previouslyFailingSeedsPass() throws IOException, InterruptedException {
     run(kept().stream().mapToLong(Long::longValue).toArray(), new Report());
   }
 
   @TestFactory
   @QuickTest
   @FaultsTest
-  List<DynamicTest> newSeedsHoldAndMeetEveryRareEvent() {
+  List<DynamicTest> newSeedsPassAndCoverEveryRareEvent() {
     long first =
         Long.getLong("balsa.seeds.from", Effort.choose(1L, Sources.number(), Sources.number()));
     long start = System.nanoTime();
@@ -85,7 +85,9 @@ class SeedsTest {
               () -> {
                 assertThat(total.clusterHours()).isGreaterThanOrEqualTo(CLUSTER_HOURS_LEAST);
                 assertThat(tooRare(total))
-                    .as("met fewer than %d times with -Dbalsa.seeds.from=%d", TIMES_EACH, first)
+                    .as(
+                        "events seen fewer than %d times with -Dbalsa.seeds.from=%d",
+                        TIMES_EACH, first)
                     .isEmpty();
               }));
     }
@@ -106,7 +108,7 @@ class SeedsTest {
   }
 
   @Test
-  void thereAreManyRareEvents() {
+  void definesManyDistinctRareEvents() {
     assertThat(marks()).hasSizeGreaterThanOrEqualTo(MARKS_LEAST).doesNotHaveDuplicates();
   }
 

@@ -20,7 +20,7 @@ class SimulationTest {
   private final List<String> lines = new ArrayList<>();
 
   @Test
-  void aCampaignAddsUpWhatItPlays() throws InterruptedException {
+  void campaignAccumulatesTotals() throws InterruptedException {
     AtomicInteger told = new AtomicInteger();
     Report report =
         new Campaign(new Options(2, 9, 2))
@@ -38,7 +38,7 @@ class SimulationTest {
   }
 
   @Test
-  void aCampaignThatIsStoppedBeginsNoFurtherSeed() throws InterruptedException {
+  void stoppedCampaignStartsNoFurtherSeed() throws InterruptedException {
     Campaign campaign = new Campaign(new Options(Long.MAX_VALUE - 1, 1, 1));
     Report report = campaign.run((soFar, failure) -> campaign.stop());
     assertThat(report.seeds()).isEqualTo(1);
@@ -46,7 +46,7 @@ class SimulationTest {
   }
 
   @Test
-  void aRunThatDiesOfAnErrorIsNotTakenForOneThatHolds() {
+  void errorInRunIsPropagated() {
     Swarm swarm =
         new Swarm(
             1,
@@ -59,7 +59,7 @@ class SimulationTest {
   }
 
   @Test
-  void nonsenseIsRefused() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> new Options(0, 1, 1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("seeds is 0");
@@ -75,7 +75,7 @@ class SimulationTest {
   }
 
   @Test
-  void failuresBeyondABoundAreOnlyCounted() {
+  void failuresBeyondLimitAreOnlyCounted() {
     Report report = new Report();
     Outcome broken =
         new Outcome(
@@ -91,14 +91,14 @@ class SimulationTest {
   }
 
   @Test
-  void aSeedThatHoldsIsNotShrunk() {
+  void passingSeedIsNotShrunk() {
     Plan plan = Plan.of(5).reduced(List.of(), SHORT_NANOS);
     assertThat(Shrinker.shrink(plan, lines::add)).isEmpty();
     assertThat(lines).isEmpty();
   }
 
   @Test
-  void whatIsNotNeededToBreakAPropertyIsLeftOut() {
+  void shrinkerRemovesIrrelevantFaults() {
     Plan plan = withRoomForSmallRecordsOnly(Plan.of(5));
     Plan mildest = Shrinker.shrink(plan, lines::add).orElseThrow();
     assertThat(mildest.faults()).isEmpty();
@@ -106,10 +106,10 @@ class SimulationTest {
     assertThat(mildest.safetyNanos()).isLessThan(plan.safetyNanos() / 10);
     assertThat(lines).hasSizeGreaterThan(3);
     assertThat(lines.getFirst())
-        .startsWith("breaks \"a node stops only if its disk fails\" after ");
+        .startsWith("violates \"a node stops only if its disk fails\" after ");
   }
 
-  /** Its nodes take commands that their logs do not. */
+  /** Returns a plan whose nodes accept commands that are too large for their logs. */
   private static Plan withRoomForSmallRecordsOnly(Plan plan) {
     return new Plan(
         plan.seed(),
@@ -130,7 +130,7 @@ class SimulationTest {
   }
 
   @Test
-  void theSpeedIsThatOfFiveMembersInCpuTime() {
+  void measuresSpeedInCpuTime() {
     Simulation.Speeds speeds = Simulation.speed(1, true, 0.01, 0.01);
     Simulation.Speed speed = speeds.fastest();
     assertThat(speed.cpuSeconds()).isPositive();

@@ -6,7 +6,7 @@ import dev.balsa.simulator.plan.LeadershipPlan;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What stories of groups that sleep while nothing happens ask for. */
+/** Scenario steps for groups that quiesce when idle. */
 public final class Sleeping {
   private static final long SEEDS = 5;
   private static final int QUIET_TIMEOUTS = 5;
@@ -14,7 +14,7 @@ public final class Sleeping {
 
   private Sleeping() {}
 
-  /** Tells a story of a group that sleeps after five quiet election timeouts, several times. */
+  /** Runs a scenario whose group quiesces after five idle election timeouts, with several seeds. */
   public static void play(int members, Consumer<Scenario> story) {
     LeadershipPlan leadership = new LeadershipPlan(List.of(), 0, 0, 0, 0, 0, QUIET_TIMEOUTS);
     for (long seed = 1; seed <= SEEDS; seed++) {
@@ -32,12 +32,11 @@ public final class Sleeping {
     }
   }
 
-  /** Whether a member sleeps. */
   public static boolean isAsleep(Scenario story, long member) {
     return story.process(member).isAsleep();
   }
 
-  /** Waits until all members that run sleep. */
+  /** Waits until all running members have quiesced. */
   public static void awaitSleep(Scenario story) {
     story.await(
         "sleep",

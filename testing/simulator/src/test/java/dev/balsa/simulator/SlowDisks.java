@@ -6,22 +6,21 @@ import dev.balsa.simulator.plan.LeadershipPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.util.function.Consumer;
 
-/** What stories of members with slow disks ask for. */
+/** Scenario steps for members with slow disks. */
 public final class SlowDisks {
   private static final long SEEDS = 5;
 
   /**
-   * Holds a whole story. The first write into another segment waits for four syncs, not for one.
+   * Large enough for a whole scenario, because the first write to a new segment needs four syncs.
    */
   private static final int SEGMENT_BYTES = 128 << 10;
 
   private SlowDisks() {}
 
   /**
-   * Runs a scenario with only slow disks, several times.
+   * Runs a scenario in which all disks are slow, with several seeds.
    *
-   * @param syncTimeouts how long a sync takes on average, in election timeouts; each takes from
-   *     half of it to one and a half times as long
+   * @param syncTimeouts the mean duration of a sync in election timeouts, which varies by ±50%
    */
   public static void play(int members, double syncTimeouts, Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
@@ -40,7 +39,7 @@ public final class SlowDisks {
     }
   }
 
-  /** The highest term that any member that runs knows, 0 if none runs. */
+  /** Returns the highest term of any running member, or 0 if none is running. */
   public static long term(Scenario story) {
     return story.others().stream().filter(story::isUp).mapToLong(story::term).max().orElse(0);
   }

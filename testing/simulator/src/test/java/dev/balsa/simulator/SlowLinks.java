@@ -5,7 +5,7 @@ import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.LeadershipPlan;
 import java.util.function.Consumer;
 
-/** Runs scenarios on links with a finite rate. */
+/** Runs scenarios on rate-limited links. */
 public final class SlowLinks {
   /** The replication window of 16 KiB takes 1.6 election timeouts at this rate. */
   private static final long BYTES_PER_SECOND = 64 << 10;

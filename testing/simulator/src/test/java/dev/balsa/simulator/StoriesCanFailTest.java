@@ -17,9 +17,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Checks that each story, and the crash points, detect the planted bug that they describe. All of
- * them always run, because any change to the core can move a story away from its bug. {@code
- * -Dbalsa.mutants=M01,E1} selects some bugs.
+ * Checks that each scenario test, and the crash point test, detects the planted bug that it
+ * describes. All of them always run, because any change to the core can make a scenario miss its
+ * bug. {@code -Dbalsa.mutants=M01,E1} selects specific bugs.
  */
 @FaultsTest
 class StoriesCanFailTest {
@@ -35,55 +35,55 @@ class StoriesCanFailTest {
 
   private static final List<Told> TOLD =
       List.of(
-          new Told("M03", "Election", "b01ACandidateWhoseDiskHangsAsksNobody"),
-          new Told("M48", "Election", "b02AVoterWhoseDiskFailsGivesNoVote"),
-          new Told("M01", "Election", "b03DoubledAndLateRequestsGetOneVote"),
-          new Told("M04", "Election", "b04WhoGivesWayOrCrashesKeepsItsVote"),
-          new Told("M05", "Election", "b05ALaterTermBeatsALongerLog"),
-          new Told("M12", "Election", "b08AMemberThatWasCutOffDisturbsNobody"),
-          new Told("M17", "Replication", "b15DoubledAndOverlappingAppendsShortenNothing"),
-          new Told("M23", "Replication", "b13ACrashWhileATailIsReplacedLosesNothingCommitted"),
-          new Told("ABA", "Replication", "b25AnAcknowledgementOfWhatWasCutDoesNotCount"),
-          new Told("E1", "Durability", "b23ALoneVotersAnswerSurvivesAPowerCutInTheSameMoment"),
-          new Told("Y1", "Durability", "whereEveryDiskIsSlowWritesGoOnAndTheLeaderStays"),
-          new Told("Y2", "Durability", "whereEveryDiskIsSlowALeaderIsElectedInAFewTerms"),
-          new Told("Y3", "Rejoin", "aMemberThatForgotEntriesIsNoticedByWhatItsLeaderWasTold"),
-          new Told("Y3", "Rejoin", "itsVoteDoesNotCostWhatItForgot"),
+          new Told("M03", "Election", "b01CandidateWithHungDiskRequestsNoVotes"),
+          new Told("M48", "Election", "b02VoterWithFailedDiskGrantsNoVote"),
+          new Told("M01", "Election", "b03DuplicateAndLateRequestsGetOneVote"),
+          new Told("M04", "Election", "b04VoteSurvivesStepDownAndCrash"),
+          new Told("M05", "Election", "b05LaterTermBeatsLongerLog"),
+          new Told("M12", "Election", "b08IsolatedMemberDoesNotDisruptCluster"),
+          new Told("M17", "Replication", "b15DuplicateAndOverlappingAppendsDoNotTruncate"),
+          new Told("M23", "Replication", "b13CrashDuringTruncationLosesNoCommittedEntry"),
+          new Told("ABA", "Replication", "b25AcknowledgmentOfTruncatedEntriesDoesNotCount"),
+          new Told("E1", "Durability", "b23SoleVoterWriteSurvivesImmediatePowerFailure"),
+          new Told("Y1", "Durability", "leaderStaysAndWritesSucceedWhenAllDisksAreSlow"),
+          new Told("Y2", "Durability", "electsLeaderWithinFewTermsWhenAllDisksAreSlow"),
+          new Told("Y3", "Rejoin", "detectsLostEntriesFromLeadersMatchIndex"),
+          new Told("Y3", "Rejoin", "voteAfterRollbackLosesNoCommittedEntry"),
           new Told("G1", "SlowLink", "heartbeatsThatOvertakeEntriesCauseNoResend"),
-          new Told("G2", "SlowLink", "aPausedFollowerIsSentNothingTwice"),
-          new Told("G3", "Durability", "aFollowerAcknowledgesNothingUnderATermThatIsNotOnItsDisk"),
-          new Told("Y4", "Leadership", "aVoterThatHasJustBecomeTheOnlyOneKeepsItsPromise"),
-          new Told("Y5", "SlowLink", "aLossCostsOneWindow"),
-          new Told("Y6", "SlowLink", "slowChunksOfASnapshotAreNotSentAgain"),
-          new Told("E2", "Durability", "b47APowerCutInTheMiddleOfWritesLeavesALogThatOpens"),
-          new Told("M24", "Snapshot", "b14AnAppendFromBeforeTheSnapshotIsNoConflict"),
-          new Told("S9", "Snapshot", "b17ALogThatBeginsAfterASnapshotIsGoneOnWith"),
-          new Told("S3", "Snapshot", "b38TwoSnapshotsOneAfterTheOtherNeverLeadBack"),
-          new Told("M33", "Snapshot", "b39ACrashWhileASnapshotIsWrittenLeavesTheOldOrTheNewOne"),
-          new Told("S4", "Snapshot", "b41ASnapshotThatArrivedIsNotSentAgain"),
-          new Told("S11", "Snapshot", "whoHasAnOlderSnapshotIsSentTheRest"),
-          new Told("S12", "Snapshot", "whoHasAnOlderSnapshotIsSentTheRest"),
-          new Told("M42", "Read", "b27ALeaderThatWasReplacedReadsNothingStale"),
-          new Told("M43", "Read", "b27LateAnswersConfirmNoNewRead"),
-          new Told("M41", "Read", "b28AReadAsTheFirstRequestAfterARestartSeesEverything"),
-          new Told("M30a", "Membership", "b32ASnapshotDuringAChangeNamesTheMembersBeforeIt"),
-          new Told("M35", "Membership", "b21TheOnlyMemberOfOneHalfDecidesNothingAlone"),
+          new Told("G2", "SlowLink", "pausedFollowerReceivesNoDuplicates"),
+          new Told("G3", "Durability", "followerAcknowledgesOnlyInDurableTerm"),
+          new Told("Y4", "Leadership", "newSoleVoterKeepsLeasePromise"),
+          new Told("Y5", "SlowLink", "lossResendsAtMostOneWindow"),
+          new Told("Y6", "SlowLink", "slowSnapshotChunksAreNotResent"),
+          new Told("E2", "Durability", "b47LogOpensAfterPowerFailureDuringWrites"),
+          new Told("M24", "Snapshot", "b14AppendFromBeforeSnapshotIsNoConflict"),
+          new Told("S9", "Snapshot", "b17ReplicationContinuesAfterCompaction"),
+          new Told("S3", "Snapshot", "b38ConsecutiveSnapshotsNeverLowerAppliedIndex"),
+          new Told("M33", "Snapshot", "b39CrashDuringSnapshotWriteLeavesOldOrNew"),
+          new Told("S4", "Snapshot", "b41InstalledSnapshotIsNotResent"),
+          new Told("S11", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
+          new Told("S12", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
+          new Told("M42", "Read", "b27DeposedLeaderServesNoStaleRead"),
+          new Told("M43", "Read", "b27LateResponsesConfirmNoNewRead"),
+          new Told("M41", "Read", "b28FirstReadAfterRestartSeesAllWrites"),
+          new Told("M30a", "Membership", "b32SnapshotDuringChangeHasPreviousConfiguration"),
+          new Told("M35", "Membership", "b21SoleMemberOfJointHalfIsNoQuorum"),
           new Told("M40", "Membership", "b22LearnersConfirmNoRead"),
-          new Told("C1", "Membership", "b07LearnersAndWaitingMachinesDecideNothing"),
-          new Told("C2", "Membership", "b34WhoeverIsRemovedInWhateverStateLeavesALeaderBehind"),
-          new Told("C3", "Membership", "b33ARestartForgetsNeitherPromotionNorDemotion"),
-          new Told("C4", "Membership", "b07ARemovedMemberThatComesBackDisturbsNobodyAndStops"),
-          new Told("C7", "Membership", "b21TheOnlyMemberOfOneHalfDecidesNothingAlone"),
+          new Told("C1", "Membership", "b07LearnersAndSparesDoNotCountTowardQuorum"),
+          new Told("C2", "Membership", "b34RemovalInAnyRoleLeavesStableLeader"),
+          new Told("C3", "Membership", "b33PromotionAndDemotionSurviveRestart"),
+          new Told("C4", "Membership", "b07RestartedRemovedMemberStopsWithoutDisruption"),
+          new Told("C7", "Membership", "b21SoleMemberOfJointHalfIsNoQuorum"),
           new Told("E1", CRASHES, "everyCrashPointRecovers"),
           new Told("E2", CRASHES, "everyCrashPointRecovers"),
           new Told("M49", CRASHES, "everyCrashPointRecovers"),
-          new Told("V1", "Witness", "aWitnessSaysThatItHasNothingToAnswerWith"),
-          new Told("X1", "Session", "aRetryAcrossAChangeOfLeaderAppliesOnce"),
-          new Told("Q1", "Sleep", "aSleepingGroupElectsAnotherLeaderWhenItsLeaderDies"),
-          new Told("R12", "Client", "b54AWriteIsAnsweredOnceItIsApplied"));
+          new Told("V1", "Witness", "witnessRejectsReadsAndWrites"),
+          new Told("X1", "Session", "retryAcrossLeaderChangeAppliesOnce"),
+          new Told("Q1", "Sleep", "quiescedGroupElectsNewLeaderAfterCrash"),
+          new Told("R12", "Client", "b54WriteCompletesOnlyAfterApply"));
 
   @TestFactory
-  Stream<DynamicTest> storiesNoticeTheMistakeTheyTellOf() {
+  Stream<DynamicTest> scenariosDetectTheirBugs() {
     return DynamicTest.stream(
         chosen().stream(),
         told -> told.mutant() + " " + told.story(),

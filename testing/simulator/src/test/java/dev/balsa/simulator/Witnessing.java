@@ -5,19 +5,16 @@ import dev.balsa.simulator.plan.LeadershipPlan;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Stories of two members with a state and a witness. */
+/** Scenario steps for a cluster of two full members and a witness. */
 public final class Witnessing {
-  /** The one that keeps no state. */
+  /** The ID of the witness. */
   public static final long WITNESS = 3;
 
   private static final long SEEDS = 5;
 
   private Witnessing() {}
 
-  /**
-   * Tells a story several times, with snapshots after every 2,000 bytes and no log kept before
-   * them.
-   */
+  /** Runs a scenario with a snapshot every 2,000 bytes and no log retained before it. */
   public static void play(Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       LeadershipPlan leadership = new LeadershipPlan(List.of(), 0, 0, 0, 0, WITNESS, 0);
@@ -35,13 +32,13 @@ public final class Witnessing {
     }
   }
 
-  /** A member with a state that leads, which it does in the end. */
+  /** Waits until a full member is the leader and returns it. */
   public static long leader(Scenario scenario) {
-    scenario.await("a leader with a state", () -> scenario.leader() != WITNESS);
+    scenario.await("a leader other than the witness", () -> scenario.leader() != WITNESS);
     return scenario.leader();
   }
 
-  /** The log of the witness may begin after this entry. */
+  /** Returns the index of the witness's snapshot, up to which its log may be compacted. */
   public static long snapshotIndex(Scenario scenario) {
     return scenario.process(WITNESS).node().status().snapshotIndex();
   }

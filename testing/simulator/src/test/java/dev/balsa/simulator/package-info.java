@@ -1,4 +1,4 @@
-/** Tests of the simulator, and with it of everything it runs. */
+/** Tests of the simulator and of the production code that it runs. */
 @NullMarked
 package dev.balsa.simulator;
 

@@ -42,10 +42,10 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   private static final int COMMANDS = 5;
   private static final int TRACE_LINES = 50;
 
-  /** How many random commands are also applied in a second JVM. */
+  /** The number of random commands that are also applied in a second JVM. */
   private static final int COMPARED = 200;
 
-  /** Something that must hold after every command. */
+  /** A property that must hold after every command. */
   private record Property<M>(String text, Predicate<M> holds) {}
 
   private final SeedRun seeds;
@@ -57,7 +57,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   private int clients = 1;
   private @Nullable Function<RandomGenerator, C> command;
 
-  @SuppressWarnings("unchecked") // The class of an M is a Class<M>.
+  @SuppressWarnings("unchecked") // The runtime class of an M is a Class<M>.
   MachineRun(SeedRun seeds, Supplier<M> maker) {
     this.seeds = seeds;
     this.maker = maker;
@@ -117,7 +117,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
         play(seed, null);
       } catch (AssertionError | RuntimeException broken) {
         throw new AssertionError(
-            "seed %d: %s; run again with -Dbalsa.seed=%d%nThe end of the run:%n%s"
+            "seed %d: %s; replay with -Dbalsa.seed=%d%nLast trace lines:%n%s"
                 .formatted(seed, broken.getMessage(), seed, trace(seed)),
             broken);
       }
@@ -139,7 +139,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
     return some;
   }
 
-  /** The last lines of a run, which is the same whenever it is played. */
+  /** Replays a seed and returns the last lines of its trace. */
   private String trace(long seed) {
     ArrayDeque<String> lines = new ArrayDeque<>();
     try {
@@ -152,7 +152,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
             lines.add(line);
           });
     } catch (AssertionError | RuntimeException again) {
-      // The lines tell how it came to this.
+      // Expected: the replay fails in the same way.
     }
     return String.join(System.lineSeparator(), lines);
   }
@@ -196,7 +196,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
         sent++;
         member.machine(machineClass).apply(next.apply(random));
       } catch (RequestException notDoneOrUnknown) {
-        // The state is judged, not the answer.
+        // Only the state is checked, not the outcome of the request.
       } catch (CodecException unencodable) {
         broken.add(new AssertionError(unencodable.getMessage(), unencodable));
       }
@@ -212,7 +212,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
           if (!property.holds().test(machine)) {
             broken.add(
                 new AssertionError(
-                    "\"%s\" broke at entry %d on member %d"
+                    "\"%s\" was violated at entry %d on member %d"
                         .formatted(property.text(), applied.entry().index(), member.id())));
           }
         }

@@ -3,9 +3,9 @@ package dev.balsa.testkit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A thread of the tested program that waits for its turn. Guarded by {@link ThreadScheduler}. */
+/** An application thread that is waiting to be scheduled. Guarded by {@link ThreadScheduler}. */
 final class ProgramThread {
-  /** The member whose call it waits in, or whose callback it runs; null for the test itself. */
+  /** The member whose call or callback this thread is in, or null for the test itself. */
   final @Nullable SimulatedMember member;
 
   private @Nullable Thread thread;
@@ -16,7 +16,7 @@ final class ProgramThread {
     this.member = member;
   }
 
-  /** For a thread that runs already. */
+  /** Wraps the calling thread. */
   static ProgramThread current(@Nullable SimulatedMember member) {
     ProgramThread made = new ProgramThread(member);
     made.thread = Thread.currentThread();
@@ -30,12 +30,12 @@ final class ProgramThread {
   Thread thread() {
     Thread known = thread;
     if (known == null) {
-      throw new IllegalStateException("no thread yet");
+      throw new IllegalStateException("the thread has not been created");
     }
     return known;
   }
 
-  /** Marks that it need not wait any longer; false if it was marked before. */
+  /** Marks this thread as runnable; returns false if it already was. */
   boolean wake() {
     boolean first = !isWoken;
     isWoken = true;

@@ -3,7 +3,7 @@ package dev.balsa.testkit;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Kills, pauses and cuts off members, and makes their disks slow, as a seed has it. */
+/** Injects random crashes, pauses, partitions and slow disks. */
 final class RandomFaults {
   private static final int OUTAGE_MILLIS_MAX = 3_000;
   private static final int SYNC_MILLIS_MAX = 100;
@@ -16,7 +16,7 @@ final class RandomFaults {
     this.random = random;
   }
 
-  /** Does one thing to one member, and undoes it after a while; only a slow disk stays slow. */
+  /** Injects one fault on one member and reverts it after a delay, except for a slow disk. */
   void next() {
     int member = 1 + random.nextInt(cluster.size());
     switch (random.nextInt(5)) {

@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Applies the same commands to a state machine here and in another JVM, with another time zone,
- * another locale and another order of {@code Map.of}. What differs depends on one of these.
+ * Applies the same commands to a state machine in this JVM and in one with a different time zone,
+ * locale and {@code Map.of} iteration order, to detect dependencies on any of them.
  */
 final class SecondJvm {
   private static final int SECONDS_MAX = 60;
@@ -24,10 +24,10 @@ final class SecondJvm {
   private SecondJvm() {}
 
   /**
-   * Compares both.
+   * Compares the results and the saved states of both JVMs.
    *
-   * @param machine has a constructor without arguments
-   * @throws AssertionError naming the first command with another answer, or the saved states
+   * @param machine a class with a no-argument constructor
+   * @throws AssertionError if a result or the saved state differs
    */
   static <C, R, S> void compare(Class<?> machine, MachineType<C, R, S> type, List<C> commands) {
     List<String> lines =
@@ -37,16 +37,16 @@ final class SecondJvm {
     for (int i = 0; i < here.size(); i++) {
       if (!here.get(i).equals(there.get(i))) {
         throw new AssertionError(
-            "%s is %s here and %s in a JVM with another locale, time zone and order of Map.of"
+            "%s is %s here but %s in a JVM with a different locale, time zone and Map.of order"
                 .formatted(
-                    i < lines.size() ? "the answer to " + commands.get(i) : "save()",
+                    i < lines.size() ? "the result of " + commands.get(i) : "save()",
                     here.get(i),
                     there.get(i)));
       }
     }
   }
 
-  /** The answers to some commands, then the saved state. */
+  /** Returns the results of the commands, followed by the saved state. */
   private static <C, R, S> List<String> apply(MachineType<C, R, S> type, List<String> commands) {
     Machine<C, R, S> machine = type.maker().get();
     List<String> answers = new ArrayList<>();
@@ -95,7 +95,7 @@ final class SecondJvm {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while a second JVM ran");
+      throw new AssertionError("interrupted while waiting for the second JVM");
     }
   }
 
@@ -104,10 +104,10 @@ final class SecondJvm {
   }
 
   /**
-   * In the second JVM.
+   * The entry point of the second JVM.
    *
-   * @param arguments the class of the state machine, the file with a command on each line, and the
-   *     file for the answers
+   * @param arguments the state machine class, the input file with one command per line, and the
+   *     output file
    */
   public static void main(String[] arguments) throws ReflectiveOperationException, IOException {
     Constructor<?> constructor = Class.forName(arguments[0]).getDeclaredConstructor();
@@ -116,12 +116,12 @@ final class SecondJvm {
     Files.write(Path.of(arguments[2]), apply(type, Files.readAllLines(Path.of(arguments[1]))));
   }
 
-  @SuppressWarnings("unchecked") // The class of a state machine makes state machines.
+  @SuppressWarnings("unchecked") // The constructor belongs to a state machine class.
   private static Machine<Object, Object, Object> made(Constructor<?> constructor) {
     try {
       return (Machine<Object, Object, Object>) constructor.newInstance();
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("no state machine can be made", e);
+      throw new IllegalStateException("cannot instantiate the state machine", e);
     }
   }
 }

@@ -35,7 +35,7 @@ final class SimulatedMember implements RunningMember {
     this.threads = new SimulatedThreads(scheduler, this);
   }
 
-  /** Has another observer see all events of the node from now on. */
+  /** Adds an observer of all subsequent node events. */
   void observe(NodeObserver observer) {
     process.observe(observer);
   }
@@ -56,13 +56,13 @@ final class SimulatedMember implements RunningMember {
     return machine.pausedUntilNanos() > threads.worldNanos();
   }
 
-  /** When its threads go on, in simulated time. */
+  /** Returns the simulated time at which this member's threads resume. */
   long pausedUntilNanos() {
     return isAlive() ? machine.pausedUntilNanos() : 0;
   }
 
   /**
-   * Checks before a call that a process takes it.
+   * Checks before a call that the process can accept it.
    *
    * @param isOwn whether the calling thread belongs to a member
    */
@@ -72,25 +72,29 @@ final class SimulatedMember implements RunningMember {
           NotDone.Reason.STOPPED,
           "member "
               + id()
-              + " has ended; after start("
+              + " has stopped; call start("
               + id()
-              + ") ask member("
+              + ") and then member("
               + id()
               + ") again");
     }
     if (!isOwn && isPaused()) {
       throw new IllegalStateException(
-          "member " + id() + " is paused, so nothing can wait for it; call resume(" + id() + ")");
+          "member "
+              + id()
+              + " is paused, so the call would never return; call resume("
+              + id()
+              + ")");
     }
   }
 
-  /** Checks after a wait that the process still runs. */
+  /** Checks after a wait that the process is still running. */
   void checkAlive(boolean isOwn) {
     if (!isAlive()) {
       if (isOwn) {
         throw new ThreadScheduler.Ended();
       }
-      throw new Unknown("member " + id() + " ended before it answered");
+      throw new Unknown("member " + id() + " stopped before it responded");
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of the program around one simulated member, in simulated time. */
+/** The application threads of one simulated member, which run in simulated time. */
 final class SimulatedThreads implements ProgramThreads {
   private final ThreadScheduler scheduler;
   private final SimulatedMember member;
@@ -91,7 +91,7 @@ final class SimulatedThreads implements ProgramThreads {
     };
   }
 
-  /** A future for which the program may wait in any way: simulated time goes on. */
+  /** A future whose blocking methods advance simulated time. */
   private final class Answer<T extends @Nullable Object> extends CompletableFuture<T> {
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {

@@ -46,7 +46,7 @@ public final class TestCluster implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int PORT = 8000;
 
-  /** A process and the structures on top of it. */
+  /** A process and the library instance that runs on it. */
   private record Running(SimulatedMember member, Balsa balsa) {}
 
   private final World world;
@@ -77,9 +77,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * With another plan.
+   * Starts a cluster with the given plan.
    *
-   * @param trace gets a line for each event, or null
+   * @param trace receives a line for each event; may be null
    */
   TestCluster(
       int members, UnaryOperator<Cluster> program, Plan plan, @Nullable Consumer<String> trace) {
@@ -94,13 +94,13 @@ public final class TestCluster implements AutoCloseable {
     world.program(this::machines);
     world.onStart(this::started);
     world.machines().forEach(Machine::start);
-    await("all members run", () -> world.machines().stream().allMatch(Machine::isUp));
+    await("all members to start", () -> world.machines().stream().allMatch(Machine::isUp));
   }
 
   private static int checked(int members) {
     if (members < 1 || members > MEMBERS_MAX) {
       throw new IllegalArgumentException(
-          "a test cluster has 1 to " + MEMBERS_MAX + " members, not " + members);
+          "a test cluster must have 1 to " + MEMBERS_MAX + " members, not " + members);
     }
     return members;
   }
@@ -111,7 +111,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void started(Incarnation process) {
-    // The state machine is made with the process, so the newest one belongs to it.
+    // The state machine is created with the process, so the newest one belongs to it.
     SimulatedMember member =
         new SimulatedMember(scheduler, process, Objects.requireNonNull(newest), world);
     startListener.accept(member);
@@ -119,7 +119,7 @@ public final class TestCluster implements AutoCloseable {
         new Running(member, Balsa.on(cluster, member, process::observe));
   }
 
-  /** Calls back with each process, now and later. */
+  /** Sets a listener that is called with each current and future process. */
   void onStart(Consumer<SimulatedMember> listener) {
     startListener = listener;
     for (Running each : running) {
@@ -129,15 +129,15 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** The state machine of a member that runs, as it is now. */
+  /** Returns the state machine of a running member. */
   <M extends dev.balsa.Machine<?, ?, ?>> M machine(int member, Class<M> type) {
     return Objects.requireNonNull(running[index(member)]).member().machines().machine(type);
   }
 
-  /** Waits until all members run and have applied the same entries. */
+  /** Waits until all members are running and have applied the same entries. */
   void settle() {
     await(
-        "all members are equal",
+        "all members to converge",
         () -> world.machines().stream().map(TestCluster::applied).distinct().limit(2).count() == 1);
   }
 
@@ -163,7 +163,7 @@ public final class TestCluster implements AutoCloseable {
     Running found = running[index(member)];
     if (found == null || !found.member().isAlive()) {
       throw new IllegalStateException(
-          "member " + member + " does not run; call start(" + member + ")");
+          "member " + member + " is not running; call start(" + member + ")");
     }
     return found.balsa();
   }
@@ -214,7 +214,7 @@ public final class TestCluster implements AutoCloseable {
   public void start(int member) {
     Machine machine = machine(member);
     machine.start();
-    await("member " + member + " runs", machine::isUp);
+    await("member " + member + " to start", machine::isUp);
   }
 
   /** Holds up all threads of a member, as a long garbage collection or {@code kill -STOP} does. */
@@ -281,7 +281,7 @@ public final class TestCluster implements AutoCloseable {
    */
   public void clock(int member, double rate) {
     if (!(rate >= 0.5 && rate <= 2)) {
-      throw new IllegalArgumentException("the rate of a clock is 0.5 to 2, not " + rate);
+      throw new IllegalArgumentException("clock rate must be 0.5 to 2, not " + rate);
     }
     machine(member).setClock(Math.round(SimClock.RIGHT * rate));
   }
@@ -300,7 +300,8 @@ public final class TestCluster implements AutoCloseable {
     long deadlineNanos = world.nowNanos() + PATIENCE.toNanos();
     while (!holds.getAsBoolean()) {
       if (world.nowNanos() > deadlineNanos) {
-        throw new AssertionError("a minute of simulated time passed without this: " + what);
+        throw new AssertionError(
+            "timed out after one minute of simulated time waiting for " + what);
       }
       wait(new CompletableFuture<>(), LOOK_NANOS);
     }
@@ -316,7 +317,7 @@ public final class TestCluster implements AutoCloseable {
 
   private int index(int member) {
     if (member < 1 || member > size()) {
-      throw new IllegalArgumentException("there are members 1 to " + size() + ", not " + member);
+      throw new IllegalArgumentException("member ID must be 1 to " + size() + ", not " + member);
     }
     return member - 1;
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Makes and ends the cluster of a test. */
+/** Creates and closes the cluster of a test. */
 final class TestClusterExtension implements ParameterResolver, AfterEachCallback {
   private static final Namespace OWN = Namespace.create(TestClusterExtension.class);
 
@@ -27,7 +27,8 @@ final class TestClusterExtension implements ParameterResolver, AfterEachCallback
     BalsaTest wanted =
         of(test.getTestMethod())
             .or(() -> of(test.getTestClass()))
-            .orElseThrow(() -> new IllegalStateException("the test has no @BalsaTest"));
+            .orElseThrow(
+                () -> new IllegalStateException("the test is not annotated with @BalsaTest"));
     TestCluster cluster = new TestCluster(wanted.members(), wanted.seed());
     test.getStore(OWN).put(TestCluster.class, cluster);
     return cluster;

@@ -15,38 +15,36 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the threads of a tested program run one at a time. While all of them wait in calls of Balsa,
- * simulated time goes on. Safe for use by many threads.
+ * Runs the threads of the application under test one at a time. Simulated time advances while all
+ * of them are blocked in Balsa calls. Thread-safe.
  */
 final class ThreadScheduler {
   /*
-   * The thread that has the turn runs until it has to wait in a call. Then it plays the simulation
-   * itself, event by event, until some thread need not wait any longer, and gives that one the turn.
-   * So a lone thread never hands over, and the order of the threads follows from the simulation.
-   *
-   * A program may also start threads by itself. Such a thread gets the turn once the thread that has
-   * it waits for something outside of Balsa: for this one, as a rule. Only there does the order
-   * depend on real time.
+   * The current thread runs until it blocks in a call. It then steps the simulation itself until
+   * some thread becomes runnable, and yields to that thread. A single thread therefore never
+   * switches, and the simulation determines the order of threads. The application may also start
+   * its own threads. Such a thread is scheduled once the current thread blocks outside Balsa,
+   * usually to wait for it. Only in that case does the order depend on real time.
    */
 
-  /** No test waits for so long on purpose. */
+  /** The wait limit; a longer wait indicates a hung test. */
   static final long WAIT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
   private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-  /** A thread that is seen waiting so many times in a row does wait. */
+  /** The number of consecutive observations after which a thread is considered blocked. */
   private static final int LOOKS = 10;
 
-  /** Ends a thread of a member that was killed, or of a test that is over. */
+  /** Unwinds a thread whose member was killed or whose test has finished. */
   static final class Ended extends Error {
     private static final long serialVersionUID = 1;
 
     Ended() {
-      super("the member has ended", null, false, false);
+      super("the member has stopped", null, false, false);
     }
   }
 
-  /** The member whose process a thread belongs to; none for threads of the test. */
+  /** The member that owns the current thread, or null for test threads. */
   private static final ThreadLocal<@Nullable SimulatedMember> OWNER = new ThreadLocal<>();
 
   private final World world;
@@ -58,16 +56,16 @@ final class ThreadScheduler {
   private volatile boolean isInside;
   private volatile boolean isOver;
 
-  /** The calling thread has the turn. */
+  /** Creates a scheduler whose current thread is the caller. */
   ThreadScheduler(World world) {
     this.world = world;
   }
 
   /**
-   * Waits until a future has ended, while others run.
+   * Waits for a future while other threads run.
    *
-   * @param nanos how long at most, in simulated time
-   * @return whether it has ended
+   * @param nanos the timeout, in simulated time
+   * @return whether the future has completed
    */
   boolean await(@Nullable SimulatedMember member, CompletableFuture<?> future, long nanos)
       throws InterruptedException {
@@ -105,27 +103,26 @@ final class ThreadScheduler {
       member.checkAlive(isOwn);
     }
     if (!future.isDone() && !isLimited) {
-      throw new AssertionError("a thread has waited for an hour of simulated time");
+      throw new AssertionError("a thread has been blocked for one hour of simulated time");
     }
     return future.isDone();
   }
 
-  /** Whether the calling thread belongs to a member, and not to the test. */
+  /** Returns whether the calling thread belongs to a member rather than to the test. */
   static boolean isOwn() {
     return OWNER.get() != null;
   }
 
-  /** The next of a sequence that is the same in each run. */
+  /** Returns the next ID of a deterministic sequence. */
   synchronized long randomId() {
     return ids.nextLong(1, Long.MAX_VALUE);
   }
 
-  /** The simulated time. */
   long nowNanos() {
     return world.nowNanos();
   }
 
-  /** Runs a task later in simulated time; it must not wait. */
+  /** Schedules a task in simulated time; the task must not block. */
   void later(long nanos, Runnable task) {
     world.at(
         world.nowNanos() + nanos,
@@ -135,7 +132,7 @@ final class ThreadScheduler {
         });
   }
 
-  /** Gets the turn for a thread that calls, unless it has it. */
+  /** Blocks until the calling thread is the current thread. */
   private void enter() {
     Thread me = Thread.currentThread();
     for (int looks = 0; ; ) {
@@ -164,7 +161,7 @@ final class ThreadScheduler {
     };
   }
 
-  /** Starts a thread, which gets its turn after those that are ready now. */
+  /** Starts a thread, which is scheduled after the threads that are already runnable. */
   Thread start(SimulatedMember member, String name, Runnable task) {
     ProgramThread made = new ProgramThread(member);
     Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(made, task));
@@ -187,13 +184,13 @@ final class ThreadScheduler {
         task.run();
       }
     } catch (Ended ended) {
-      // As if its process had ended.
+      // Exit silently, as if the process had been killed.
     } finally {
       leave();
     }
   }
 
-  /** A thread ends, and another one gets the turn. */
+  /** Schedules another thread when the current one exits. */
   private void leave() {
     isInside = true;
     tellNodes();
@@ -209,7 +206,7 @@ final class ThreadScheduler {
     }
   }
 
-  /** Plays the simulation until a thread may go on, which others may do before it. */
+  /** Steps the simulation until the given thread is scheduled; other threads may run first. */
   private void play(ProgramThread me) throws InterruptedException {
     tellNodes();
     while (true) {
@@ -234,7 +231,7 @@ final class ThreadScheduler {
     }
   }
 
-  /** A thread waits no longer, so what it waited for must not give it the turn later. */
+  /** Cancels a thread's wait, so that the awaited event cannot schedule it later. */
   private synchronized void leaveQueue(ProgramThread thread) {
     if (!thread.wake()) {
       ready.remove(thread);
@@ -249,7 +246,7 @@ final class ThreadScheduler {
     }
   }
 
-  /** Waits for the turn; returns whether the thread was interrupted. */
+  /** Blocks until the thread is scheduled, and returns whether it was interrupted. */
   private boolean awaitTurn(ProgramThread me) {
     boolean isInterrupted = false;
     while (!me.hasTurn()) {
@@ -264,12 +261,13 @@ final class ThreadScheduler {
 
   private void step() {
     if (world.nextNanos() == Long.MAX_VALUE) {
-      throw new AssertionError("every thread waits and nothing can happen: is a member running?");
+      throw new AssertionError(
+          "all threads are blocked and no event is scheduled; check that a member is running");
     }
     world.step();
   }
 
-  /** Threads that ran may have asked their nodes for something. */
+  /** Wakes the nodes, because application threads may have submitted requests. */
   private void tellNodes() {
     for (Machine machine : world.machines()) {
       Incarnation process = machine.process();
@@ -279,7 +277,7 @@ final class ThreadScheduler {
     }
   }
 
-  /** A thread need not wait any longer. While its member is paused it does not go on. */
+  /** Makes a thread runnable, as soon as its member is not paused. */
   private void wake(ProgramThread thread) {
     long goesOnNanos = thread.member == null ? 0 : thread.member.pausedUntilNanos();
     if (goesOnNanos > world.nowNanos() && !isOver) {
@@ -293,7 +291,7 @@ final class ThreadScheduler {
     }
   }
 
-  /** The calls of a member that was killed end, and so do its threads. */
+  /** Wakes the threads blocked on a killed member, so that their calls fail. */
   void ended(SimulatedMember member) {
     List<ProgramThread> ended;
     synchronized (this) {
@@ -302,7 +300,7 @@ final class ThreadScheduler {
     ended.forEach(this::wake);
   }
 
-  /** Ends all threads that wait. */
+  /** Terminates all waiting threads. */
   void end() {
     Set<ProgramThread> left;
     synchronized (this) {

@@ -4,7 +4,7 @@ import dev.balsa.Machine;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Accounts that never fall below zero. */
+/** A state machine of accounts whose balances never fall below zero. */
 class Bank implements Machine<Bank.Command, Boolean, Map<String, Long>> {
   sealed interface Command {}
 

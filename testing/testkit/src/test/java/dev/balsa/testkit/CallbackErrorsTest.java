@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An {@link Error} of the program's code, such as a missing class, ends no more than that call. */
+/** An {@link Error} in application code, such as a missing class, affects only that callback. */
 @BalsaTest(members = 3)
 class CallbackErrorsTest {
   @Test
-  void aListenerGetsTheNextChange(TestCluster cluster) {
+  void listenerReceivesNextChangeAfterError(TestCluster cluster) {
     var map = cluster.member(1).map("m", String.class);
     List<Object> seen = new ArrayList<>();
     Subscription subscription =
@@ -30,7 +30,7 @@ class CallbackErrorsTest {
   }
 
   @Test
-  void anObserverCannotMakeAnAppliedWriteFail(TestCluster cluster) {
+  void observerErrorDoesNotFailAppliedWrite(TestCluster cluster) {
     cluster
         .member(1)
         .observe(operation ->

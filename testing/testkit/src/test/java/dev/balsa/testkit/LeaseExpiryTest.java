@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @BalsaTest
 class LeaseExpiryTest {
   @Test
-  void aNewLeaderNeitherEndsALeaseEarlyNorStartsItAgain(TestCluster cluster) {
+  void newLeaderNeitherShortensNorRestartsLease(TestCluster cluster) {
     int first = cluster.leader();
     Store other = cluster.member(first % 3 + 1).store();
     var granted =
@@ -29,6 +29,8 @@ class LeaseExpiryTest {
     assertThat(other.view().leases().get(7)).isNull();
     long applied = other.appliedIndex();
     cluster.advance(Duration.ofSeconds(10));
-    assertThat(other.appliedIndex()).as("ticks end with the last lease").isEqualTo(applied);
+    assertThat(other.appliedIndex())
+        .as("ticks stop after the last lease expires")
+        .isEqualTo(applied);
   }
 }

@@ -11,9 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** No result of a state machine stops a member. */
+/** Checks that no state machine result stops a member. */
 class MachineResultsTest {
-  /** Counts its commands, and leaves the result to a subclass. */
+  /** Counts commands; subclasses compute the result. */
   abstract static class Counting {
     long applied;
 
@@ -60,7 +60,7 @@ class MachineResultsTest {
   }
 
   @Test
-  void nullIsAResultAndAnUnencodableOneFailsOnlyTheCallerAlsoOnReplay() {
+  void allowsNullResultAndUnencodableResultFailsOnlyCaller() {
     try (TestCluster cluster = new TestCluster(3, 1, program -> program.machine(Reciprocal::new))) {
       var machine = cluster.member(1).machine(Reciprocal.class);
       assertThat(machine.apply(-1L)).isNull();
@@ -92,7 +92,7 @@ class MachineResultsTest {
   }
 
   @Test
-  void noBytesAreMistakenForNull() {
+  void emptyBytesAreDistinctFromNull() {
     try (TestCluster cluster = new TestCluster(1, 1, program -> program.machine(Echo::new))) {
       var machine = cluster.member(1).machine(Echo.class);
       assertThat(machine.apply("-")).isNull();
@@ -102,7 +102,7 @@ class MachineResultsTest {
   }
 
   @SeedTest(seeds = 1)
-  void aSeedRunAcceptsNullAndReportsAnUnencodableResult(SeedRun run) {
+  void seedRunAcceptsNullAndReportsUnencodableResult(SeedRun run) {
     run.machine(Reciprocal::new).clients(1, random -> -1L).run();
     assertThatThrownBy(run.machine(Reciprocal::new).clients(1, random -> 0L)::run)
         .hasMessageContaining("its result cannot be encoded");

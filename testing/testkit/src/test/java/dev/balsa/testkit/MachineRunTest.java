@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Mistakes in state machines are found, and the message says where. */
+/** Checks that state machine bugs are detected and reported with their location. */
 class MachineRunTest {
   private static final SeedRun SEEDS = new SeedRun(3, 50, 0);
 
@@ -28,7 +28,7 @@ class MachineRunTest {
             3, random -> new Bank.Transfer("" + random.nextInt(3), "" + random.nextInt(3), 10));
   }
 
-  /** Takes money away after some transfers. */
+  /** Loses money after some transfers. */
   static class Leaky extends Bank {
     private int transfers;
 
@@ -43,16 +43,16 @@ class MachineRunTest {
 
   @Test
   @SystemTest
-  void aBrokenPropertyIsNamedWithItsSeedAndPlace() {
+  void reportsViolatedPropertyWithSeedAndEntry() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(
             () -> run(Leaky::new).always("the total is 1,000", b -> b.total() == 1_000).run())
-        .withMessageContaining("\"the total is 1,000\" broke at entry ")
+        .withMessageContaining("\"the total is 1,000\" was violated at entry ")
         .withMessageContaining("-Dbalsa.seed=")
         .withMessageContaining("persist");
   }
 
-  /** Counts its deposits and transfers, and forgets the number in a snapshot. */
+  /** Counts its commands but does not restore the count from a snapshot. */
   static class Forgetful extends Bank {
     private long commands;
 
@@ -78,13 +78,13 @@ class MachineRunTest {
 
   @Test
   @SystemTest
-  void aForgottenFieldMakesMembersDifferAfterASnapshot() {
+  void detectsFieldMissingFromSnapshot() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> run(Forgetful::new).run())
         .withMessageContaining("save() differs: member ");
   }
 
-  /** Asks the clock. */
+  /** Reads the system clock. */
   static class Late extends Bank {
     @Override
     public Boolean apply(Command command) {
@@ -93,13 +93,13 @@ class MachineRunTest {
   }
 
   @Test
-  void aCallOfTheClockIsFoundBeforeTheFirstSeed() {
+  void detectsClockCallBeforeFirstSeed() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> run(Late::new).run())
         .withMessageContaining("calls Instant.now(): put the time into the command");
   }
 
-  /** Answers with the order of a map whose keys have another hash in each JVM. */
+  /** Returns the iteration order of a map whose keys hash differently in each JVM. */
   static class Unordered implements Machine<Long, String, Long> {
     @Override
     public String apply(Long number) {
@@ -119,13 +119,13 @@ class MachineRunTest {
 
   @Test
   @SystemTest
-  void theOrderOfAHashMapInAnAnswerIsFoundInASecondJvm() {
+  void secondJvmDetectsHashMapOrderInResult() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> SEEDS.machine(Unordered::new).first(15L).run())
-        .withMessageContaining("in a JVM with another");
+        .withMessageContaining("in a JVM with a different");
   }
 
-  /** Writes numbers as people here do. */
+  /** Formats numbers in the default locale. */
   static class Local implements Machine<Long, String, Long> {
     private long last;
 
@@ -148,11 +148,11 @@ class MachineRunTest {
 
   @Test
   @SystemTest
-  void anAnswerThatDependsOnTheLocaleIsFoundInASecondJvm() {
+  void secondJvmDetectsLocaleDependentResult() {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> SEEDS.machine(Local::new).first(15L).run())
         .withMessage(
-            "the answer to 15 is \"1.5\" here and \"1,5\" in a JVM with another locale, time"
-                + " zone and order of Map.of");
+            "the result of 15 is \"1.5\" here but \"1,5\" in a JVM with a different "
+                + "locale, time zone and Map.of order");
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @BalsaTest(members = 3)
 class OrderNumbersTest {
   @Test
-  void noNumberIsGivenTwiceThoughTheLeaderFreezes(TestCluster cluster) {
+  void numbersStayUniqueWhenLeaderPauses(TestCluster cluster) {
     int first = cluster.leader();
     assertEquals(1, nextOrder(cluster.member(first)));
     cluster.pause(first); // a long garbage collection, say

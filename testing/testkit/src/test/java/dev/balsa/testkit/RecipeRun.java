@@ -26,11 +26,11 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * One seed: three programs on each of three members repeat a step, while clocks run unevenly and
- * members are killed, paused and cut off, often for longer than their lease.
+ * Runs one seed. Three application threads on each of three members repeat a step while clocks
+ * drift and members are killed, paused and partitioned, often for longer than their lease.
  */
 public final class RecipeRun implements AutoCloseable {
-  /** For {@code MethodSource}. */
+  /** The factory method name for {@code MethodSource}. */
   public static final String SEEDS = "dev.balsa.testkit.RecipeRun#seeds";
 
   private static final int MEMBERS = 3;
@@ -38,7 +38,7 @@ public final class RecipeRun implements AutoCloseable {
   private static final int FAULTS = 5;
   private static final int CHECK_MILLIS = 100;
 
-  /** The work that each program repeats. */
+  /** The work that each thread repeats. */
   @FunctionalInterface
   public interface Step {
     void run(Program program) throws Exception;
@@ -60,7 +60,7 @@ public final class RecipeRun implements AutoCloseable {
       return isAlive;
     }
 
-    /** Sleeps for a random time below a bound. */
+    /** Sleeps for a random time below the given limit. */
     public void sleep(int millisMax) {
       try {
         processes
@@ -72,7 +72,9 @@ public final class RecipeRun implements AutoCloseable {
       }
     }
 
-    /** Works for a while. Faults prefer a member that works, and the work outlasts them. */
+    /**
+     * Simulates work. Faults prefer a working member, and the work lasts until the fault is over.
+     */
     public void work() {
       worker = member;
       do {
@@ -112,7 +114,7 @@ public final class RecipeRun implements AutoCloseable {
     return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, last);
   }
 
-  /** Checks something ten times in each simulated second. */
+  /** Sets a check that runs ten times per simulated second. */
   public void always(Runnable check) {
     invariant = check;
   }
@@ -124,7 +126,7 @@ public final class RecipeRun implements AutoCloseable {
     }
   }
 
-  /** Plays the faults. Afterwards every step must end, and no waiter or hold may be left. */
+  /** Injects the faults, then checks that every step completes and no waiter or hold remains. */
   public void play(Step step) {
     for (int member = 1; member <= MEMBERS; member++) {
       startPrograms(member, step);
@@ -171,7 +173,7 @@ public final class RecipeRun implements AutoCloseable {
         cutOff(millis);
       }
       default -> {
-        // The others commit its requests at once, and it learns of that seconds later.
+        // The others commit its requests immediately, but it applies them seconds later.
         cluster.slowDisk(victim, ofSeconds(2));
         pass(5000);
         cutOff(millis);
@@ -209,7 +211,7 @@ public final class RecipeRun implements AutoCloseable {
         step.run(program);
         steps++;
       } catch (RequestException | LockLostException | TimeoutException allowed) {
-        // Each model judges the effects of such a step by itself.
+        // Each model accounts for the effects of a failed step.
       } catch (Exception | AssertionError wrong) {
         failures.add(wrong);
       }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @BalsaTest
 class StructuresTest {
   @Test
-  void aCounterIsTextUnderItsName(TestCluster cluster) {
+  void counterIsStoredAsTextUnderItsName(TestCluster cluster) {
     ReplicatedCounter hits = cluster.member(1).counter("hits");
     assertThat(hits.get()).isZero();
     assertThat(hits.add(3)).isEqualTo(3);
@@ -36,7 +36,7 @@ class StructuresTest {
   }
 
   @Test
-  void numbersAreFetchedInBlocks(TestCluster cluster) {
+  void idsAreAllocatedInBlocks(TestCluster cluster) {
     IdGenerator one = cluster.member(1).ids("orders");
     IdGenerator two = cluster.member(2).ids("orders");
     assertThat(one.next()).isEqualTo(1);
@@ -48,7 +48,7 @@ class StructuresTest {
   }
 
   @Test
-  void setsAndMultimapsAreKeysThatAnyClientCanRead(TestCluster cluster) {
+  void setsAndMultimapsAreStoredAsPlainKeys(TestCluster cluster) {
     ReplicatedSet<String> colours = cluster.member(1).set("colours", String.class);
     assertThat(colours.add("red")).isTrue();
     assertThat(colours.add("red")).isFalse();
@@ -70,7 +70,7 @@ class StructuresTest {
   }
 
   @Test
-  void aTransactionSeesItsOwnWritesAndOthersSeeAllOrNothing(TestCluster cluster) {
+  void transactionSeesOwnWritesAndIsAtomic(TestCluster cluster) {
     Balsa member = cluster.member(1);
     ReplicatedMap<String, Integer> stock = member.map("stock", Integer.class);
     ReplicatedList<String> orders = member.list("orders", String.class);
@@ -100,7 +100,7 @@ class StructuresTest {
   }
 
   @Test
-  void aTransactionRunsAgainIfSomethingThatItReadHasChanged(TestCluster cluster) {
+  void transactionRetriesIfReadKeyChanged(TestCluster cluster) {
     Balsa member = cluster.member(1);
     ReplicatedMap<String, Integer> map = member.map("m", Integer.class);
     map.put("b", 1);
@@ -122,7 +122,7 @@ class StructuresTest {
   }
 
   @Test
-  void aTransactionRunsAgainIfAKeyThatWasMissingIsThere(TestCluster cluster) {
+  void transactionRetriesIfAbsentKeyWasCreated(TestCluster cluster) {
     Balsa member = cluster.member(1);
     ReplicatedMap<String, String> owners = member.map("owners", String.class);
     String owner =
@@ -139,7 +139,7 @@ class StructuresTest {
   }
 
   @Test
-  void aNearMapAnswersWithoutTheClusterWhileItIsFresh(TestCluster cluster) {
+  void nearMapServesFreshReadsLocally(TestCluster cluster) {
     int far = cluster.leader() % cluster.size() + 1;
     ReplicatedMap<String, Integer> map = cluster.member(far).map("m", Integer.class);
     ReplicatedMap<String, Integer> near = map.near(Duration.ofSeconds(1));

@@ -24,14 +24,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs on all members use one structure while members are killed, paused and cut off. */
+/** Applications on all members share a structure while members are killed, paused and isolated. */
 @FaultsTest
 @QuickTest
 class StructuresUnderFaultsTest {
 
   private static final int MEMBERS = 3;
 
-  /** What the programs were told, on all members together. */
+  /** The outcomes that the applications observed, across all members. */
   private static final class Told {
     long done;
     long unknown;
@@ -43,7 +43,7 @@ class StructuresUnderFaultsTest {
     return RecipeRun.seedsUpTo(Effort.choose(1, 10, 200));
   }
 
-  /** Runs a program on each member again and again; returns what they were told. */
+  /** Runs an application repeatedly on each member and returns the observed outcomes. */
   private static Told run(TestCluster cluster, long seed, BiConsumer<Balsa, Told> program) {
     Told told = new Told();
     Random random = new Random(seed);
@@ -84,7 +84,7 @@ class StructuresUnderFaultsTest {
         program.accept(balsa, told);
         told.done++;
       } catch (NotDone nothingHappened) {
-        // It need not be counted.
+        // The request had no effect.
       } catch (Unknown unknown) {
         told.unknown++;
       } catch (RuntimeException | AssertionError wrong) {
@@ -94,12 +94,12 @@ class StructuresUnderFaultsTest {
     return told;
   }
 
-  /** A killed program was not told of its last call, which may count all the same. */
+  /** The last call of a killed application may take effect without being reported. */
   private static final int UNTOLD_MAX = 15;
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyAnsweredAdditionCountsOnce(long seed) {
+  void everyAcknowledgedAdditionCountsOnce(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
       Told told = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
       ReplicatedCounter hits = cluster.member(1).counter("hits");
@@ -112,7 +112,7 @@ class StructuresUnderFaultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void noNumberIsGivenTwice(long seed) {
+  void generatedIdsAreUnique(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
       Map<Balsa, IdGenerator> generators = new HashMap<>();
       Told told =
@@ -135,7 +135,7 @@ class StructuresUnderFaultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void transfersNeitherMakeNorLoseMoney(long seed) {
+  void transfersPreserveTotalBalance(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
       Random random = new Random(seed);
       ReplicatedMap<String, Integer> accounts = cluster.member(1).map("a", Integer.class);

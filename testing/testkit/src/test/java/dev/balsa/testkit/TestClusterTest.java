@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @BalsaTest
 class TestClusterTest {
   @Test
-  void aValueOutlivesItsLeader(TestCluster cluster) {
+  void valueSurvivesLeaderCrash(TestCluster cluster) {
     int first = cluster.leader();
     cluster.member(first).value("count", Integer.class).set(41);
     cluster.kill(first);
@@ -33,7 +33,7 @@ class TestClusterTest {
   }
 
   @Test
-  void aMemberThatLostPowerKeepsWhatWasAnswered(TestCluster cluster) {
+  void acknowledgedWriteSurvivesPowerFailure(TestCluster cluster) {
     cluster.member(2).value("name", String.class).set("kept");
     for (int member = 1; member <= cluster.size(); member++) {
       cluster.powerOff(member);
@@ -45,14 +45,14 @@ class TestClusterTest {
   }
 
   @Test
-  void callsOfAMemberThatEndsEnd(TestCluster cluster) throws Exception {
+  void callsOnKilledMemberFail(TestCluster cluster) throws Exception {
     Balsa alone = cluster.member(1);
     cluster.cut(1);
     CompletableFuture<Void> open = alone.value("x", Integer.class).setAsync(1);
     cluster.kill(1);
     assertThatExceptionOfType(RequestException.Unknown.class)
         .isThrownBy(open::join)
-        .withMessageContaining("member 1 ended");
+        .withMessageContaining("member 1 stopped");
     assertThatExceptionOfType(NotDone.class)
         .isThrownBy(() -> alone.value("x", Integer.class).set(2))
         .withMessageContaining("start(1)");
@@ -65,7 +65,7 @@ class TestClusterTest {
   }
 
   @Test
-  void aPausedLeaderLosesItsPlace(TestCluster cluster) {
+  void pausedLeaderIsReplaced(TestCluster cluster) {
     int first = cluster.leader();
     List<String> told = Collections.synchronizedList(new ArrayList<>());
     cluster.member(first).onLeader(term -> told.add("leads"));
@@ -83,9 +83,9 @@ class TestClusterTest {
     assertThat(told).containsExactly("leads", "follows");
   }
 
-  /** The threads of an executor wait for the test, and the test for them. */
+  /** The executor's threads and the test thread wait for each other. */
   @Test
-  void aProgramMayHaveThreadsOfItsOwn(TestCluster cluster) throws Exception {
+  void supportsApplicationThreads(TestCluster cluster) throws Exception {
     try (ExecutorService executor = Executors.newFixedThreadPool(3)) {
       List<Future<?>> done = new ArrayList<>();
       for (int member = 1; member <= cluster.size(); member++) {
@@ -104,9 +104,9 @@ class TestClusterTest {
     assertThat(cluster.member(1).value("count", Integer.class).get()).isEqualTo(30);
   }
 
-  /** The answer that comes later must not give the turn to a thread that waits no longer. */
+  /** The late response must not schedule a thread that is no longer waiting. */
   @Test
-  void anInterruptedCallEndsAndTheNextOnesGoOn(TestCluster cluster) {
+  void interruptedCallFailsAndLaterCallsSucceed(TestCluster cluster) {
     Replicated<Integer> value = cluster.member(1).value("x", Integer.class);
     value.set(1);
     Thread.currentThread().interrupt();
@@ -119,11 +119,11 @@ class TestClusterTest {
   }
 
   @Test
-  void aSeedIsAlwaysTheSameRun() {
+  void sameSeedIsDeterministic() {
     assertThat(run(7)).isEqualTo(run(7)).isNotEqualTo(run(8));
   }
 
-  /** The order in which callbacks of three members append, and the time that it takes. */
+  /** Returns the order in which the callbacks of three members append, and the elapsed time. */
   private static String run(long seed) {
     try (TestCluster cluster = new TestCluster(3, seed)) {
       ReplicatedList<Integer> list = cluster.member(1).list("list", Integer.class);
@@ -144,7 +144,7 @@ class TestClusterTest {
 
   @Test
   @BalsaTest(members = 1)
-  void aSlowDiskTakesItsTime(TestCluster cluster) {
+  void slowDiskDelaysWrites(TestCluster cluster) {
     Replicated<Integer> value = cluster.member(1).value("x", Integer.class);
     value.set(1);
     Duration before = cluster.elapsed();

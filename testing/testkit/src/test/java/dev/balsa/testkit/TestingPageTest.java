@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/library/testing.md are tests of this module. */
+/** Checks that the examples in docs/library/testing.md match tests of this module. */
 class TestingPageTest {
   @Test
-  void thePageShowsExactlyTheseTests() throws IOException {
+  void pageMatchesExampleTests() throws IOException {
     assertThat(Files.readString(Path.of("../../docs/library/testing.md")))
         .contains(shown("OrderNumbersTest", "@BalsaTest", "example"))
         .contains(shown("BankTest", "class BankTest", "seeds"));

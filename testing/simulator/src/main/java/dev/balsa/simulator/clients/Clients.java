@@ -260,7 +260,8 @@ public final class Clients {
       SimMarks.ofRefusedWrite(notDone.reason()).ifPresent(world::mark);
     } else if (failure != null && !(failure instanceof RequestException)) {
       world.guard(() -> {
-        throw new BrokenProperty("requests fail only with documented errors", "a request failed with " + failure);
+        throw new BrokenProperty(
+            "requests fail only with documented errors", "a request failed with " + failure);
       });
     }
     if (outcome == Outcome.NOT_DONE) {
@@ -337,7 +338,8 @@ public final class Clients {
     }
     if (fate.appliedAt != Operation.NEVER) {
       throw new BrokenProperty(
-          "no command is applied twice", "the command at index " + entry.index() + " was already applied");
+          "no command is applied twice",
+          "the command at index " + entry.index() + " was already applied");
     }
     if (fate.refused) {
       throw new BrokenProperty(

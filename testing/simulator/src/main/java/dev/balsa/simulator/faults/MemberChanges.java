@@ -95,7 +95,9 @@ public final class MemberChanges {
       if (known && !cluster.configurationAt(members.index()).equals(members.configuration())) {
         throw new BrokenProperty(
             "a reported configuration is committed",
-            members + ", but the committed configuration is " + cluster.configurationAt(members.index()));
+            members
+                + ", but the committed configuration is "
+                + cluster.configurationAt(members.index()));
       }
     } else if (failure instanceof RequestException.NotDone) {
       world.mark(SimMarks.MEMBERS_NOT_CHANGED);
@@ -103,7 +105,8 @@ public final class MemberChanges {
       world.mark(SimMarks.MEMBERS_UNKNOWN);
     } else {
       throw new BrokenProperty(
-          "requests fail only with documented errors", "a membership change failed with " + failure);
+          "requests fail only with documented errors",
+          "a membership change failed with " + failure);
     }
   }
 

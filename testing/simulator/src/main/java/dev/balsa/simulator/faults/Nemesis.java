@@ -289,9 +289,7 @@ public final class Nemesis {
     }
   }
 
-  /**
-   * Makes an isolated leader append entries that cannot commit, so that its log is the longest.
-   */
+  /** Makes an isolated leader append entries that cannot commit, so that its log is the longest. */
   private static void appendAlone(Machine machine) {
     Incarnation process = machine.process();
     if (process == null || !process.leads()) {

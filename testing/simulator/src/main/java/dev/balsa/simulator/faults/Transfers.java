@@ -77,7 +77,9 @@ public final class Transfers {
     if (leader != null) {
       world.mark(SimMarks.HANDED_OVER);
       if (to != HardState.NONE && leader != to) {
-        broken("leadership is transferred to the target", "transferred to " + leader + " instead of " + to);
+        broken(
+            "leadership is transferred to the target",
+            "transferred to " + leader + " instead of " + to);
       }
     } else if (failure instanceof RequestException.NotDone) {
       world.mark(SimMarks.NOT_HANDED_OVER);
@@ -97,7 +99,8 @@ public final class Transfers {
     for (Wish wish : wishes) {
       if (wish.process().equals(wish.process().machine().process()) && !wish.outcome().isDone()) {
         throw new BrokenProperty(
-            "every transfer completes", "member " + wish.process().machine().id() + " never reported the outcome");
+            "every transfer completes",
+            "member " + wish.process().machine().id() + " never reported the outcome");
       }
     }
   }

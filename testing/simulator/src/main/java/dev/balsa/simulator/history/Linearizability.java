@@ -201,9 +201,7 @@ public final class Linearizability {
       return new Verdict.Linearizable();
     }
 
-    /**
-     * Linearizes a call and returns the new state, or null if it is invalid or already visited.
-     */
+    /** Linearizes a call and returns the new state, or null if it is invalid or already visited. */
     private @Nullable S tryFirst(Moment call, S state) {
       Operation<A> operation = operation(call.operation);
       S next = model.step(state, operation.action(), operation.answered());

@@ -5,10 +5,10 @@ package dev.balsa.simulator.history;
  *
  * @param client the client, which has at most one pending operation
  * @param key the target object; objects are checked separately, because linearizability is a local
- * property
+ *     property
  * @param invoked the invocation time, on any scale that distinguishes distinct moments
  * @param returned the response time, or {@link #NEVER} if the operation may have taken effect at
- * any later time or not at all
+ *     any later time or not at all
  * @param action the request and its result
  * @param <A> the action type of the {@link Model}
  */
@@ -23,7 +23,8 @@ public record Operation<A>(int client, String key, long invoked, long returned, 
    */
   public Operation {
     if (returned <= invoked) {
-      throw new IllegalArgumentException("return time " + returned + " must be after invocation time " + invoked);
+      throw new IllegalArgumentException(
+          "return time " + returned + " must be after invocation time " + invoked);
     }
   }
 

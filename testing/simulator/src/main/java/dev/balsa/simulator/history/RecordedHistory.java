@@ -66,14 +66,22 @@ public final class RecordedHistory {
       if (event.type.equals("invoke")) {
         if (open.put(event.client, event) != null) {
           throw new IllegalArgumentException(
-              "line " + (i + 1) + ": client " + event.client + " invokes an operation while another is pending");
+              "line "
+                  + (i + 1)
+                  + ": client "
+                  + event.client
+                  + " invokes an operation while another is pending");
         }
         continue;
       }
       Event asked = open.remove(event.client);
       if (asked == null || !asked.name.equals(event.name)) {
         throw new IllegalArgumentException(
-            "line " + (i + 1) + ": client " + event.client + " has a response without a matching invocation");
+            "line "
+                + (i + 1)
+                + ": client "
+                + event.client
+                + " has a response without a matching invocation");
       }
       add(operations, asked, event);
     }
@@ -139,7 +147,10 @@ public final class RecordedHistory {
     Matcher pair = PAIR.matcher(asked.value);
     if (!pair.matches()) {
       throw new IllegalArgumentException(
-          "line " + asked.line + ": compare-and-set requires [expected new], but got " + asked.value);
+          "line "
+              + asked.line
+              + ": compare-and-set requires [expected new], but got "
+              + asked.value);
     }
     return new Register.Action.CompareAndSet(
         value(asked.braced, pair.group(1)), value(asked.braced, pair.group(2)), done);

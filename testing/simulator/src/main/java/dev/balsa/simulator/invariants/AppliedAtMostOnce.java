@@ -129,7 +129,8 @@ public final class AppliedAtMostOnce {
     Fate fate = fates.get(command);
     if (fate == null || fate.result == null || !result.equals(fate.result)) {
       throw new BrokenProperty(
-          "a result matches its command", "a client received a wrong result, or a result for an unapplied command");
+          "a result matches its command",
+          "a client received a wrong result, or a result for an unapplied command");
     }
   }
 

@@ -30,8 +30,7 @@ final class AppliedOnce implements Property {
               + " applies entry "
               + entry.index()
               + ", but its commit index is "
-              + member.commitIndex
-              );
+              + member.commitIndex);
     }
   }
 }

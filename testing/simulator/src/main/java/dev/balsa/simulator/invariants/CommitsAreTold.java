@@ -158,7 +158,11 @@ final class CommitsAreTold implements Property {
     if (follower.awaitedIndex > 0 && follower.awaitedIndex <= leader.commitIndex) {
       throw new BrokenProperty(
           "a commit is announced immediately if a client is waiting",
-          leader + " does not notify member " + to + " of committed entry " + follower.awaitedIndex);
+          leader
+              + " does not notify member "
+              + to
+              + " of committed entry "
+              + follower.awaitedIndex);
     }
     if (follower.untoldIndex == 0) {
       follower.untoldIndex = leader.commitIndex;

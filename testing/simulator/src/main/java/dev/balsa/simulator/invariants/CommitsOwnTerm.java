@@ -85,8 +85,7 @@ final class CommitsOwnTerm implements Property {
               + " and is the first to commit entry "
               + announced
               + " of term "
-              + member.log.termAt(announced)
-              );
+              + member.log.termAt(announced));
     }
   }
 }

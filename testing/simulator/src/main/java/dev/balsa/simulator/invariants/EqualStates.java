@@ -20,7 +20,9 @@ final class EqualStates implements Property {
     if (at >= hashes.size() || hashes.get(at) != stateHash) {
       throw new BrokenProperty(
           "equal logs produce equal states",
-          member + " diverges from other members after restoring the snapshot at entry " + meta.index());
+          member
+              + " diverges from other members after restoring the snapshot at entry "
+              + meta.index());
     }
   }
 

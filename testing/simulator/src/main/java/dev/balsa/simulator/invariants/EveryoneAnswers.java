@@ -28,7 +28,8 @@ final class EveryoneAnswers implements Property {
     for (int i = 0; i < requests.size(); i++) {
       Message request = requests.get(i);
       if (isDue(member, request) && !isAnswered(request, effects)) {
-        throw new BrokenProperty("a server responds to every request", member + " does not respond to " + request);
+        throw new BrokenProperty(
+            "a server responds to every request", member + " does not respond to " + request);
       }
     }
     requests.clear();

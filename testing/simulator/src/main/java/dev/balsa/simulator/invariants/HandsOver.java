@@ -38,7 +38,10 @@ final class HandsOver implements Property {
     if (transfer.underWay && nowNanos - transfer.begunNanos >= electionNanos) {
       throw new BrokenProperty(
           "a transfer finishes within an election timeout",
-          member + " is still transferring leadership after " + (nowNanos - transfer.begunNanos) / 1_000 + " us");
+          member
+              + " is still transferring leadership after "
+              + (nowNanos - transfer.begunNanos) / 1_000
+              + " us");
     }
     if (wasUnderWay) {
       for (int i = 0; i < effects.size(); i++) {

@@ -337,8 +337,7 @@ public final class InvariantChecker {
     Member member = cluster.member(id);
     Effect.Persist oldest = member.inFlight.poll();
     if (oldest == null || oldest.sequence() != write.sequence()) {
-      throw new BrokenProperty(
-          "writes complete in order", member + " wrote " + write.sequence());
+      throw new BrokenProperty("writes complete in order", member + " wrote " + write.sequence());
     }
     HardState state = write.hardState();
     if (state != null) {

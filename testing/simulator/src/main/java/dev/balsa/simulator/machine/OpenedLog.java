@@ -64,7 +64,8 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
     @Override
     public void refuses(int group, DamagedLogException why) {
       throw new BrokenProperty(
-          "a crash does not corrupt the log", "the journal of member " + member + ": " + why.getMessage());
+          "a crash does not corrupt the log",
+          "the journal of member " + member + ": " + why.getMessage());
     }
   }
 
@@ -78,7 +79,12 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
       if (more.isEmpty()) {
         throw new BrokenProperty(
             "synced data survives a restart",
-            "member " + member + " recovers " + last + " entries but can read only " + entries.size());
+            "member "
+                + member
+                + " recovers "
+                + last
+                + " entries but can read only "
+                + entries.size());
       }
       entries.addAll(more);
     }

@@ -98,7 +98,8 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
       world.mark(SimMarks.NOT_READMITTED);
     } else {
       world.guard(() -> {
-        throw new BrokenProperty("requests fail only with documented errors", "a readmission failed with " + failure);
+        throw new BrokenProperty(
+            "requests fail only with documented errors", "a readmission failed with " + failure);
       });
     }
   }

@@ -73,7 +73,7 @@ public final class StateCorruption {
       due.remove(machine.id());
       bends.add(new Bend(machine.id(), entry.index()));
       world.mark(SimMarks.BENT_STATE);
-      world.trace(machine.id(), "diverges at entry " + entry.index() );
+      world.trace(machine.id(), "diverges at entry " + entry.index());
     }
     return strikes;
   }
@@ -94,7 +94,12 @@ public final class StateCorruption {
             divergence.hashes().containsKey(bend.member()) && names(divergence, bend.index()))) {
       throw new BrokenProperty(
           "a divergence report has the correct index",
-          "member " + by.machine().id() + " reports " + divergence + ", but the injected corruptions are " + bends);
+          "member "
+              + by.machine().id()
+              + " reports "
+              + divergence
+              + ", but the injected corruptions are "
+              + bends);
     }
   }
 

@@ -60,9 +60,7 @@ public final class World {
   private long events;
   private int eventsAtOnce;
 
-  /**
-   * Observes the members in order to check their results and inject faults at critical moments.
-   */
+  /** Observes the members in order to check their results and inject faults at critical moments. */
   public interface Observer {
     /** Called before the first turn of a process. */
     void started(Incarnation process);
@@ -142,8 +140,7 @@ public final class World {
       throw broken;
     }
     if (eventsAtOnce > EVENTS_AT_ONCE_MAX) {
-      throw new BrokenProperty(
-          "time advances", "infinite event loop at " + nowNanos);
+      throw new BrokenProperty("time advances", "infinite event loop at " + nowNanos);
     }
   }
 
@@ -172,9 +169,7 @@ public final class World {
     startListener.accept(process);
   }
 
-  /**
-   * Runs a check and records the first violation, for callers that would swallow the exception.
-   */
+  /** Runs a check and records the first violation, for callers that would swallow the exception. */
   public void guard(Runnable check) {
     try {
       check.run();

@@ -30,8 +30,7 @@ public final class SimMarks {
   public static final String STARTED_FULL = "started on a full disk";
   public static final String BENT_STATE = "state machine corrupted";
   public static final String DIVERGENCE_UNDECIDED = "states diverged without a known majority";
-  public static final String DIVERGENCE_FOUND =
-      "node stopped after diverging from the majority";
+  public static final String DIVERGENCE_FOUND = "node stopped after diverging from the majority";
   public static final String START_FAILED = "start failed on a disk error";
   public static final String DISK_HUNG = "disk hung";
   public static final String SUCCESSOR_DIES = "leader killed while its predecessor reconnected";
@@ -78,12 +77,12 @@ public final class SimMarks {
   public static final String SESSION_UNKNOWN = "session command outcome unknown";
   public static final String SESSIONS_RESTORED = "open sessions restored from a snapshot";
 
-  public static final String SNAPSHOT_REUSED =
-      "snapshot chunks reused from an older snapshot";
+  public static final String SNAPSHOT_REUSED = "snapshot chunks reused from an older snapshot";
 
   public static final String WITNESS_LEADS = "witness leads";
   static final String WITNESS_ASKED = "write rejected by a witness";
-  public static final String WITNESS_GOT_SNAPSHOT = "witness received a snapshot of committed entries";
+  public static final String WITNESS_GOT_SNAPSHOT =
+      "witness received a snapshot of committed entries";
   public static final String FELL_ASLEEP = "group quiesced on a member";
   public static final String WOKE = "member woken by a timer or a disconnection";
   public static final String WOKE_BY_MESSAGE = "member woken by a message";
@@ -92,7 +91,8 @@ public final class SimMarks {
   public static final String WIPED = "data directory wiped";
   public static final String ENTRIES_LOST = "node stopped after losing acknowledged entries";
   public static final String WRONG_LIST = "wiped directory started with a different member list";
-  public static final String OTHER_BEGINNING = "member rejected for a different initial member list";
+  public static final String OTHER_BEGINNING =
+      "member rejected for a different initial member list";
   public static final String PLACE_MADE = "known peer evicted from a full table";
   public static final String COPY_REFUSED = "cloned directory rejected while the original runs";
   public static final String SET_ASIDE = "data set aside for a replacement";

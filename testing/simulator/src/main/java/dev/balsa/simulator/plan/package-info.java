@@ -1,6 +1,4 @@
-/**
- * The parameters that a seed determines before a run: the cluster, its settings and its faults.
- */
+/** The parameters that a seed determines before a run: the cluster, its settings and its faults. */
 @NullMarked
 package dev.balsa.simulator.plan;
 

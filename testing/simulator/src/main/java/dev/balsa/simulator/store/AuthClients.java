@@ -97,7 +97,8 @@ final class AuthClients {
       world.mark(done ? SimMarks.USER_PERMITTED : SimMarks.USER_DENIED);
       if (done != (isUser && hasRole && writable.contains(put.key()))) {
         throw new BrokenProperty(
-            "a write is authorized by the permissions at its entry", command + " returned " + response);
+            "a write is authorized by the permissions at its entry",
+            command + " returned " + response);
       }
     }
   }

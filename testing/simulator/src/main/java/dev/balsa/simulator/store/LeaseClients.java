@@ -98,7 +98,8 @@ final class LeaseClients {
     // Allow for the rounding of clocks and ticks.
     if (slackNanos < -MILLI) {
       throw new BrokenProperty(
-          "log time advances no faster than leases tolerate", -slackNanos / MILLI + " ms over the limit");
+          "log time advances no faster than leases tolerate",
+          -slackNanos / MILLI + " ms over the limit");
     }
   }
 

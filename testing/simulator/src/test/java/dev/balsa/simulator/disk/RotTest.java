@@ -38,7 +38,7 @@ class RotTest {
   }
 
   @Test
-  void theLastWriteIsNeverLost() throws IOException {
+  void lastWriteIsNeverLost() throws IOException {
     for (Damage kind : List.of(Damage.PHANTOM_WRITE, Damage.MISDIRECTED_WRITE)) {
       SimDisk disk = disk(1);
       writeElsewhere(disk);
@@ -49,7 +49,7 @@ class RotTest {
       write(disk, file, 0, "1");
       assertThat(strikes(disk, kind)).as("%s of the only write", kind).isFalse();
       write(disk, file, 512, "2");
-      assertThat(strikes(disk, kind)).as("%s of a write that is followed", kind).isTrue();
+      assertThat(strikes(disk, kind)).as("%s of a write with a successor", kind).isTrue();
       assertThat(disk.damage()).isEqualTo(kind);
       assertThat(text(disk, "a")).startsWith(".").contains("2");
       boolean landed = (text(disk, "a") + text(disk, "b")).contains("1");
@@ -57,9 +57,9 @@ class RotTest {
     }
   }
 
-  /** Among few writes there is hardly a wrong place; one that is lost needs none. */
+  /** Misdirection requires enough other writes as targets; losing a write does not. */
   @Test
-  void aWriteGoesAstrayOnlyAmongMany() throws IOException {
+  void misdirectsOnlyAfterManyWrites() throws IOException {
     SimDisk disk = disk(1);
     Disk.File file = disk.create("a");
     write(disk, file, 0, "....");
@@ -71,7 +71,7 @@ class RotTest {
     assertThat(strikes(disk, Damage.PHANTOM_WRITE)).isTrue();
   }
 
-  /** Many writes to one place of another file: none of them is followed. */
+  /** Overwrites one position of another file repeatedly, so that no write has a successor. */
   private static void writeElsewhere(SimDisk disk) throws IOException {
     Disk.File file = disk.create("b");
     for (int i = 0; i < 16; i++) {
@@ -89,7 +89,7 @@ class RotTest {
   }
 
   @Test
-  void aDiskThatIsNotToRotIsNotDamaged() throws IOException {
+  void corruptionIsDisabledByDefault() throws IOException {
     SimDisk disk = new SimDisk(new SeededRandom(1));
     write(disk, disk.create("a"), 0, "1");
     disk.sync();
@@ -99,7 +99,7 @@ class RotTest {
   }
 
   @Test
-  void whatIsInFlightIsNotDamaged() throws IOException {
+  void doesNotCorruptWhileStepsAreInFlight() throws IOException {
     SimDisk disk = disk(1);
     Disk.File file = disk.create("a");
     disk.sync();
@@ -111,10 +111,10 @@ class RotTest {
     assertThat(disk.damage(Damage.FLIPPED_BITS)).as("a second time").isFalse();
   }
 
-  /** Whatever the damage: the log is as it was, or it is not opened (rules D2, D3). */
+  /** After any corruption, the log is either intact or fails to open (rules D2, D3). */
   @ParameterizedTest
   @EnumSource
-  void aDamagedLogIsRefusedOrWhole(Damage kind) throws IOException {
+  void corruptLogIsRejectedOrIntact(Damage kind) throws IOException {
     int refused = 0;
     int whole = 0;
     for (int attempt = 0; attempt < TRIES; attempt++) {

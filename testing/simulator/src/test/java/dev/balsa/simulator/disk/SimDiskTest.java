@@ -42,7 +42,7 @@ class SimDiskTest {
   }
 
   @Test
-  void whatWasSyncedSurvivesEveryPowerCut() throws IOException {
+  void syncedDataSurvivesPowerFailure() throws IOException {
     for (int attempt = 0; attempt < TRIES; attempt++) {
       SimDisk disk = disk(attempt);
       durableFile(disk, "a", "kept");
@@ -52,7 +52,7 @@ class SimDiskTest {
   }
 
   @Test
-  void whatWasNotSyncedSurvivesAPowerCutOrNot() throws IOException {
+  void unsyncedSectorsSurviveIndependently() throws IOException {
     Set<String> found = new HashSet<>();
     for (int attempt = 0; attempt < TRIES; attempt++) {
       SimDisk disk = disk(attempt);
@@ -64,11 +64,11 @@ class SimDiskTest {
       found.add("" + left.charAt(0) + left.charAt(512) + left.charAt(1024));
       assertThat(left.substring(0, 512)).isIn("x".repeat(512), "y".repeat(512));
     }
-    assertThat(found).as("sectors survive in every mixture").hasSize(8);
+    assertThat(found).as("combinations of surviving sectors").hasSize(8);
   }
 
   @Test
-  void whatTheOperatingSystemHoldsSurvivesTheProcess() throws IOException {
+  void cachedWritesSurviveProcessCrash() throws IOException {
     for (int attempt = 0; attempt < TRIES; attempt++) {
       SimDisk disk = disk(attempt);
       Disk.File file = durableFile(disk, "a", "old");
@@ -80,7 +80,7 @@ class SimDiskTest {
   }
 
   @Test
-  void aProcessThatDiesInTheMiddleHasDoneAFirstPartOfItsSteps() throws IOException {
+  void crashCompletesPrefixOfSteps() throws IOException {
     Set<String> found = new HashSet<>();
     for (int attempt = 0; attempt < TRIES; attempt++) {
       SimDisk disk = disk(attempt);
@@ -96,7 +96,7 @@ class SimDiskTest {
   }
 
   @Test
-  void namesThatWereNotSyncedAreUndoneInOrder() throws IOException {
+  void unsyncedDirectoryChangesAreUndoneInOrder() throws IOException {
     Set<String> found = new HashSet<>();
     for (int attempt = 0; attempt < TRIES; attempt++) {
       SimDisk disk = disk(attempt);
@@ -114,7 +114,7 @@ class SimDiskTest {
   }
 
   @Test
-  void afterAFailedSyncTheProcessSeesWhatTheDiskMayNotHold() throws IOException {
+  void failedSyncLeavesDataVisibleButNotDurable() throws IOException {
     Set<String> found = new HashSet<>();
     for (int attempt = 0; attempt < TRIES; attempt++) {
       SimDisk disk = disk(attempt);
@@ -134,7 +134,7 @@ class SimDiskTest {
   }
 
   @Test
-  void aFullDiskTakesAPartAndSaysSo() throws IOException {
+  void fullDiskWritesPartiallyAndThrows() throws IOException {
     SimDisk disk = disk(1);
     Disk.File file = durableFile(disk, "a", "1234");
     disk.fill(2);
@@ -146,7 +146,7 @@ class SimDiskTest {
   }
 
   @Test
-  void filesOfADeadProcessAreClosed() throws IOException {
+  void crashClosesOpenFiles() throws IOException {
     SimDisk disk = disk(1);
     Disk.File file = durableFile(disk, "a", "1");
     disk.kill();
@@ -155,7 +155,7 @@ class SimDiskTest {
   }
 
   @Test
-  void aCopyHoldsWhatIsCertainAndCanBePutBack() throws IOException {
+  void backupContainsDurableDataAndCanBeRestored() throws IOException {
     SimDisk disk = disk(1);
     Disk.File file = durableFile(disk, "a", "old");
     write(file, 0, "cut");

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of the simulated disk. */
 @NullMarked
 package dev.balsa.simulator.disk;
 

@@ -7,8 +7,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Makes linearizable histories from a seed, by running clients against registers that each have one
- * copy.
+ * Generates linearizable histories from a seed by running clients against unreplicated registers.
  */
 final class Histories {
   private final Random random;
@@ -27,7 +26,7 @@ final class Histories {
     this.names = clients;
   }
 
-  /** Every value is written at most once, so that a planted anomaly cannot be explained away. */
+  /** Writes each value at most once, so that a planted anomaly has no valid linearization. */
   static List<Operation<Action>> linearizable(long seed, int clients, int keys, int operations) {
     return new Histories(seed, clients, keys).run(operations);
   }
@@ -74,7 +73,7 @@ final class Histories {
       } else if (!mine.tookEffect) {
         takeEffect(mine);
       } else if (random.nextInt(50) == 0) {
-        // An operation without an answer: its client is gone, and another client replaces it.
+        // The operation never returns, so a new client replaces its client.
         done.add(
             new Operation<>(name[client], mine.key, mine.invoked, Operation.NEVER, mine.action()));
         name[client] = names++;

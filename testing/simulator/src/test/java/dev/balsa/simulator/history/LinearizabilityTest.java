@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The checker passes what one copy could have shown, and finds what it could not. */
+/** Checks that the checker accepts linearizable histories and detects anomalies. */
 class LinearizabilityTest {
   private static final int SEEDS = 200;
   private final Linearizability checker = new Linearizability(Linearizability.STEPS_MAX);
 
   @Test
-  void passesHistoriesOfOneCopy() {
+  void acceptsLinearizableHistories() {
     for (int seed = 0; seed < SEEDS; seed++) {
       assertThat(verdict(history(seed)))
           .as("seed %d", seed)
@@ -28,7 +28,7 @@ class LinearizabilityTest {
         .isInstanceOf(Verdict.Linearizable.class);
   }
 
-  /** A read shows a value that was overwritten before the read was asked. */
+  /** A read returns a value that was overwritten before the read started. */
   @Test
   void findsStaleReads() {
     for (int seed = 0; seed < SEEDS; seed++) {
@@ -41,7 +41,7 @@ class LinearizabilityTest {
     }
   }
 
-  /** Two clients both replace the same value and are both told that they did. */
+  /** Two clients both succeed in replacing the same value. */
   @Test
   void findsLostUpdates() {
     for (int seed = 0; seed < SEEDS; seed++) {
@@ -54,7 +54,7 @@ class LinearizabilityTest {
     }
   }
 
-  /** A read shows the value of a write that was refused. */
+  /** A read returns the value of a rejected write. */
   @Test
   void findsAbortedReads() {
     for (int seed = 0; seed < SEEDS; seed++) {
@@ -67,7 +67,7 @@ class LinearizabilityTest {
     }
   }
 
-  /** Two halves go on by themselves, each showing its own last value. */
+  /** Two partitions proceed independently, and each returns its own last value. */
   @Test
   void findsSplitBrains() {
     for (int seed = 0; seed < SEEDS; seed++) {
@@ -83,7 +83,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void anUnansweredWriteMayHaveHappenedOrNot() {
+  void writeWithoutResponseMayTakeEffectAtAnyTime() {
     List<Operation<Action>> seen = new ArrayList<>();
     seen.add(new Operation<>(0, "k", 1, Operation.NEVER, new Action.Write("w")));
     seen.add(new Operation<>(1, "k", 2, 3, new Action.Read(Register.ABSENT)));
@@ -94,7 +94,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void saysWhereItIsStuck() {
+  void reportsStuckOperation() {
     List<Operation<Action>> history = new ArrayList<>();
     history.add(new Operation<>(0, "k", 1, 2, new Action.Write("a")));
     history.add(new Operation<>(0, "k", 3, 4, new Action.Read("b")));
@@ -102,7 +102,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void givesUpAfterItsSteps() {
+  void stopsAtStepLimit() {
     assertThat(new Linearizability(10).check(Register.EMPTY, history(1)))
         .isInstanceOf(Verdict.OutOfSteps.class);
     assertThatThrownBy(() -> new Linearizability(0)).hasMessageContaining("stepsMax is 0");

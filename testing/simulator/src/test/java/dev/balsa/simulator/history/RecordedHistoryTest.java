@@ -14,7 +14,7 @@ class RecordedHistoryTest {
   }
 
   @Test
-  void nilInACompareAndSetIsARegisterThatWasNeverWritten() {
+  void nilInCompareAndSetMeansAbsent() {
     assertThat(
             verdict(
                 "0\t:invoke\t:cas\t[nil 3]",

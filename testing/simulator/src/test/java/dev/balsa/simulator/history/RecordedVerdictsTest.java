@@ -14,16 +14,18 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** The checker gives the verdict that others recorded, on every history that is at hand. */
+/**
+ * Checks that the checker agrees with the externally recorded verdict of each available history.
+ */
 class RecordedVerdictsTest {
   private static final Path DATA = Sources.root().resolveSibling("shared/data/porcupine");
 
   @Test
-  @DisplayName("the recorded histories are at hand")
+  @DisplayName("the recorded histories are available")
   void dataIsPresent() throws IOException {
     assumeTrue(
         Files.exists(DATA.resolve("verdicts.tsv")),
-        "skipped: no recorded histories beside the checkout");
+        "skipped: no recorded histories next to the checkout");
     assertThat(Files.readAllLines(DATA.resolve("verdicts.tsv"))).hasSizeGreaterThan(50);
   }
 

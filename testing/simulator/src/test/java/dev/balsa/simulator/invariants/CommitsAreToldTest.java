@@ -18,7 +18,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The rule fires when a follower is told too late, and not before. Member 1 leads member 2. */
+/** Checks that the rule fails exactly when a commit is announced late. Member 1 leads member 2. */
 class CommitsAreToldTest {
   private static final long MILLI = 1_000_000;
   private static final Configuration MEMBERS = new Configuration(List.of(1L, 2L));
@@ -39,7 +39,7 @@ class CommitsAreToldTest {
     rule.turned(leader, nowNanos, List.of(effects));
   }
 
-  /** Entry 1 is sent, acknowledged and committed. */
+  /** Sends, acknowledges and commits entry 1. */
   private void commit() {
     leader.log.add(ENTRY);
     turn(0, send(0, 0, ENTRY));
@@ -59,7 +59,7 @@ class CommitsAreToldTest {
   }
 
   @Test
-  void aFollowerThatIsNotToldForAMillisecondIsNoticed() {
+  void detectsCommitUnannouncedForOneMillisecond() {
     commit();
     turn(0);
     turn(MILLI - 1);
@@ -67,7 +67,7 @@ class CommitsAreToldTest {
   }
 
   @Test
-  void aFollowerThatIsToldInTimeIsNoFault() {
+  void acceptsTimelyAnnouncement() {
     commit();
     turn(0);
     turn(MILLI, send(1, 1));
@@ -75,7 +75,7 @@ class CommitsAreToldTest {
   }
 
   @Test
-  void aFollowerWhoseClientWaitsIsToldInTheSameTurn() {
+  void waitingClientRequiresAnnouncementInSameTurn() {
     rule.asking(leader, new Event.Propose(7, List.of(Bytes.EMPTY), 2));
     turn(0, new Effect.Proposed(7, 1, 1, 1));
     commit();
@@ -84,7 +84,7 @@ class CommitsAreToldTest {
   }
 
   @Test
-  void aClientOfTheLeaderMakesNoHaste() {
+  void clientOfLeaderRequiresNoEarlyAnnouncement() {
     rule.asking(leader, new Event.Propose(7, List.of(Bytes.EMPTY), HardState.NONE));
     turn(0, new Effect.Proposed(7, 1, 1, 1));
     commit();
@@ -96,9 +96,9 @@ class CommitsAreToldTest {
         leader, new Message.AppendEntriesResponse(2, 1, 1, 1, success, prev, match, 0, 0), 0);
   }
 
-  /** Seed 1771998571: what it lacks is read from disk first. */
+  /** Seed 1771998571: the missing entries are read from disk first. */
   @Test
-  void aFollowerThatRefusedWhatItWasSentMustGetItAgain() {
+  void rejectedEntriesMustBeResentFirst() {
     leader.log.add(ENTRY);
     turn(0, send(0, 0, ENTRY));
     hears(false, 1, 0);
@@ -108,9 +108,9 @@ class CommitsAreToldTest {
     turn(MILLI);
   }
 
-  /** Seed 1771998902: a late answer to something else came while the snapshot was on its way. */
+  /** Seed 1771998902: an unrelated late response arrived while the snapshot was in flight. */
   @Test
-  void aFollowerThatIsSentASnapshotIsToldAfterIt() {
+  void announcementIsDueOnlyAfterSnapshot() {
     leader.log.add(ENTRY);
     turn(0, send(0, 0, ENTRY));
     turn(0, new Effect.SendSnapshot(2, new SnapshotMeta(1, 1, MEMBERS)));
@@ -123,9 +123,9 @@ class CommitsAreToldTest {
     breaks("commits are announced within a millisecond", () -> turn(2 * MILLI));
   }
 
-  /** Seed 1200004277: entries read from disk left in the turn in which a refusal made them void. */
+  /** Seed 1200004277: entries read from disk were sent in the same turn as a rejection arrived. */
   @Test
-  void whatWasSentInTheTurnOfARefusalMustBeSentAgain() {
+  void entriesSentInTurnOfRejectionMustBeResent() {
     rule.asking(leader, new Event.Propose(7, List.of(Bytes.EMPTY), 2));
     leader.log.add(ENTRY);
     turn(0, new Effect.Proposed(7, 1, 1, 1), send(0, 0, ENTRY));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Every property fires when it is broken, and not before. Members 1, 2 and 3. */
+/** Checks that each property fails exactly when it is violated. The members are 1, 2 and 3. */
 class InvariantCheckerTest {
   private InvariantChecker checker = new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)));
 
@@ -74,7 +74,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void aQuietLifeBreaksNothing() {
+  void acceptsValidRun() {
     assertThatCode(
             () -> {
               leads(1, 1);
@@ -91,7 +91,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void twoLeadersOfATermBreakElectionSafety() {
+  void twoLeadersInOneTermViolateElectionSafety() {
     leads(1, 4);
     checker.ended(1);
     leads(1, 4);
@@ -100,33 +100,33 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void aLeaderThatOverwritesItsLogBreaksLeaderAppendOnly() {
+  void overwriteViolatesLeaderAppendOnly() {
     stores(1, write(1, null, entry(1, 1), entry(2, 1)));
     leads(1, 2);
     breaks("leader append-only", () -> hands(1, write(2, null, entry(2, 2))));
   }
 
   @Test
-  void aLeaderThatAppendsForAnotherTermBreaksLeaderAppendOnly() {
+  void entryOfOtherTermViolatesLeaderAppendOnly() {
     leads(1, 2);
     breaks("leader append-only", () -> hands(1, write(1, null, entry(1, 1))));
   }
 
   @Test
-  void anotherEntryOfTheSameIndexAndTermBreaksLogMatching() {
+  void differentEntryViolatesLogMatching() {
     hands(1, write(1, null, entry(1, 1)));
     Entry other = new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("another"));
     breaks("log matching", () -> hands(2, write(1, null, other)));
   }
 
   @Test
-  void anotherEntryBeforeTheSameOneBreaksLogMatching() {
+  void differentPredecessorViolatesLogMatching() {
     hands(1, write(1, null, entry(1, 1), entry(2, 3)));
     breaks("log matching", () -> hands(2, write(1, null, entry(1, 2), entry(2, 3))));
   }
 
   @Test
-  void aLeaderWithoutACommittedEntryBreaksLeaderCompleteness() {
+  void missingCommittedEntryViolatesLeaderCompleteness() {
     Effect.Persist write = write(1, null, entry(1, 1));
     stores(1, write);
     stores(2, write);
@@ -136,7 +136,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void differentEntriesTakenForCommittedBreakStateMachineSafety() {
+  void conflictingCommitsViolateStateMachineSafety() {
     Effect.Persist write = write(1, null, entry(1, 1));
     stores(1, write);
     stores(2, write);
@@ -146,13 +146,13 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void applyingWhatNobodyTakesForCommittedBreaksStateMachineSafety() {
+  void applyingUncommittedEntryViolatesStateMachineSafety() {
     stores(1, write(1, null, entry(1, 1)));
     breaks("state machine safety", () -> checker.applied(1, entry(1, 1), 1));
   }
 
   @Test
-  void applyingAnotherEntryBreaksStateMachineSafety() {
+  void applyingDifferentEntryViolatesStateMachineSafety() {
     allStore(write(1, null, entry(1, 1)));
     commits(1, 1);
     commits(2, 1);
@@ -161,7 +161,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void goingBackIsNoticed() {
+  void detectsNonMonotonicState() {
     String property = "term, vote and commit index are monotonic";
     stores(1, write(1, new HardState(3, 2)));
     breaks(property, () -> hands(1, write(2, new HardState(2, 2))));
@@ -174,27 +174,25 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void twoVotesInATermAreNoticedOverARestart() {
+  void detectsDoubleVoteAcrossRestart() {
     stores(1, write(1, new HardState(3, 2)));
     checker.sent(new Message.RequestVoteResponse(1, 2, 3, true));
     checker.started(1, new HardState(3, 2), List.of());
     checker.sent(new Message.RequestVoteResponse(1, 2, 3, true));
     checker.sent(new Message.RequestVoteResponse(1, 3, 3, false));
-    breaks(
-        "one vote per term", () -> checker.sent(new Message.RequestVoteResponse(1, 3, 3, true)));
+    breaks("one vote per term", () -> checker.sent(new Message.RequestVoteResponse(1, 3, 3, true)));
   }
 
   @Test
-  void aVoteToldBeforeItIsDurableIsNoticed() {
+  void detectsVoteSentBeforeDurable() {
     hands(1, write(1, new HardState(3, 2)));
-    breaks(
-        "one vote per term", () -> checker.sent(new Message.RequestVoteResponse(1, 2, 3, true)));
+    breaks("one vote per term", () -> checker.sent(new Message.RequestVoteResponse(1, 2, 3, true)));
     hands(2, write(1, new HardState(3, 2)));
     breaks("one vote per term", () -> checker.sent(new Message.RequestVote(2, 1, 3, 0, 0)));
   }
 
   @Test
-  void aRestartMayFindAnyFirstPartOfTheWritesInFlightAndNothingElse() {
+  void restartMayRecoverOnlyPrefixOfInFlightWrites() {
     String property = "synced data survives a restart";
     stores(1, write(1, new HardState(1, 1), entry(1, 1), entry(2, 1)));
     hands(1, write(2, new HardState(2, 0), entry(2, 2), entry(3, 2)));
@@ -208,7 +206,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void anAcknowledgementOfWhatIsNotDurableIsNoticed() {
+  void detectsAcknowledgmentOfUnsyncedData() {
     hands(1, write(1, null, entry(1, 1)));
     leads(1, 1);
     breaks(
@@ -222,14 +220,14 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void commitWithoutAMajorityIsNoticed() {
+  void detectsCommitWithoutMajority() {
     stores(1, write(1, null, entry(1, 1)));
     hands(2, write(1, null, entry(1, 1)));
     breaks("committed entries are durable on a majority", () -> commits(1, 1));
   }
 
   @Test
-  void aCommittedEntryThatIsReplacedIsNoticed() {
+  void detectsOverwrittenCommittedEntry() {
     allStore(write(1, null, entry(1, 1)));
     commits(1, 1);
     stores(3, write(2, null, entry(1, 2)));
@@ -239,7 +237,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void commitBeyondWhatIsDurableHereIsNoticed() {
+  void detectsCommitBeyondDurableIndex() {
     stores(1, write(1, null, entry(1, 1)));
     stores(2, write(1, null, entry(1, 1)));
     hands(3, write(1, null, entry(1, 1)));
@@ -247,7 +245,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void applyingTwiceOrTooEarlyIsNoticed() {
+  void detectsDuplicateOrEarlyApply() {
     String property = "each entry is applied once, in order";
     allStore(write(1, null, entry(1, 1), entry(2, 1)));
     commits(1, 2);
@@ -259,7 +257,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void statesThatDifferAreNoticed() {
+  void detectsDivergentStates() {
     allStore(write(1, null, entry(1, 1)));
     commits(1, 1);
     commits(2, 1);
@@ -268,7 +266,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void writesOutOfOrderAreNoticed() {
+  void detectsOutOfOrderWrites() {
     hands(1, write(1, null, entry(1, 1)));
     Effect.Persist second = write(2, null, entry(2, 1));
     hands(1, second);
@@ -276,7 +274,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void damageOfTheLastGoodCopyIsNoticed() {
+  void detectsCorruptionOfLastIntactCopy() {
     allStore(write(1, null, entry(1, 1)));
     commits(1, 1);
     checker.damaged(1);
@@ -285,7 +283,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void commitOnDamagedDisksOnlyIsNoticed() {
+  void detectsCommitOnCorruptDisksOnly() {
     stores(1, write(1, null, entry(1, 1)));
     stores(2, write(1, null, entry(1, 1)));
     checker.damaged(1);
@@ -294,7 +292,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void whoFoundDamageAndGoesOnIsNoticed() {
+  void detectsParticipationAfterCorruption() {
     String property = "a corrupt member does not participate";
     leads(1, 1);
     allStore(write(1, new HardState(1, 1), entry(1, 1)));
@@ -307,7 +305,7 @@ class InvariantCheckerTest {
   }
 
   @Test
-  void whoForgotMayBeginAgainButPromiseNothing() {
+  void memberThatLostDataMayStartButNotParticipate() {
     String property = "a member that lost data never votes or acknowledges again";
     leads(1, 1);
     allStore(write(1, new HardState(1, 1), entry(1, 1)));

@@ -52,7 +52,7 @@ class LeasesHoldTest {
   }
 
   @Test
-  void aLeaseNeedsAMajorityThatHasHeardTheLeaderLately() {
+  void leaseRequiresRecentContactWithMajority() {
     breaks("a leaseholder cannot be replaced", this::grants);
     followsAndPromises();
     clock = 999;
@@ -62,14 +62,14 @@ class LeasesHoldTest {
   }
 
   @Test
-  void whoHasHandedOverGrantsNothingAnyMore() {
+  void transferringLeaderGrantsNoLeaseReads() {
     followsAndPromises();
     turns(1, new Effect.Noted(Mark.LEASE_READ), new Effect.Send(new Message.TimeoutNow(1, 2, 1)));
     breaks("a transferring leader has no lease", this::grants);
   }
 
   @Test
-  void aPromiseIsKeptForAnElectionTimeout() {
+  void promiseLastsOneElectionTimeout() {
     followsAndPromises();
     clock = 999;
     breaks("a promised vote is given to no other server", this::votes);
@@ -78,15 +78,15 @@ class LeasesHoldTest {
   }
 
   @Test
-  void anElectionThatTheLeaderWantsSetsItAside() {
+  void transferOverridesPromise() {
     followsAndPromises();
     hears(2, new Message.RequestVote(3, 2, 2, 0, 0, true));
     votes();
   }
 
-  /** Seed 20041597: a voter that was paused takes in two elections and the term between at once. */
+  /** Seed 20041597: a paused voter processes two elections and the intervening term in one turn. */
   @Test
-  void whoLedMeanwhileShowsThatTheLeaseHadEnded() {
+  void intermediateLeaderProvesLeaseExpired() {
     followsAndPromises();
     clock = 999;
     hears(2, new Message.AppendEntries(3, 2, 2, 0, 0, List.of(), 0, 1));
@@ -95,9 +95,9 @@ class LeasesHoldTest {
     turns(2, new Effect.Send(new Message.RequestVoteResponse(2, 3, 3, true)));
   }
 
-  /** Seed 1771998525: a request for a vote came after its sender had won. */
+  /** Seed 1771998525: a vote request arrived after its sender had won. */
   @Test
-  void whoLeadsAlreadyNeedsNoVote() {
+  void allowsVoteForEstablishedLeader() {
     followsAndPromises();
     clock = 999;
     hears(2, new Message.AppendEntries(3, 2, 2, 0, 0, List.of(), 0, 1));
@@ -106,7 +106,7 @@ class LeasesHoldTest {
   }
 
   @Test
-  void aRequestThatCameBeforeItsSenderWonIsNoExcuse() {
+  void voteRequestedBeforeVictoryViolatesPromise() {
     followsAndPromises();
     clock = 999;
     hears(2, new Message.RequestVote(3, 2, 2, 0, 0, false));

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules about changes of the members fire when they are broken, and not before. The cluster
- * begins with members 1, 2 and 3; 4 and 5 wait to be added.
+ * Checks that the membership rules fail exactly when they are violated. The cluster starts with
+ * members 1, 2 and 3; members 4 and 5 are waiting to be added.
  */
 class MembershipRulesTest {
   private static final Configuration BEGAN = new Configuration(List.of(1L, 2L, 3L));
@@ -91,7 +91,7 @@ class MembershipRulesTest {
     checker.persisted(id, first);
   }
 
-  /** Member 1 leads term 1, and its first entry is committed and everywhere. */
+  /** Makes member 1 the leader of term 1, with its first entry committed on all members. */
   private void lead() {
     elect(1, 2, 1, 1);
     for (long id = 2; id <= 5; id++) {
@@ -111,7 +111,7 @@ class MembershipRulesTest {
     return Entry.of(index, 1, configuration);
   }
 
-  /** Member 3 is removed by entries 2 and 3, which it does not hold. */
+  /** Removes member 3 with entries 2 and 3, which it does not receive. */
   private void removeThird() {
     lead();
     commit(1, entry(2, joint(List.of(1L, 2L), List.of(1L, 2L, 3L))), 1, 2);
@@ -119,7 +119,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aWholeChangeBreaksNothing() {
+  void acceptsCompleteChange() {
     assertThatCode(
             () -> {
               lead();
@@ -133,7 +133,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aChangeBeforeTheLastOneIsCommittedIsNoticed() {
+  void detectsChangeBeforePreviousCommits() {
     lead();
     Entry learner =
         entry(2, new Configuration(BEGAN.voters(), List.of(), List.of(4L), List.of(), List.of()));
@@ -142,7 +142,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aChangeBeforeAnEntryOfTheTermIsCommittedIsNoticed() {
+  void detectsChangeBeforeFirstCommitOfTerm() {
     elect(1, 2, 1, 1);
     breaks(
         "one membership change at a time",
@@ -150,7 +150,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void votersThatAreReplacedInOneStepAreNoticed() {
+  void detectsVotersReplacedInOneStep() {
     lead();
     String property = "consecutive configurations have overlapping majorities";
     breaks(property, () -> store(1, entry(2, new Configuration(List.of(1L, 4L, 5L)))));
@@ -164,7 +164,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void membersThatAreNotWhatTheLogSaysAreNoticed() {
+  void detectsConfigurationThatDiffersFromLog() {
     Configuration two = new Configuration(List.of(1L, 2L));
     checker.knows(3, BEGAN);
     checker.knows(4, Configuration.NONE);
@@ -176,7 +176,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aVoteForWhoeverHasNotCaughtUpIsNoticed() {
+  void detectsPromotionOfLaggingMember() {
     lead();
     List<Long> all = List.of(1L, 2L, 3L, 4L, 5L);
     commit(1, entry(2, staging(BEGAN.voters(), all)), 1, 2, 4);
@@ -184,13 +184,13 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aCampaignOfWhoeverHasNoVoteIsNoticed() {
+  void detectsCampaignByNonVoter() {
     turn(3, becomes(RoleName.PRE_CANDIDATE, 0));
     breaks("only voters campaign", () -> turn(4, becomes(RoleName.PRE_CANDIDATE, 0)));
   }
 
   @Test
-  void aLeaderThatLeadsOnWithoutAVoteIsNoticed() {
+  void detectsLeaderThatStaysAfterDemotion() {
     List<Long> others = List.of(2L, 3L);
     Configuration without = new Configuration(others);
     lead();
@@ -206,23 +206,23 @@ class MembershipRulesTest {
   }
 
   @Test
-  void whoDecidesAloneByWhatItHoldsOrMayHoldIsKnown() {
+  void decidesAloneConsidersDurableAndPendingConfigurations() {
     lead();
     assertThat(checker.cluster().decidesAlone(1)).isFalse();
     commit(1, entry(2, joint(List.of(1L), BEGAN.voters())), 1, 2, 3);
     assertThat(checker.cluster().decidesAlone(1)).isFalse();
     Effect.Persist alone = write(entry(3, new Configuration(List.of(1L))));
     turn(1, alone);
-    assertThat(checker.cluster().decidesAlone(1)).as("as soon as it may be on its disk").isTrue();
+    assertThat(checker.cluster().decidesAlone(1)).as("the entry may already be on disk").isTrue();
     checker.persisted(1, alone);
     turn(1, new Effect.Commit(3));
     store(2, entry(3, new Configuration(List.of(1L))));
     store(1, entry(4, joint(List.of(1L, 2L), List.of(1L))));
-    assertThat(checker.cluster().decidesAlone(1)).as("two have to agree again").isFalse();
+    assertThat(checker.cluster().decidesAlone(1)).as("two voters are required again").isFalse();
   }
 
   @Test
-  void whoLosesItsVoteMayCampaignUntilThatIsCommitted() {
+  void demotedVoterMayCampaignUntilCommit() {
     lead();
     Entry joint = entry(2, joint(List.of(1L, 2L), BEGAN.voters()));
     Entry stable = entry(3, new Configuration(List.of(1L, 2L)));
@@ -237,7 +237,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aLeaderWithHalfOfAJointConfigurationIsNoticed() {
+  void detectsElectionByHalfOfJointConfiguration() {
     lead();
     commit(1, entry(2, staging(BEGAN.voters(), List.of(3L, 4L, 5L))), 1, 2, 4, 5);
     commit(1, entry(3, joint(List.of(3L, 4L, 5L), BEGAN.voters())), 1, 2, 4, 5);
@@ -247,7 +247,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aCommitWithHalfOfAJointConfigurationIsNoticed() {
+  void detectsCommitByHalfOfJointConfiguration() {
     lead();
     commit(1, entry(2, staging(BEGAN.voters(), List.of(3L, 4L, 5L))), 1, 2, 4, 5);
     breaks(
@@ -256,7 +256,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aLeaderThatCountsByWhatItsFollowersLackIsRight() {
+  void leaderMayUseConfigurationThatFollowersLack() {
     goOnAlone(true);
     assertThatCode(() -> turn(4, new Effect.Commit(4))).doesNotThrowAnyException();
     start();
@@ -264,7 +264,7 @@ class MembershipRulesTest {
     breaks("committed entries are durable on a majority", () -> turn(4, new Effect.Commit(4)));
   }
 
-  /** The new voters 4 and 5 hold an entry before the one that lets them decide without 1 and 2. */
+  /** Stores an entry on the new voters 4 and 5 ahead of the configuration without 1 and 2. */
   private void goOnAlone(boolean appended) {
     List<Long> voters = List.of(3L, 4L, 5L);
     lead();
@@ -280,7 +280,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aLearnerThatIsCountedIsNoticed() {
+  void detectsCountedLearner() {
     lead();
     Configuration learner =
         new Configuration(BEGAN.voters(), List.of(), List.of(4L), List.of(), List.of());
@@ -288,7 +288,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void whoIsToldThatItWasRemovedWas() {
+  void detectsFalseRemovalNotice() {
     String property = "only removed members are notified of removal";
     removeThird();
     turn(3, new Effect.Removed(3));
@@ -297,23 +297,24 @@ class MembershipRulesTest {
   }
 
   @Test
-  void whoIsToldOfItBeforeAnybodyHasSaidSoIsJudgedLater() {
+  void checksEarlyRemovalNoticeAfterCommit() {
     lead();
     turn(2, new Effect.Removed(2));
-    breaks(
-        "only removed members are notified of removal", () -> commit(1, noOp(2, 1), 1, 2));
+    breaks("only removed members are notified of removal", () -> commit(1, noOp(2, 1), 1, 2));
   }
 
   @Test
-  void aRemovedMemberThatBeginsAnElectionIsNoticed() {
+  void detectsElectionByRemovedMember() {
     removeThird();
     turn(3, becomes(RoleName.PRE_CANDIDATE, 0));
     checker.sent(new Message.PreVoteResponse(2, 3, 1, 0, true, 0, 0));
-    breaks("a removed member does not disrupt the cluster", () -> turn(3, becomes(RoleName.CANDIDATE, 1)));
+    breaks(
+        "a removed member does not disrupt the cluster",
+        () -> turn(3, becomes(RoleName.CANDIDATE, 1)));
   }
 
   @Test
-  void anElectionThatWasGrantedBeforeTheRemovalIsNone() {
+  void allowsElectionGrantedBeforeRemoval() {
     turn(3, becomes(RoleName.PRE_CANDIDATE, 0));
     checker.sent(new Message.PreVoteResponse(2, 3, 1, 0, true, 0, 0));
     removeThird();
@@ -326,7 +327,7 @@ class MembershipRulesTest {
   }
 
   @Test
-  void aSnapshotWithOtherMembersIsNoticed() {
+  void detectsSnapshotWithWrongConfiguration() {
     removeThird();
     Configuration stable = new Configuration(List.of(1L, 2L));
     checker.snapshot(1, new SnapshotMeta(1, 1, BEGAN));

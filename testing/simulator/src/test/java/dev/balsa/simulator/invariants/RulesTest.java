@@ -22,8 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every rule fires when it is broken, and not before. Members 1, 2 and 3; the election timeout is
- * 1,000 ns.
+ * Checks that each rule fails exactly when it is violated. The members are 1, 2 and 3, and the
+ * election timeout is 1,000 ns.
  */
 class RulesTest {
   private InvariantChecker checker =
@@ -73,7 +73,7 @@ class RulesTest {
     checker.persisted(id, write);
   }
 
-  /** Member 1 is elected with the vote of member 2. */
+  /** Elects member 1 with the vote of member 2. */
   private void elect(long term, Entry... first) {
     turn(1, becomes(RoleName.CANDIDATE, term));
     Effect.Persist vote =
@@ -110,14 +110,14 @@ class RulesTest {
   }
 
   @Test
-  void aTermThatNoCandidateBeganIsNoticed() {
+  void detectsTermWithoutCandidate() {
     turn(1, becomes(RoleName.CANDIDATE, 1));
     turn(2, becomes(RoleName.FOLLOWER, 1));
     breaks("each term begins with an election", () -> turn(2, becomes(RoleName.PRE_CANDIDATE, 2)));
   }
 
   @Test
-  void aHigherTermThatIsNotAdoptedIsNoticed() {
+  void detectsIgnoredHigherTerm() {
     hears(1, new Message.PreVote(2, 1, 7, 0, 0), new Effect.Noted(Mark.PRE_VOTE_IGNORED));
     Message answer = new Message.PreVoteResponse(2, 1, 1, 0, false);
     turn(2, becomes(RoleName.CANDIDATE, 1));
@@ -127,7 +127,7 @@ class RulesTest {
   }
 
   @Test
-  void aLeaderWithVotesOfAnEarlierTermIsNoticed() {
+  void detectsLeaderElectedWithStaleVotes() {
     elect(1, noOp(1, 1));
     turn(1, becomes(RoleName.CANDIDATE, 2));
     breaks(
@@ -136,13 +136,13 @@ class RulesTest {
   }
 
   @Test
-  void aLeaderWithoutAnEmptyEntryIsNoticed() {
+  void detectsMissingNoOpEntry() {
     Entry command = new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("a"));
     breaks("a leader starts with a no-op entry", () -> elect(1, command));
   }
 
   @Test
-  void countingCopiesOfAnOlderTermIsNoticed() {
+  void detectsCountingReplicasOfOlderTerm() {
     store(1, noOp(1, 1));
     elect(2, noOp(2, 2));
     Message tells = new Message.AppendEntries(1, 2, 2, 0, 0, List.of(), 1, 1);
@@ -155,9 +155,7 @@ class RulesTest {
     assertThatCode(() -> checker.sent(tellsOwn)).doesNotThrowAnyException();
   }
 
-  /**
-   * Member 1 leads term 1, gives way, leads term 2, and takes the entry of term 1 for committed.
-   */
+  /** Makes member 1 step down, win term 2, and announce the entry of term 1 as committed. */
   private void leadsAgainAndTells() {
     turn(1, becomes(RoleName.FOLLOWER, 1));
     elect(2, noOp(2, 2));
@@ -166,7 +164,7 @@ class RulesTest {
 
   /** Seed 1771999604: a leader with a hung disk stepped down before it sent a commit index. */
   @Test
-  void whatALeaderCommittedItMayTellWhenItLeadsAgain() {
+  void reelectedLeaderMayAnnounceEarlierCommit() {
     elect(1, noOp(1, 1));
     store(2, noOp(1, 1));
     store(3, noOp(1, 1));
@@ -176,7 +174,7 @@ class RulesTest {
   }
 
   @Test
-  void copiesThatALeaderHadNotHeardOfAreNotCountedLater() {
+  void unacknowledgedReplicasDoNotCountLater() {
     elect(1, noOp(1, 1));
     store(2, noOp(1, 1));
     store(3, noOp(1, 1));
@@ -185,7 +183,7 @@ class RulesTest {
   }
 
   @Test
-  void aFollowerThatCommitsLateIsNoticed() {
+  void detectsLateFollowerCommit() {
     elect(1, noOp(1, 1));
     checker.persisted(1, new Effect.Persist(2, null, List.of(noOp(1, 1)), List.of()));
     store(2, noOp(1, 1));
@@ -194,11 +192,13 @@ class RulesTest {
     store(3, noOp(1, 1));
     Message tells = new Message.AppendEntries(1, 3, 1, 1, 1, List.of(), 1, 1);
     Message answer = new Message.AppendEntriesResponse(3, 1, 1, 1, true, 1, 1, 0, 0);
-    breaks("a follower adopts the leader's commit index", () -> hears(3, tells, follows, send(answer)));
+    breaks(
+        "a follower adopts the leader's commit index",
+        () -> hears(3, tells, follows, send(answer)));
   }
 
   @Test
-  void askingAboveTheHintIsNoticed() {
+  void detectsProbeAboveHint() {
     elect(1, noOp(1, 1), noOp(2, 1), noOp(3, 1), noOp(4, 1));
     turn(1, send(append(4, 0)));
     hears(1, refusal(4, 1), send(append(1, 0)));
@@ -207,7 +207,7 @@ class RulesTest {
   }
 
   @Test
-  void aRefusalOfAnEarlierQuestionOrAnAcknowledgementFreesTheLeader() {
+  void staleRejectionOrAcknowledgmentImposesNoHint() {
     elect(1, noOp(1, 1), noOp(2, 1), noOp(3, 1));
     turn(1, send(append(3, 0)));
     turn(1, send(append(2, 0)));
@@ -218,7 +218,7 @@ class RulesTest {
   }
 
   @Test
-  void goingBackBelowWhatIsAcknowledgedIsNoticed() {
+  void detectsBacktrackingBelowMatchIndex() {
     elect(1, noOp(1, 1), noOp(2, 1));
     hears(1, success(1), send(append(0, 0, noOp(1, 1))), send(append(1, 0, noOp(2, 1))));
     breaks(
@@ -227,7 +227,7 @@ class RulesTest {
   }
 
   @Test
-  void silenceIsNoticedUnlessItIsMeant() {
+  void detectsUnexplainedMissingResponse() {
     String property = "a server responds to every request";
     Message.RequestVote asks = new Message.RequestVote(2, 1, 0, 0, 0);
     hears(1, asks, send(new Message.RequestVoteResponse(1, 2, 0, false)));
@@ -239,7 +239,7 @@ class RulesTest {
   }
 
   @Test
-  void aCandidateThatGivesUpByItselfIsNoticed() {
+  void detectsAbandonedCampaign() {
     turn(1, becomes(RoleName.CANDIDATE, 1));
     Message.AppendEntries leads = new Message.AppendEntries(2, 1, 1, 0, 0, List.of(), 0, 1);
     Message answer = new Message.AppendEntriesResponse(1, 2, 1, 1, true, 0, 0, 0, 0);
@@ -252,7 +252,7 @@ class RulesTest {
   }
 
   @Test
-  void campaigningAgainstALeaderThatIsHeardIsNoticed() {
+  void detectsCampaignAgainstActiveLeader() {
     turn(1, becomes(RoleName.CANDIDATE, 1));
     Effect answer = send(new Message.AppendEntriesResponse(2, 1, 1, 1, false, 5, 0, 0, 0));
     Effect follows = becomes(RoleName.FOLLOWER, 1);
@@ -267,7 +267,7 @@ class RulesTest {
   }
 
   @Test
-  void aReadOfAnOlderStateIsNoticed() {
+  void detectsStaleReadIndex() {
     elect(1, noOp(1, 1));
     checker.persisted(1, new Effect.Persist(2, null, List.of(noOp(1, 1)), List.of()));
     store(2, noOp(1, 1));
@@ -275,12 +275,11 @@ class RulesTest {
     checker.turned(1, 0, List.of(echo(1, 1)), List.of(new Effect.Commit(1)));
     turn(1, new Effect.ReadReady(7, 0));
     checker.turned(1, 0, List.of(new Event.Read(8), echo(1, 2)), List.of());
-    breaks(
-        "a read observes all earlier commits", () -> turn(1, new Effect.ReadReady(8, 0)));
+    breaks("a read observes all earlier commits", () -> turn(1, new Effect.ReadReady(8, 0)));
   }
 
   @Test
-  void aReadThatNoMajorityConfirmsIsNoticed() {
+  void detectsUnconfirmedRead() {
     elect(1, noOp(1, 1));
     turn(1, send(heartbeat(1)));
     Event.Read seventh = new Event.Read(7);
@@ -293,7 +292,7 @@ class RulesTest {
   }
 
   @Test
-  void aReadAnsweredInTheTurnThatBeginsItsRoundIsNoticed() {
+  void detectsReadServedInTurnThatStartsItsRound() {
     elect(1, noOp(1, 1));
     Effect ready = new Effect.ReadReady(7, 0);
     breaks(
@@ -302,7 +301,7 @@ class RulesTest {
   }
 
   @Test
-  void aLoneVoterConfirmsItsReadsItself() {
+  void soleVoterConfirmsItsOwnReads() {
     checker = new InvariantChecker(new Configuration(List.of(1L)), 1, 1_000, 0, member -> 0);
     checker.started(1, HardState.INITIAL, List.of());
     turn(1, becomes(RoleName.CANDIDATE, 1));
@@ -322,7 +321,7 @@ class RulesTest {
   }
 
   @Test
-  void oneSnapshotAtATime() {
+  void detectsConcurrentSnapshots() {
     elect(1, noOp(1, 1));
     turn(1, sends(2, 1), sends(3, 1));
     snapshotEnds(2, false);
@@ -331,7 +330,7 @@ class RulesTest {
   }
 
   @Test
-  void noSnapshotOfWhatIsAcknowledged() {
+  void detectsSnapshotOfAcknowledgedEntries() {
     elect(1, noOp(1, 1));
     turn(1, sends(2, 1));
     hears(1, new Message.AppendEntriesResponse(2, 1, 1, 1, true, 0, 1, 0, 0));
@@ -339,7 +338,7 @@ class RulesTest {
   }
 
   @Test
-  void givingAwayThePlaceOfWhoIsHeardIsNoticed() {
+  void detectsReplacementOfActiveMember() {
     elect(1, noOp(1, 1));
     checker.turned(1, 5_000, List.of(echo(1, 1)), List.of());
     checker.readmits(1, 3, 5_000);
@@ -348,7 +347,7 @@ class RulesTest {
   }
 
   @Test
-  void aTransferEndsWithTheProcessThatBeganIt() {
+  void restartClearsPendingTransfer() {
     elect(1, noOp(1, 1));
     turn(1, new Effect.Noted(Mark.TRANSFER_BEGUN));
     breaks(

@@ -14,7 +14,7 @@ import dev.balsa.core.Settings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a follower with two writes in flight learns, and when. */
+/** Checks when disk events reach a follower that has two writes in flight. */
 class DelayedCoreTest {
   private final Raft raft =
       new Raft(1, new Configuration(List.of(1L, 2L)), Settings.STANDARD, 1, Recovered.NOTHING, 0);
@@ -37,7 +37,7 @@ class DelayedCoreTest {
   }
 
   @Test
-  void whatADiskReportsIsHeldBackWhileItWorks() {
+  void holdsDiskEventsDuringIo() {
     core.workBegins();
     step(new Event.Persisted(1));
     assertThat(raft.durableIndex()).isZero();
@@ -49,7 +49,7 @@ class DelayedCoreTest {
   }
 
   @Test
-  void theNextWorkHoldsBackNothingOfTheOneBefore() {
+  void nextIoDoesNotDelayReleasedEvents() {
     core.workBegins();
     step(new Event.Persisted(1));
     core.workEnds(1);
@@ -59,7 +59,7 @@ class DelayedCoreTest {
   }
 
   @Test
-  void norWhatNobodyHasLookedAtYet() {
+  void nextIoDoesNotDelayUnprocessedEvents() {
     core.workBegins();
     core.workEnds(1);
     core.workBegins();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FaultAtlasTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-  void aMajorityOfGoodMachinesAlwaysStays(int members) {
+  void alwaysLeavesIntactMajority(int members) {
     FaultAtlas atlas = new FaultAtlas(members);
     for (int round = 0; round < 2; round++) {
       for (long machine = 1; machine <= members; machine++) {
@@ -29,14 +29,14 @@ class FaultAtlasTest {
   }
 
   @Test
-  void whereMembersChangeEveryConfigurationAheadKeepsAMajority() {
+  void leavesMajorityInEveryPendingConfiguration() {
     InvariantChecker checker =
         new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 4, 1, 0, id -> 0);
     FaultAtlas atlas = FaultAtlas.ofChanging(checker.cluster());
-    assertThat(atlas.admits(4)).as("it is no member").isFalse();
+    assertThat(atlas.admits(4)).as("not a member").isFalse();
     assertThat(atlas.admits(1)).isTrue();
     atlas.hit(1);
-    assertThat(atlas.admits(1)).as("it is lost already").isFalse();
+    assertThat(atlas.admits(1)).as("already lost").isFalse();
     assertThat(atlas.admits(2)).as("two of three").isFalse();
     assertThat(atlas.mayDecide(List.of(1L, 2L))).isFalse();
     assertThat(atlas.mayDecide(List.of(1L, 2L, 4L))).isTrue();

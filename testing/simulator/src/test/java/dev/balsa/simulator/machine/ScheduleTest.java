@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
   @Test
-  void thingsHappenInOrderOfTimeAndThenAsTheyWereAsked() {
+  void runsActionsByTimeThenInsertionOrder() {
     SeededRandom random = new SeededRandom(7);
     Schedule schedule = new Schedule();
     List<int[]> expected = new ArrayList<>();
@@ -32,9 +32,9 @@ class ScheduleTest {
     assertThat(happened).isEqualTo(expected.stream().map(e -> e[1]).toList());
   }
 
-  /** As most things are: because of another one, and often at once. */
+  /** Most actions are scheduled by other actions, often for the current time. */
   @Test
-  void whatIsAskedMeanwhileHappensInTheSameOrder() {
+  void preservesOrderOfActionsAddedWhileRunning() {
     SeededRandom random = new SeededRandom(9);
     Schedule schedule = new Schedule();
     List<long[]> asked = new ArrayList<>();
@@ -67,7 +67,7 @@ class ScheduleTest {
   }
 
   @Test
-  void aClockNeverShowsLessAndIsReadBackExactly() {
+  void clockIsMonotonicAndInvertible() {
     SeededRandom random = new SeededRandom(8);
     long[] now = {0};
     SimClock clock = new SimClock(() -> now[0], 12_345, 1_000_003);

@@ -33,7 +33,7 @@ final class MutantsOfTests {
     /** Returns the table row for the page. */
     String row() {
       String name = test.substring(test.lastIndexOf('/') + 1, test.length() - ".java".length());
-      return "| %s | %s | %s | [%s](../%s) `%s` |\n"
+      return "| %s | %s | %s | [%s](../../%s) `%s` |\n"
           .formatted(mutant.id(), MutantsPage.where(mutant), mutant.what(), name, test, method);
     }
   }
@@ -178,7 +178,7 @@ final class MutantsOfTests {
                   "conditions.add(Compare.absent(read.key()));",
                   "conditions.remove(null);"),
               "testing/testkit/src/test/java/dev/balsa/testkit/StructuresTest.java",
-              "aTransactionRunsAgainIfAKeyThatWasMissingIsThere"),
+              "transactionRetriesIfAbsentKeyWasCreated"),
           new Tested(
               usual(
                   "U14",
@@ -187,7 +187,7 @@ final class MutantsOfTests {
                   "conditions.add(Compare.unchanged(pair.key(), pair.modRevision()));",
                   "conditions.remove(null);"),
               "testing/testkit/src/test/java/dev/balsa/testkit/StructuresTest.java",
-              "aTransactionRunsAgainIfSomethingThatItReadHasChanged"),
+              "transactionRetriesIfReadKeyChanged"),
           new Tested(
               usual(
                   "U15",
@@ -196,5 +196,5 @@ final class MutantsOfTests {
                   "new AtomicLong(end - BLOCK)",
                   "new AtomicLong(end - BLOCK - 1)"),
               "testing/testkit/src/test/java/dev/balsa/testkit/StructuresUnderFaultsTest.java",
-              "noNumberIsGivenTwice"));
+              "generatedIdsAreUnique"));
 }

@@ -114,7 +114,7 @@ final class MutantsPage {
   /** Returns a Markdown link to the mutated file. */
   static String where(Mutant mutant) {
     String name = mutant.className();
-    return "[" + name.substring(name.lastIndexOf('.') + 1) + "](../" + mutant.file() + ")";
+    return "[" + name.substring(name.lastIndexOf('.') + 1) + "](../../" + mutant.file() + ")";
   }
 
   static String notPlanted(String id, String why) {

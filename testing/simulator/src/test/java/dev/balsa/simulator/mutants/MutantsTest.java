@@ -85,7 +85,9 @@ class MutantsTest {
               found.seeds(),
               found.property()));
     }
-    assertThat(rows).as("the page is outdated; regenerate it with -Dbalsa.mutants.write=true").isEqualTo(expected);
+    assertThat(rows)
+        .as("the page is outdated; regenerate it with -Dbalsa.mutants.write=true")
+        .isEqualTo(expected);
     String page = Files.readString(MutantsPage.FILE);
     for (MutantsOfTests.Tested tested : MutantsOfTests.ALL) {
       assertThat(tested.isThere()).as("%s", tested).isTrue();
@@ -122,7 +124,9 @@ class MutantsTest {
           dynamicTest(
               "write the page",
               () -> {
-                assertThat(detected).as("the page requires all mutants").hasSameSizeAs(Mutants.all());
+                assertThat(detected)
+                    .as("the page requires all mutants")
+                    .hasSameSizeAs(Mutants.all());
                 MutantsPage.write(detected);
               }));
     }

@@ -17,12 +17,12 @@ class MembershipPlanTest {
           .toList();
 
   @Test
-  void inOneSeedOfThreeTheMembersChange() {
+  void oneThirdOfSeedsChangeMembership() {
     assertThat(moving).hasSizeBetween(SEEDS / 4, SEEDS / 2);
   }
 
   @Test
-  void someMachinesWaitToBeAdded() {
+  void plansIncludeSpareMachines() {
     assertThat(moving)
         .allSatisfy(plan -> {
           int voters = plan.configuration().voters().size();
@@ -33,7 +33,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void whatTakesTheMembersForGrantedIsLeftOut() {
+  void omitsFaultsThatAssumeFixedMembership() {
     assertThat(moving)
         .allSatisfy(plan -> {
           assertThat(plan.faults()).doesNotContainKey(Fault.BENT_STATE);
@@ -46,7 +46,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void inManyOfTheseSeedsMembersLoseTheirPastAndComeBack() {
+  void manyPlansIncludeDataLossAndRejoining() {
     assertThat(moving.stream().filter(plan -> plan.membership().rejoins()))
         .hasSizeBetween(moving.size() / 5, moving.size() / 2)
         .allSatisfy(plan -> {

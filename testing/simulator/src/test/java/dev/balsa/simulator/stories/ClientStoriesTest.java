@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Clients and state machines. */
+/** Scenarios for clients and state machines. */
 class ClientStoriesTest {
-  /** Answers to heartbeats waited for a busy state machine. */
+  /** Known bug: heartbeat responses were blocked by a busy state machine. */
   @Test
   void b50SlowStateMachinesCauseNoElection() {
     Scenario.play(
@@ -30,9 +30,9 @@ class ClientStoriesTest {
         });
   }
 
-  /** Clients that waited when their leader lost its office were never answered. */
+  /** Known bug: clients waiting on a deposed leader never received a response. */
   @Test
-  void b54EveryRequestOfALostLeaderEnds() {
+  void b54RequestsToDeposedLeaderComplete() {
     Scenario.play(
         3,
         s -> {
@@ -58,9 +58,9 @@ class ClientStoriesTest {
         });
   }
 
-  /** The first of several writes that was applied answered them all. */
+  /** Known bug: the first applied write of a batch completed all of them. */
   @Test
-  void b54AWriteIsAnsweredOnceItIsApplied() {
+  void b54WriteCompletesOnlyAfterApply() {
     Scenario.play(
         3,
         s -> {
@@ -79,12 +79,9 @@ class ClientStoriesTest {
         });
   }
 
-  /**
-   * A command that is reported as lost never happens; one that may have happened is reported as
-   * unknown.
-   */
+  /** A command reported as not done is never applied; one that may be applied is unknown. */
   @Test
-  void b54WhatALostLeaderSaysIsTrue() {
+  void b54LostLeaderReportsNoFalseOutcome() {
     Scenario.play(
         5,
         s -> {
@@ -99,13 +96,12 @@ class ClientStoriesTest {
           s.start(old);
           s.settle(s.others());
           assertThat(s.read(old, "maybe")).isEqualTo(seen);
-          assertThat(write).as("a killed process sends no answer").isNotDone();
+          assertThat(write).as("a killed process sends no response").isNotDone();
         });
   }
 
-  /** A stopped node answers all of its waiting clients. */
   @Test
-  void b54AStoppedNodeAnswersEveryone() {
+  void b54StoppedNodeCompletesAllRequests() {
     Scenario.play(
         3,
         s -> {

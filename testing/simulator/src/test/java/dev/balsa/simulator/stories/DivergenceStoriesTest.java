@@ -6,12 +6,12 @@ import dev.balsa.simulator.Bending;
 import dev.balsa.simulator.Scenario;
 import org.junit.jupiter.api.Test;
 
-/** State machines that do not do the same everywhere. */
+/** Scenarios for divergent state machines. */
 class DivergenceStoriesTest {
   private static final String FOUND = "node stopped after diverging from the majority";
   private static final String UNDECIDED = "states diverged without a known majority";
 
-  /** So many that each member has compared its state with that of the leader. */
+  /** Writes enough for each member to compare its state with the leader's. */
   private static void writes(Scenario s) {
     for (int i = 0; i < 80; i++) {
       s.ends(s.put(s.leader(), "y" + i, "1"));
@@ -24,16 +24,16 @@ class DivergenceStoriesTest {
     s.settle(s.others());
   }
 
-  /** Replicas had different states for months before this was noticed (etcd 13766, 14211). */
+  /** Known bug: replicas diverged for months before anyone noticed (etcd 13766, 14211). */
   @Test
-  void etcd13766AFollowerWithAnotherStateIsFoundAndStops() {
+  void etcd13766DivergentFollowerIsDetectedAndStops() {
     Scenario.play(
         3,
         s -> {
           long leader = s.leader();
           bend(s, s.others(leader).getFirst());
           writes(s);
-          s.await("the odd one is found", () -> s.times(FOUND) == 1);
+          s.await("the divergent member to stop", () -> s.times(FOUND) == 1);
           assertThat(s.isUp(leader)).isTrue();
           s.run(20);
           s.settle(s.others());
@@ -41,28 +41,25 @@ class DivergenceStoriesTest {
         });
   }
 
-  /** It may be the leader that is wrong; then the others go on without it. */
+  /** If the leader diverges, the other members continue without it. */
   @Test
-  void etcd14211ALeaderWithAnotherStateStops() {
+  void etcd14211DivergentLeaderStops() {
     Scenario.play(
         3,
         s -> {
           long odd = s.leader();
           bend(s, odd);
           writes(s);
-          s.await("the odd one is found", () -> s.times(FOUND) == 1);
+          s.await("the divergent member to stop", () -> s.times(FOUND) == 1);
           s.run(20);
           s.settle(s.others());
           assertThat(s.times(FOUND)).isEqualTo(1);
         });
   }
 
-  /**
-   * Two of three states are wrong, each in its own way. The right one is unknown, and no member
-   * guesses.
-   */
+  /** Two of three members diverge differently, so the correct state cannot be determined. */
   @Test
-  void withoutAMajorityAllSayThatStatesDifferAndNobodyStops() {
+  void divergenceWithoutMajorityIsReportedButStopsNoMember() {
     Scenario.play(
         3,
         s -> {
@@ -70,7 +67,7 @@ class DivergenceStoriesTest {
           Bending.bend(s, leader);
           bend(s, s.others(leader).getFirst());
           writes(s);
-          s.await("all three say it", () -> s.times(UNDECIDED) >= 3);
+          s.await("reports from all three members", () -> s.times(UNDECIDED) >= 3);
           s.run(20);
           assertThat(s.times(FOUND)).isZero();
           s.kill(leader);

@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Disks. */
+/** Scenarios for durability and disk faults. */
 class DurabilityStoriesTest {
   static List<String> damages() {
     return Damages.names();
   }
 
-  /** A lone voter acknowledged before its sync. */
+  /** Known bug: a sole voter acknowledged a write before syncing it. */
   @Test
-  void b23ALoneVotersAnswerSurvivesAPowerCutInTheSameMoment() {
+  void b23SoleVoterWriteSurvivesImmediatePowerFailure() {
     Scenario.play(
         1,
         s -> {
@@ -34,9 +34,9 @@ class DurabilityStoriesTest {
         });
   }
 
-  /** Nothing acknowledged is lost if all machines lose power in the same moment. */
+  /** No acknowledged write is lost if all machines lose power simultaneously. */
   @Test
-  void b23NorDoesAClustersAnswerGetLost() {
+  void b23ClusterWriteSurvivesImmediatePowerFailure() {
     Scenario.play(
         3,
         s -> {
@@ -48,10 +48,10 @@ class DurabilityStoriesTest {
         });
   }
 
-  /** A flipped bit on one node made it a leader that deleted good data on the others. */
+  /** Known bug: a node with a flipped bit became leader and deleted intact data on the others. */
   @ParameterizedTest
   @MethodSource("damages")
-  void b44ADamagedMemberNeitherLeadsNorVotesAndTheOthersKeepEverything(String damage) {
+  void b44CorruptMemberNeitherLeadsNorVotes(String damage) {
     int[] refused = {0};
     Scenario.play(
         3,
@@ -79,16 +79,13 @@ class DurabilityStoriesTest {
             assertThat(s.read(third, "x" + i)).isEqualTo("1");
           }
         });
-    assertThat(refused[0]).as("times the damage mattered").isPositive();
+    assertThat(refused[0]).as("runs that detected the corruption").isPositive();
   }
 
-  /**
-   * A lone voter has no other member to ask, so it does not start rather than start without its
-   * data.
-   */
+  /** A sole voter cannot be repaired from a peer, so it fails to start rather than lose data. */
   @ParameterizedTest
   @MethodSource("damages")
-  void b44ALoneVoterThatIsDamagedStaysDownOrHasEverything(String damage) {
+  void b44CorruptSoleVoterStaysDownOrLosesNothing(String damage) {
     int[] refused = {0};
     Scenario.playToItsDeath(
         1,
@@ -109,18 +106,18 @@ class DurabilityStoriesTest {
             assertThat(s.read(1, "x" + i)).isEqualTo("1");
           }
         });
-    assertThat(refused[0]).as("times the damage mattered").isPositive();
+    assertThat(refused[0]).as("runs that detected the corruption").isPositive();
   }
 
-  /** A last record that was there in part was not repaired, or taken for whole. */
+  /** Known bug: a torn last record was not repaired, or was treated as complete. */
   @Test
-  void b47APowerCutInTheMiddleOfWritesLeavesALogThatOpens() {
+  void b47LogOpensAfterPowerFailureDuringWrites() {
     Scenario.play(
         3,
         s -> {
-          // Only some power cuts tear a write, so the story continues until enough of them have.
+          // Only some power failures tear a write, so repeat until enough have.
           for (int i = 0; s.times(SimMarks.POWER_CUT_TORE) < 4; i++) {
-            assertThat(i).as("power cuts").isLessThan(200);
+            assertThat(i).as("power failures").isLessThan(200);
             long leader = s.leader();
             s.write(leader, "x", "" + i);
             s.propose(leader, "y", 40);
@@ -131,9 +128,9 @@ class DurabilityStoriesTest {
         });
   }
 
-  /** A leader with a hung disk kept its heartbeats up: the cluster was stuck for ever. */
+  /** Known bug: a leader with a hung disk kept sending heartbeats and blocked the cluster. */
   @Test
-  void b48ALeaderWhoseDiskHangsGivesWay() {
+  void b48LeaderWithHungDiskStepsDown() {
     Scenario.play(
         3,
         s -> {
@@ -149,9 +146,8 @@ class DurabilityStoriesTest {
         });
   }
 
-  /** A follower with a hung disk must not hold the others up. */
   @Test
-  void b48AFollowerWhoseDiskHangsHoldsNobodyUp() {
+  void b48FollowerWithHungDiskDoesNotBlockWrites() {
     Scenario.play(
         3,
         s -> {
@@ -167,11 +163,11 @@ class DurabilityStoriesTest {
   }
 
   /**
-   * All disks were slow, and leaders gave way to members that could do no better: no write came to
-   * its end, in one term after the other.
+   * Known bug: when all disks were slow, each leader stepped down in favor of an equally slow
+   * member, and no write ever completed.
    */
   @Test
-  void whereEveryDiskIsSlowWritesGoOnAndTheLeaderStays() {
+  void leaderStaysAndWritesSucceedWhenAllDisksAreSlow() {
     SlowDisks.play(
         3,
         1.5,
@@ -188,9 +184,9 @@ class DurabilityStoriesTest {
         });
   }
 
-  /** An election must last as long as disks need to write the votes down. */
+  /** An election must last long enough for the votes to be persisted. */
   @Test
-  void whereEveryDiskIsSlowALeaderIsElectedInAFewTerms() {
+  void electsLeaderWithinFewTermsWhenAllDisksAreSlow() {
     SlowDisks.play(
         3,
         1.5,
@@ -207,11 +203,12 @@ class DurabilityStoriesTest {
   }
 
   /**
-   * The follower acknowledged an old entry to a new leader and lost power before the new term was
-   * on its disk. It then let a deposed leader replace that entry, and was fenced for losing it.
+   * Known bug: a follower acknowledged an old entry to a new leader and lost power before the new
+   * term was durable. It then let a deposed leader overwrite that entry, and was fenced for losing
+   * it.
    */
   @Test
-  void aFollowerAcknowledgesNothingUnderATermThatIsNotOnItsDisk() {
+  void followerAcknowledgesOnlyInDurableTerm() {
     Scenario.play(
         5,
         s -> {
@@ -223,7 +220,7 @@ class DurabilityStoriesTest {
           List<Long> voters = s.others(leader, follower, deposed);
           s.cut(voters.get(0), voters.get(1));
 
-          // Only the leader and the follower get an entry.
+          // Only the leader and the follower store this entry.
           s.others(leader, follower).forEach(other -> s.cut(leader, other));
           s.propose(leader, "x", 1);
           s.run(0.2);
@@ -240,7 +237,8 @@ class DurabilityStoriesTest {
           s.pause(deposed, 24);
           long secondTerm = s.term(deposed);
 
-          // The first leader wins a later term. The follower hears it, but cannot write.
+          // The first leader wins a later term. The follower receives its messages but cannot
+          // write.
           s.join();
           s.cut(voters.get(0), voters.get(1));
           s.isolate(deposed);
@@ -252,7 +250,7 @@ class DurabilityStoriesTest {
           s.run(0.6);
           s.cutPower(follower);
 
-          // Back in the first term, the follower hears the deposed leader.
+          // The follower restarts in the first term and receives messages from the deposed leader.
           s.join();
           s.others(follower, deposed).forEach(other -> s.cut(other, follower));
           s.others(follower, deposed).forEach(other -> s.cut(other, deposed));

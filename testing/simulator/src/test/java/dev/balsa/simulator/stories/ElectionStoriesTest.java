@@ -6,11 +6,11 @@ import dev.balsa.simulator.Scenario;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Elections. */
+/** Scenarios for elections. */
 class ElectionStoriesTest {
-  /** A candidate asked for votes before its own term and vote were durable. */
+  /** Known bug: a candidate requested votes before its own term and vote were durable. */
   @Test
-  void b01ACandidateWhoseDiskHangsAsksNobody() {
+  void b01CandidateWithHungDiskRequestsNoVotes() {
     Scenario.play(
         3,
         s -> {
@@ -26,9 +26,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** The result of storing the vote was ignored: a disk error, and yet the vote was given. */
+  /** Known bug: a vote was granted although persisting it had failed. */
   @Test
-  void b02AVoterWhoseDiskFailsGivesNoVote() {
+  void b02VoterWithFailedDiskGrantsNoVote() {
     Scenario.play(
         3,
         s -> {
@@ -43,9 +43,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** A follower gave two candidates its vote in one term: two leaders. */
+  /** Known bug: a follower voted for two candidates in one term, which produced two leaders. */
   @Test
-  void b03DoubledAndLateRequestsGetOneVote() {
+  void b03DuplicateAndLateRequestsGetOneVote() {
     Scenario.playNoisy(
         5,
         s -> {
@@ -58,9 +58,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** A candidate that gave way in the same term forgot its vote; so did one that crashed. */
+  /** Known bug: a candidate lost its vote when it stepped down within a term or crashed. */
   @Test
-  void b04WhoGivesWayOrCrashesKeepsItsVote() {
+  void b04VoteSurvivesStepDownAndCrash() {
     Scenario.playNoisy(
         3,
         s -> {
@@ -77,9 +77,11 @@ class ElectionStoriesTest {
         });
   }
 
-  /** The newer log was chosen field by field, so that no server could be elected. */
+  /**
+   * Known bug: log terms and indexes were compared independently, so no server could be elected.
+   */
   @Test
-  void b05ALaterTermBeatsALongerLog() {
+  void b05LaterTermBeatsLongerLog() {
     Scenario.play(
         3,
         s -> {
@@ -100,9 +102,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** A cluster of one could not elect, or led on after a restart without an election. */
+  /** Known bug: a single member could not be elected, or resumed leading without an election. */
   @Test
-  void b06AClusterOfOneElectsItselfAfterEveryRestart() {
+  void b06SingleMemberElectsItselfAfterEveryRestart() {
     Scenario.play(
         1,
         s -> {
@@ -118,9 +120,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** Asking beforehand changed what a member held, or when it would campaign. */
+  /** Known bug: a pre-vote changed a member's state or its election timer. */
   @Test
-  void b08AMemberThatWasCutOffDisturbsNobody() {
+  void b08IsolatedMemberDoesNotDisruptCluster() {
     Scenario.play(
         3,
         s -> {
@@ -137,15 +139,15 @@ class ElectionStoriesTest {
         });
   }
 
-  /** The leader itself, cut off and back, was refused for ever. */
+  /** Known bug: a leader that reconnected after a partition was rejected indefinitely. */
   @Test
-  void b08TheLeaderItselfMayComeBack() {
+  void b08IsolatedLeaderCanRejoin() {
     Scenario.play(
         3,
         s -> {
           long leader = s.leader();
           s.isolate(leader);
-          s.await("it to step down", () -> !s.leads(leader));
+          s.await("the leader to step down", () -> !s.leads(leader));
           s.others(leader).forEach(s::kill);
           s.join();
           s.others(leader).forEach(s::start);
@@ -153,9 +155,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** A switch that failed in part kept a cluster electing for hours. */
+  /** Known bug: a partial switch failure caused hours of repeated elections. */
   @Test
-  void b10TwoMembersThatCannotHearEachOtherDoNotKeepElecting() {
+  void b10PartialPartitionCausesNoRepeatedElections() {
     Scenario.play(
         3,
         s -> {
@@ -171,9 +173,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** A past leader that reached one member kept the others from electing. */
+  /** Known bug: a former leader that reached one member prevented the others from electing. */
   @Test
-  void b11ALeaderThatReachesOnlyABridgeGivesWay() {
+  void b11LeaderThatReachesOnlyOneMemberStepsDown() {
     Scenario.play(
         5,
         s -> {
@@ -188,9 +190,9 @@ class ElectionStoriesTest {
         });
   }
 
-  /** A leader that received no messages, although its own arrived, kept the cluster stuck. */
+  /** Known bug: a leader that could send but not receive messages blocked the cluster. */
   @Test
-  void b11ALeaderThatHearsNobodyGivesWay() {
+  void b11LeaderThatReceivesNothingStepsDown() {
     Scenario.play(
         3,
         s -> {

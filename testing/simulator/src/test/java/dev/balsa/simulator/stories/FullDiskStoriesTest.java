@@ -7,14 +7,12 @@ import dev.balsa.simulator.Scenario;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Full disks. */
+/** Scenarios for full disks. */
 class FullDiskStoriesTest {
   private static final String LONG = "v".repeat(1000);
   private static final int WRITES_MAX = 100;
 
-  /**
-   * Writes through a member until that is refused for want of space; returns how often it was not.
-   */
+  /** Writes until a write is rejected for lack of space, and returns the number that succeeded. */
   private static int writeUntilFull(Scenario s, long member) {
     for (int i = 0; i < WRITES_MAX; i++) {
       CompletableFuture<String> written = s.put(member, "x" + i, LONG);
@@ -30,9 +28,9 @@ class FullDiskStoriesTest {
     throw new AssertionError("the disk was never full");
   }
 
-  /** A disk that was full for a while stopped the node for good, until an operator restarted it. */
+  /** Known bug: a temporarily full disk stopped the node until an operator restarted it. */
   @Test
-  void arcadedb5345ALoneMemberWithAFullDiskServesReadsAndGoesOnWhenThereIsSpace() {
+  void arcadedb5345SoleMemberWithFullDiskServesReadsAndRecovers() {
     Scenario.play(
         1,
         s -> {
@@ -49,9 +47,9 @@ class FullDiskStoriesTest {
         });
   }
 
-  /** A leader without space kept leading, and all writes failed. */
+  /** Known bug: a leader with a full disk remained leader, and all writes failed. */
   @Test
-  void arcadedb7037ALeaderWithAFullDiskHandsOverAndItsClusterTakesWrites() {
+  void arcadedb7037LeaderWithFullDiskStepsDown() {
     Scenario.play(
         3,
         s -> {
@@ -74,9 +72,9 @@ class FullDiskStoriesTest {
         });
   }
 
-  /** All disks were full: there was no leader any more, and so no reads either. */
+  /** Known bug: when all disks were full, no leader was elected and reads failed. */
   @Test
-  void braft18ReadsGoOnAndLeadersAreElectedWhenAllDisksAreFull() {
+  void braft18ReadsAndElectionsSucceedWhenAllDisksAreFull() {
     Scenario.play(
         3,
         s -> {

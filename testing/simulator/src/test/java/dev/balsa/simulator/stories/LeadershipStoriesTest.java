@@ -10,11 +10,11 @@ import dev.balsa.simulator.Scenario;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Leadership that is handed over, and reads that rest on it. */
+/** Scenarios for leadership transfers and for reads that depend on the leader. */
 class LeadershipStoriesTest {
-  /** The others' loyalty, or the question before the election, undid the transfer. */
+  /** Known bug: leader stickiness or the pre-vote prevented the transfer. */
   @Test
-  void aHealthyTransferSucceedsAtOnce() {
+  void healthyTransferSucceedsImmediately() {
     Scenario.play(
         5,
         s -> {
@@ -30,9 +30,9 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** A transfer to a member that died left the leader refusing proposals for ever. */
+  /** Known bug: after a transfer to a dead member, the leader rejected proposals indefinitely. */
   @Test
-  void aTransferToADeadMemberEndsAndTheLeaderGoesOn() {
+  void transferToDeadMemberTimesOutAndLeaderContinues() {
     Scenario.play(
         3,
         s -> {
@@ -53,9 +53,9 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** A member that took part in a transfer was lost to the quorum. */
+  /** Known bug: a member that took part in a transfer no longer counted toward the quorum. */
   @Test
-  void afterATransferEveryoneStillCounts() {
+  void allMembersCountAfterTransfer() {
     Scenario.play(
         3,
         s -> {
@@ -73,7 +73,7 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** Proposals during a leadership transfer were lost. */
+  /** Known bug: proposals were lost during a leadership transfer. */
   @Test
   void proposalsWaitForTheNextLeader() {
     Scenario.play(
@@ -91,9 +91,9 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** A leader that was paused answered by a lease that had ended. */
+  /** Known bug: a paused leader served reads on an expired lease. */
   @Test
-  void aPausedLeaderDoesNotTrustItsLease() {
+  void pausedLeaderDoesNotUseExpiredLease() {
     Leading.playWithLeases(
         3,
         s -> {
@@ -107,9 +107,9 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** The old leader answered by its lease after it had handed over. */
+  /** Known bug: the old leader served lease reads after a transfer. */
   @Test
-  void whoHandsOverHasNoLease() {
+  void transferRevokesLease() {
     Leading.playWithLeases(
         3,
         s -> {
@@ -124,7 +124,7 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** One follower that lags, or is far away, made every read wait for it. */
+  /** Known bug: every read waited for one lagging or distant follower. */
   @Test
   void oneSlowFollowerDoesNotSlowReads() {
     Scenario.play(
@@ -146,9 +146,9 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** A member that was cut off went on calling its state fresh. */
+  /** Known bug: an isolated member kept reporting its state as fresh. */
   @Test
-  void aBoundedReadFailsRatherThanBreakItsBound() {
+  void boundedReadFailsInsteadOfExceedingBound() {
     Scenario.play(
         3,
         s -> {
@@ -167,9 +167,9 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** A lone voter campaigned immediately after a restart, while its former leader held a lease. */
+  /** Known bug: a sole voter campaigned right after a restart, during its former leader's lease. */
   @Test
-  void aVoterThatHasJustBecomeTheOnlyOneKeepsItsPromise() {
+  void newSoleVoterKeepsLeasePromise() {
     Leading.playWithLeases(
         2,
         s -> {

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Changes of the members. */
+/** Scenarios for membership changes. */
 class MembershipStoriesTest {
   /**
-   * One leader had appended a change, the next one another, and each found a majority of its own
+   * Known bug: two successive leaders appended different changes and formed disjoint majorities
    * (Ongaro, 2015).
    */
   @Test
-  void b30TwoLeadersWithAChangeEachNeverDecideApart() {
+  void b30CompetingChangesFormNoDisjointMajorities() {
     Moving.play(
         4,
         5,
@@ -33,8 +33,8 @@ class MembershipStoriesTest {
           long fourth = s.others(first, second, third, 5L).getFirst();
           Moving.changed(s, now -> now.without(first));
           s.write(s.leader(), "x", "after");
-          // The members that do not know of the change have a majority of the first members
-          // together with the new one.
+          // With the new member, those that lack the change form a majority of the first
+          // configuration.
           s.cut(second, third);
           s.cut(second, fourth);
           s.cut(fourth, third);
@@ -48,9 +48,9 @@ class MembershipStoriesTest {
         });
   }
 
-  /** A server that was away when it was removed came back and had others elect again and again. */
+  /** Known bug: a server that was removed while down caused repeated elections after restarting. */
   @Test
-  void b07ARemovedMemberThatComesBackDisturbsNobodyAndStops() {
+  void b07RestartedRemovedMemberStopsWithoutDisruption() {
     Moving.play(
         3,
         4,
@@ -62,16 +62,16 @@ class MembershipStoriesTest {
           long term = s.term(s.leader());
           s.run(3);
           s.start(away);
-          s.await("it is told", () -> Moving.hasLeft(s, away));
+          s.await("the removal notice", () -> Moving.hasLeft(s, away));
           s.run(10);
           assertThat(s.leader()).isEqualTo(leader);
           assertThat(s.term(leader)).isEqualTo(term);
         });
   }
 
-  /** A learner voted, or was counted, and so was a machine that waited to become a member. */
+  /** Known bug: learners and machines waiting to be added voted or counted toward a quorum. */
   @Test
-  void b07LearnersAndWaitingMachinesDecideNothing() {
+  void b07LearnersAndSparesDoNotCountTowardQuorum() {
     Moving.play(
         3,
         5,
@@ -87,9 +87,9 @@ class MembershipStoriesTest {
         });
   }
 
-  /** A new voter that never caught up blocked all later changes. */
+  /** Known bug: a new voter that never caught up blocked all later changes. */
   @Test
-  void aNewcomerThatNeverCatchesUpBlocksNothing() {
+  void laggingNewVoterDoesNotBlockLaterChanges() {
     Moving.play(
         3,
         5,
@@ -108,9 +108,9 @@ class MembershipStoriesTest {
         });
   }
 
-  /** A leader that was removed under load took the others down with it. */
+  /** Known bug: removing a leader under load crashed the other members. */
   @Test
-  void b35ALeaderThatIsRemovedUnderLoadLeavesTheOthersInOrder() {
+  void b35RemovingLeaderUnderLoadKeepsClusterHealthy() {
     Moving.play(
         4,
         4,
@@ -119,16 +119,16 @@ class MembershipStoriesTest {
           s.propose(leader, "x", 40);
           CompletableFuture<String> removed = Moving.change(s, leader, now -> now.without(leader));
           s.propose(leader, "y", 40);
-          s.await("it has left", () -> Moving.hasLeft(s, leader));
+          s.await("the leader to leave", () -> Moving.hasLeft(s, leader));
           assertThat(removed).isCompleted();
           s.write(s.leader(), "z", "1");
           s.settle(s.others(leader));
         });
   }
 
-  /** Progress was lost by a promotion, or a learner came back as a voter after a restart. */
+  /** Known bug: a promotion lost replication progress, or a learner restarted as a voter. */
   @Test
-  void b33ARestartForgetsNeitherPromotionNorDemotion() {
+  void b33PromotionAndDemotionSurviveRestart() {
     Moving.playWithSnapshots(
         3,
         4,
@@ -150,9 +150,11 @@ class MembershipStoriesTest {
         });
   }
 
-  /** A server that was added twice took an old snapshot for its removal, and stopped. */
+  /**
+   * Known bug: a server that was added twice treated an old snapshot as its removal and stopped.
+   */
   @Test
-  void b32ASnapshotFromBeforeItWasAddedRemovesNobody() {
+  void b32SnapshotFromBeforeAdditionDoesNotRemoveMember() {
     Moving.playWithSnapshots(
         3,
         4,
@@ -160,7 +162,7 @@ class MembershipStoriesTest {
           long first = Moving.leader(s);
           s.others(first, 4L).forEach(member -> s.cut(first, member));
           var _ = Moving.change(s, first, now -> now.withLearner(4, ""));
-          s.await("it has heard", () -> !Moving.members(s, 4).isNone());
+          s.await("the learner to receive a configuration", () -> !Moving.members(s, 4).isNone());
           s.cut(first, 4);
           s.await("another leader", () -> s.leader() != first);
           for (int i = 0; i < 60; i++) {
@@ -173,9 +175,9 @@ class MembershipStoriesTest {
         });
   }
 
-  /** One half of a joint configuration had one member, which took itself for a cluster of one. */
+  /** Known bug: the only member of one half of a joint configuration acted as a cluster of one. */
   @Test
-  void b21TheOnlyMemberOfOneHalfDecidesNothingAlone() {
+  void b21SoleMemberOfJointHalfIsNoQuorum() {
     Moving.play(
         3,
         3,
@@ -186,7 +188,7 @@ class MembershipStoriesTest {
               Moving.change(
                   s, leader, now -> new MembershipTarget(List.of(leader), List.of(), List.of()));
           CompletableFuture<String> write = s.put(leader, "x", "alone");
-          s.await("it has begun", () -> Moving.members(s, leader).isJoint());
+          s.await("the change to start", () -> Moving.members(s, leader).isJoint());
           assertThat(s.failure(write)).isInstanceOf(RequestException.class);
           s.kill(leader);
           s.start(leader);
@@ -199,7 +201,7 @@ class MembershipStoriesTest {
         });
   }
 
-  /** Learners were counted among those that confirm a read. */
+  /** Known bug: learners counted toward the quorum that confirms a read. */
   @Test
   void b22LearnersConfirmNoRead() {
     Moving.play(
@@ -217,9 +219,9 @@ class MembershipStoriesTest {
         });
   }
 
-  /** A leader that had been replaced was asked to change the members, and then others died. */
+  /** Known bug: a deposed leader accepted a membership change, and other members then crashed. */
   @Test
-  void b31AChangeAtAReplacedLeaderSplitsNothing() {
+  void b31ChangeOnDeposedLeaderDoesNotSplitCluster() {
     Moving.play(
         5,
         5,
@@ -245,14 +247,14 @@ class MembershipStoriesTest {
           assertThat(both).noneMatch(s::leads);
           s.start(second);
           s.join();
-          s.await("it is told", () -> Moving.hasLeft(s, old));
+          s.await("the removal notice", () -> Moving.hasLeft(s, old));
           assertThat(s.read(s.leader(), "x")).isEqualTo("kept");
         });
   }
 
-  /** A snapshot was taken while a change was under way, which then was rolled back. */
+  /** Known bug: a snapshot included a pending change that was later rolled back. */
   @Test
-  void b32ASnapshotDuringAChangeNamesTheMembersBeforeIt() {
+  void b32SnapshotDuringChangeHasPreviousConfiguration() {
     Moving.playWithSnapshots(
         3,
         4,
@@ -265,13 +267,13 @@ class MembershipStoriesTest {
             var _ = s.put(leader, "x" + i, "y".repeat(200));
           }
           s.await(
-              "it is committed",
+              "the writes to commit",
               () ->
                   s.lastIndex(leader) > 20
                       && rest.stream().allMatch(m -> s.appliedIndex(m) == s.lastIndex(leader)));
           s.isolate(leader);
           var _ = Moving.change(s, leader, now -> now.without(4));
-          s.await("it has begun", () -> !Moving.members(s, leader).isMember(4));
+          s.await("the change to start", () -> !Moving.members(s, leader).isMember(4));
           s.run(8);
           s.kill(leader);
           s.start(leader);
@@ -282,9 +284,9 @@ class MembershipStoriesTest {
         });
   }
 
-  /** While a member was removed that campaigned, or led, the others elected again and again. */
+  /** Known bug: removing a candidate or a leader caused repeated elections. */
   @Test
-  void b34WhoeverIsRemovedInWhateverStateLeavesALeaderBehind() {
+  void b34RemovalInAnyRoleLeavesStableLeader() {
     Moving.play(
         5,
         5,
@@ -296,21 +298,21 @@ class MembershipStoriesTest {
           Moving.changed(s, now -> now.without(away));
           long term = s.term(s.leader());
           s.join();
-          s.await("the one that campaigned is told", () -> Moving.hasLeft(s, away));
+          s.await("the removal notice to the candidate", () -> Moving.hasLeft(s, away));
           assertThat(s.term(s.leader())).isEqualTo(term);
           s.others(leader, away).forEach(member -> s.cutOneWay(member, leader));
           var _ = Moving.change(s, leader, now -> now.without(leader));
-          s.await("another leader goes on with it", () -> s.leader() != leader);
+          s.await("another leader", () -> s.leader() != leader);
           s.join();
-          s.await("the one that led is told", () -> Moving.hasLeft(s, leader));
+          s.await("the removal notice to the former leader", () -> Moving.hasLeft(s, leader));
           s.write(s.leader(), "x", "1");
           s.settle(s.others(leader, away));
         });
   }
 
-  /** An address made a voter of a learner, and a removed member was back after a restart. */
+  /** Known bug: an address change promoted a learner, and a restart restored a removed member. */
   @Test
-  void b36AnAddressPromotesNobodyAndWhoWasRemovedStaysAway() {
+  void b36AddressChangeDoesNotPromoteAndRemovalPersists() {
     Moving.playWithSnapshots(
         3,
         4,
@@ -319,7 +321,7 @@ class MembershipStoriesTest {
           Moving.changed(s, now -> now.at(4, "there:2"));
           long gone = s.others(s.leader(), 4L).getFirst();
           Moving.changed(s, now -> now.without(gone));
-          s.await("it is told", () -> Moving.hasLeft(s, gone));
+          s.await("the removal notice", () -> Moving.hasLeft(s, gone));
           s.propose(s.leader(), "x", 60);
           List<Long> rest = s.others(gone);
           s.settle(rest);

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Reads. */
+/** Scenarios for reads. */
 class ReadStoriesTest {
-  /** A new leader answered reads before the first entry of its term was committed: stale. */
+  /** Known bug: a new leader served stale reads before the first entry of its term committed. */
   @Test
-  void b26AReadRightAfterAnElectionSeesEverything() {
+  void b26ReadAfterElectionSeesAllWrites() {
     Scenario.play(
         5,
         s -> {
@@ -27,9 +27,9 @@ class ReadStoriesTest {
         });
   }
 
-  /** A read at a past leader, repeated, matched answers from before its pause. */
+  /** Known bug: a repeated read on a former leader matched responses from before its pause. */
   @Test
-  void b27APausedLeaderReadsNothingStale() {
+  void b27PausedLeaderServesNoStaleRead() {
     Scenario.playNoisy(
         3,
         s -> {
@@ -56,9 +56,9 @@ class ReadStoriesTest {
         });
   }
 
-  /** A leader that does not know yet that it was replaced answered reads from memory. */
+  /** Known bug: a leader that was unaware of being deposed served reads from local state. */
   @Test
-  void b27ALeaderThatWasReplacedReadsNothingStale() {
+  void b27DeposedLeaderServesNoStaleRead() {
     Scenario.play(
         3,
         s -> {
@@ -68,19 +68,19 @@ class ReadStoriesTest {
           s.isolate(old);
           s.await("another leader", () -> s.leader() != old);
           s.write(s.leader(), "x", "new");
-          assertThat(s.leads(old)).as("it does not know").isTrue();
+          assertThat(s.leads(old)).as("still in the leader role").isTrue();
           CompletableFuture<String> read = s.get(old, "x");
           s.run(1);
-          assertThat(read).as("no majority confirms it").isNotDone();
+          assertThat(read).as("not confirmed by a majority").isNotDone();
           s.join();
           s.ends(read);
           assertThat(read.isCompletedExceptionally() || read.join().equals("new")).isTrue();
         });
   }
 
-  /** Answers that were under way when the read was asked confirmed it. */
+  /** Known bug: responses that were already in flight confirmed a new read. */
   @Test
-  void b27LateAnswersConfirmNoNewRead() {
+  void b27LateResponsesConfirmNoNewRead() {
     Scenario.play(
         3,
         s -> {
@@ -93,7 +93,7 @@ class ReadStoriesTest {
           s.others(old).forEach(other -> s.cutOneWay(old, other));
           s.await("another leader", () -> s.leader() != old);
           s.write(s.leader(), "x", "new");
-          assertThat(s.leads(old)).as("it does not know").isTrue();
+          assertThat(s.leads(old)).as("still in the leader role").isTrue();
           CompletableFuture<String> read = s.get(old, "x");
           s.run(6);
           s.join();
@@ -103,9 +103,9 @@ class ReadStoriesTest {
         });
   }
 
-  /** The first request after a restart of everyone is a read: the commit index is not known yet. */
+  /** After a restart of all members, the first read arrives before the commit index is known. */
   @Test
-  void b28AReadAsTheFirstRequestAfterARestartSeesEverything() {
+  void b28FirstReadAfterRestartSeesAllWrites() {
     Scenario.play(
         3,
         s -> {
@@ -118,9 +118,9 @@ class ReadStoriesTest {
         });
   }
 
-  /** Reads that waited got lost, or did not see the client's own write. */
+  /** Known bug: queued reads were lost or missed the client's own write. */
   @Test
-  void b29EveryReadEndsAndSeesTheClientsOwnWrites() {
+  void b29EveryReadCompletesAndSeesOwnWrites() {
     Scenario.play(
         3,
         s -> {

@@ -7,14 +7,16 @@ import dev.balsa.simulator.Moving;
 import dev.balsa.simulator.Returning;
 import org.junit.jupiter.api.Test;
 
-/** Members that have lost their data and rejoin by themselves (docs/server/repair.md). */
+/** Scenarios in which members lose their data and rejoin automatically (docs/server/repair.md). */
 class RejoinStoriesTest {
-  /** A leader waits about this long for a change before it accepts the next join request. */
+  /**
+   * The approximate time that a leader waits for a change before it accepts another join request.
+   */
   private static final double CHANGE_TIMEOUTS = 140;
 
-  /** A wiped member went on under its old id, and what it had acknowledged was lost. */
+  /** Known bug: a wiped member continued under its old ID, and acknowledged writes were lost. */
   @Test
-  void b24AWipedMemberComesBackAsAnotherOneAndVotes() {
+  void b24WipedMemberRejoinsUnderNewIdAndVotes() {
     Returning.play(
         3,
         s -> {
@@ -23,7 +25,7 @@ class RejoinStoriesTest {
           long third = s.others(leader, wiped).getFirst();
           s.kill(third);
           s.write(leader, "x", "on two of three");
-          // Now the wiped one and the third would make a majority that knows nothing of it.
+          // The wiped member and the third would now form a majority that lacks the write.
           s.isolate(leader);
           Returning.wipe(s, wiped);
           s.start(third);
@@ -40,7 +42,7 @@ class RejoinStoriesTest {
   }
 
   @Test
-  void aDamagedLogIsSetAsideAndFilledAgain() {
+  void corruptLogIsSetAsideAndReplicatedAgain() {
     Returning.play(
         3,
         s -> {
@@ -56,9 +58,9 @@ class RejoinStoriesTest {
         });
   }
 
-  /** Its change never completed, and the next replacement matched none of the members. */
+  /** Known bug: the first change never completed, and the next replacement matched no member. */
   @Test
-  void whoLosesItsPastAgainWhileItCatchesUpComesBackAllTheSame() {
+  void memberWipedAgainWhileCatchingUpRejoins() {
     Returning.play(
         3,
         s -> {
@@ -66,13 +68,13 @@ class RejoinStoriesTest {
           long wiped = s.others(leader).getFirst();
           s.write(leader, "x", "1");
           Returning.wipe(s, wiped);
-          s.await("it knocks", () -> Returning.succeeds(s, wiped) && s.isUp(wiped));
+          s.await("the join request", () -> Returning.succeeds(s, wiped) && s.isUp(wiped));
           s.hangDisk(wiped, 30);
-          s.await("it is let in", () -> Moving.members(s, s.leader()).isStaging());
+          s.await("the admission", () -> Moving.members(s, s.leader()).isStaging());
           s.run(5);
           long first = Returning.member(s, wiped);
           Returning.wipe(s, wiped);
-          s.await("it knocks again", () -> Returning.member(s, wiped) != first);
+          s.await("the second join request", () -> Returning.member(s, wiped) != first);
           s.run(CHANGE_TIMEOUTS);
           Returning.awaitVote(s, wiped);
           Configuration now = Moving.members(s, s.leader());
@@ -81,7 +83,7 @@ class RejoinStoriesTest {
   }
 
   @Test
-  void whoRunsKeepsItsPlaceWhoeverKnocks() {
+  void runningMemberIsNeverReplaced() {
     Returning.play(
         3,
         s -> {
@@ -96,9 +98,11 @@ class RejoinStoriesTest {
         });
   }
 
-  /** The leader took its refusals for late answers, and never filled it again. */
+  /**
+   * Known bug: the leader treated the rejections as late responses and never resent the entries.
+   */
   @Test
-  void aMemberThatForgotEntriesIsNoticedByWhatItsLeaderWasTold() {
+  void detectsLostEntriesFromLeadersMatchIndex() {
     Returning.play(
         3,
         s -> {
@@ -113,16 +117,18 @@ class RejoinStoriesTest {
                 s.write(leader, "x", "after");
                 s.settle(s.others());
               });
-          s.await("it is noticed", () -> Returning.succeeds(s, old));
+          s.await("the loss to be detected", () -> Returning.succeeds(s, old));
           Returning.awaitVote(s, old);
           assertThat(s.leader()).isEqualTo(leader);
           s.settle(s.others());
         });
   }
 
-  /** It voted for a member that was behind, and what both lacked was lost. */
+  /**
+   * Known bug: the member voted for a lagging candidate, and entries that both lacked were lost.
+   */
   @Test
-  void itsVoteDoesNotCostWhatItForgot() {
+  void voteAfterRollbackLosesNoCommittedEntry() {
     Returning.play(
         3,
         s -> {
@@ -132,7 +138,7 @@ class RejoinStoriesTest {
           s.settle(s.others());
           s.hangDisk(behind, 20);
           Returning.putBack(s, old, () -> s.write(leader, "x", "on two of three"));
-          s.await("it is noticed", () -> Returning.succeeds(s, old));
+          s.await("the loss to be detected", () -> Returning.succeeds(s, old));
           s.cutPower(leader, behind);
           s.start(behind);
           s.run(20);

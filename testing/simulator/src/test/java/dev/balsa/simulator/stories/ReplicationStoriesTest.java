@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replication. */
+/** Scenarios for replication. */
 class ReplicationStoriesTest {
-  /** Copies of entries of an earlier term were counted as committed (Figure 8 of the paper). */
+  /** Known bug: entries of an earlier term were committed by counting replicas (Figure 8). */
   @Test
-  void b12EntriesOfAnEarlierTermAreNotCommittedByCounting() {
+  void b12EntriesOfEarlierTermAreNotCommittedByCounting() {
     Scenario.play(
         5,
         s -> {
@@ -35,9 +35,9 @@ class ReplicationStoriesTest {
         });
   }
 
-  /** A follower cut its log and then appended, in two steps; a crash between them lost entries. */
+  /** Known bug: a crash between a follower's truncation and its append lost entries. */
   @Test
-  void b13ACrashWhileATailIsReplacedLosesNothingCommitted() {
+  void b13CrashDuringTruncationLosesNoCommittedEntry() {
     Scenario.play(
         3,
         s -> {
@@ -58,9 +58,11 @@ class ReplicationStoriesTest {
         });
   }
 
-  /** A follower went back to its commit index because of a doubled or overlapping append. */
+  /**
+   * Known bug: a duplicate or overlapping append truncated a follower's log to its commit index.
+   */
   @Test
-  void b15DoubledAndOverlappingAppendsShortenNothing() {
+  void b15DuplicateAndOverlappingAppendsDoNotTruncate() {
     Scenario.playNoisy(
         3,
         s -> {
@@ -73,10 +75,10 @@ class ReplicationStoriesTest {
         });
   }
 
-  /** More than fifty entries in conflict: the hint never moved, and the follower stayed behind. */
+  /** Known bug: with more than 50 conflicting entries, the hint stalled and the follower lagged. */
   @ParameterizedTest
   @ValueSource(ints = {1, 49, 50, 51, 300})
-  void b16AnyNumberOfEntriesInConflictIsReplaced(int entries) {
+  void b16ReplacesAnyNumberOfConflictingEntries(int entries) {
     Scenario.play(
         3,
         s -> {
@@ -94,9 +96,9 @@ class ReplicationStoriesTest {
         });
   }
 
-  /** The same batch was sent for ever because the next index was moved wrongly. */
+  /** Known bug: an incorrect next index caused the same batch to be resent indefinitely. */
   @Test
-  void b18AFollowerThatMissedMuchCatchesUpWhileWritesGoOn() {
+  void b18LaggingFollowerCatchesUpDuringWrites() {
     Scenario.play(
         3,
         s -> {
@@ -115,9 +117,9 @@ class ReplicationStoriesTest {
         });
   }
 
-  /** Committed entries were rolled back after a member came back. */
+  /** Known bug: committed entries were rolled back after a member restarted. */
   @Test
-  void b19WhoComesBackKeepsWhatWasCommitted() {
+  void b19RestartedMemberKeepsCommittedEntries() {
     Scenario.play(
         3,
         s -> {
@@ -140,9 +142,9 @@ class ReplicationStoriesTest {
         });
   }
 
-  /** An append over its limit was packed wrongly and damaged the follower's log. */
+  /** Known bug: an oversized append was encoded incorrectly and corrupted the follower's log. */
   @Test
-  void b20CommandsOfEveryLengthUpToTheLimitArriveAndNoneBeyond() {
+  void b20ReplicatesCommandsUpToLimitAndRejectsLarger() {
     Scenario.play(
         3,
         s -> {
@@ -173,9 +175,11 @@ class ReplicationStoriesTest {
         });
   }
 
-  /** An acknowledgement of entries that were cut meanwhile counted for those that replaced them. */
+  /**
+   * Known bug: an acknowledgment of truncated entries counted for the entries that replaced them.
+   */
   @Test
-  void b25AnAcknowledgementOfWhatWasCutDoesNotCount() {
+  void b25AcknowledgmentOfTruncatedEntriesDoesNotCount() {
     Scenario.play(
         5,
         s -> {
@@ -202,7 +206,7 @@ class ReplicationStoriesTest {
           far.forEach(member -> s.cutOneWay(companion, member));
           s.await("the first sync", () -> s.durableIndex(companion) > durable);
           s.join();
-          s.await("the cut", () -> s.times("conflicting tail cut while being written") > 0);
+          s.await("the truncation", () -> s.times("conflicting tail cut while being written") > 0);
           s.propose(s.leader(), "x", 30);
           s.write(s.leader(), "x", "last");
           s.run(20);

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * What other libraries leave to an expert holds with the settings that Balsa is shipped with, while
- * power is cut. The README lists these by what the others do.
+ * Checks under power failures that the default settings provide guarantees for which other
+ * libraries require tuning. The README lists these guarantees.
  */
 class SafeByDefaultTest {
   @Test
-  void anAnswerOutlivesAPowerCutOfAllMachinesInTheSameMoment() {
+  void acknowledgedWriteSurvivesPowerFailureOfAllMachines() {
     Scenario.playAsShipped(
         3,
         s -> {
@@ -26,7 +26,7 @@ class SafeByDefaultTest {
   }
 
   @Test
-  void anAnswerOfALoneMemberOutlivesAPowerCut() {
+  void acknowledgedWriteOfSoleMemberSurvivesPowerFailure() {
     Scenario.playAsShipped(
         1,
         s -> {
@@ -40,9 +40,9 @@ class SafeByDefaultTest {
         });
   }
 
-  /** A permanent check, also over power losses, is that no server votes twice in a term. */
+  /** The invariant checker verifies that no server votes twice in a term, even across restarts. */
   @Test
-  void aVoteOutlivesAPowerCutInTheMiddleOfAnElection() {
+  void voteSurvivesPowerFailureDuringElection() {
     Scenario.playAsShipped(
         3,
         s -> {
@@ -60,7 +60,7 @@ class SafeByDefaultTest {
   }
 
   @Test
-  void aReadIsNeverOldUnlessOneAsksForAnOldOne() {
+  void readsAreLinearizableByDefault() {
     Scenario.playAsShipped(
         3,
         s -> {

@@ -20,9 +20,9 @@ class SessionStoriesTest {
     assertThat(answer).isCompletedWithValue(value);
   }
 
-  /** The answer of a leader was lost with it, and the client's retry did the same once more. */
+  /** Known bug: a leader failed before responding, and the client's retry was applied again. */
   @Test
-  void aRetryAcrossAChangeOfLeaderAppliesOnce() {
+  void retryAcrossLeaderChangeAppliesOnce() {
     Scenario.play(
         3,
         s -> {
@@ -33,7 +33,7 @@ class SessionStoriesTest {
           CompletableFuture<String> second = session.append("b");
           List<Long> others = s.others(old);
           s.await(
-              "the others have it",
+              "replication to the followers",
               () -> others.stream().allMatch(other -> s.lastIndex(other) > before));
           s.isolate(old);
           s.await("another leader", () -> s.leader() != old);
@@ -48,11 +48,11 @@ class SessionStoriesTest {
   }
 
   /**
-   * A client that was away for too long got another session, and sent a command again in it that
-   * the old one had applied.
+   * Known bug: after its session expired, a client resent an already applied command in a new
+   * session.
    */
   @Test
-  void whatIsInDoubtWhenASessionExpiresIsNotRepeatedInAnother() {
+  void unknownCommandIsNotRetriedInNewSession() {
     Scenario.play(
         3,
         s -> {
@@ -67,7 +67,7 @@ class SessionStoriesTest {
           s.kill(dead);
           CompletableFuture<String> doubtful = away.append("d");
           away.silent(true);
-          away.turnTo(dead); // which answers nothing, so "d" is not sent again at once
+          away.turnTo(dead); // That member is down, so "d" is not resent immediately.
           s.run(30);
           away.turnTo(leader);
           away.silent(false);

@@ -6,10 +6,10 @@ import dev.balsa.simulator.Moving;
 import dev.balsa.simulator.Sleeping;
 import org.junit.jupiter.api.Test;
 
-/** Groups in which nothing happens sleep, and wake when they should (decision 0013). */
+/** Scenarios in which idle groups quiesce and wake (decision 0013). */
 class SleepStoriesTest {
   @Test
-  void aRequestAtAnyMemberWakesAGroupThatSleeps() {
+  void requestOnAnyMemberWakesQuiescedGroup() {
     Sleeping.play(
         3,
         s -> {
@@ -28,7 +28,7 @@ class SleepStoriesTest {
 
   /** There are no requests, so only the lost connection can wake the group. */
   @Test
-  void aSleepingGroupElectsAnotherLeaderWhenItsLeaderDies() {
+  void quiescedGroupElectsNewLeaderAfterCrash() {
     Sleeping.play(
         3,
         s -> {
@@ -41,7 +41,7 @@ class SleepStoriesTest {
   }
 
   @Test
-  void whoWasAwayWhenTheOthersFellAsleepCatchesUp() {
+  void memberDownDuringQuiescenceCatchesUp() {
     Sleeping.play(
         3,
         s -> {

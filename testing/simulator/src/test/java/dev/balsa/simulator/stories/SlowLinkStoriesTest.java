@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A follower that is far behind catches up over a full link without wasting it. */
+/** A lagging follower catches up over a saturated link without wasting bandwidth. */
 class SlowLinkStoriesTest {
   private static final int VALUES = 100;
   private static final int VALUE_BYTES = 1500;
@@ -21,14 +21,14 @@ class SlowLinkStoriesTest {
   }
 
   @Test
-  void aPausedFollowerIsSentNothingTwice() {
+  void pausedFollowerReceivesNoDuplicates() {
     SlowLinks.play(
         false, s -> assertCatchUp(s, () -> s.pause(laggard(s), 3), MISSED_BYTES * 13 / 10));
   }
 
-  /** Every message behind the lost one is rejected, but only the first rejection is news. */
+  /** Every message after the lost one is rejected, but only the first rejection causes a resend. */
   @Test
-  void aLossCostsOneWindow() {
+  void lossResendsAtMostOneWindow() {
     SlowLinks.play(
         false,
         s -> {
@@ -43,7 +43,7 @@ class SlowLinkStoriesTest {
   }
 
   @Test
-  void slowChunksOfASnapshotAreNotSentAgain() {
+  void slowSnapshotChunksAreNotResent() {
     SlowLinks.play(true, s -> assertCatchUp(s, () -> {}, MISSED_BYTES * 13 / 10));
   }
 

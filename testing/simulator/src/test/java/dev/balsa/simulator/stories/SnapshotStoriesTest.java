@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots, and logs that begin after one. */
+/** Scenarios for snapshots and compacted logs. */
 class SnapshotStoriesTest {
   private static final String DISCARDED = "log discarded up to a snapshot";
   private static final String SENT = "follower needs discarded entries, snapshot sent";
@@ -19,12 +19,12 @@ class SnapshotStoriesTest {
     for (int i = 0; i < values; i++) {
       s.write(s.leader(), "k" + i % 7, "v".repeat(200));
     }
-    s.await("a discarded log", () -> s.times(DISCARDED) > discarded);
+    s.await("a compaction", () -> s.times(DISCARDED) > discarded);
   }
 
-  /** An entry before that was discarded already was taken for a conflict, and the log was wiped. */
+  /** Known bug: a compacted previous entry was treated as a conflict, and the log was wiped. */
   @Test
-  void b14AnAppendFromBeforeTheSnapshotIsNoConflict() {
+  void b14AppendFromBeforeSnapshotIsNoConflict() {
     Scenario.playWithSnapshots(
         3,
         true,
@@ -45,9 +45,9 @@ class SnapshotStoriesTest {
         });
   }
 
-  /** The log was a snapshot and what comes after it; the term of the entry before was unknown. */
+  /** Known bug: the term of the entry preceding a compacted log was unavailable. */
   @Test
-  void b17ALogThatBeginsAfterASnapshotIsGoneOnWith() {
+  void b17ReplicationContinuesAfterCompaction() {
     Scenario.playWithSnapshots(
         3,
         false,
@@ -68,9 +68,9 @@ class SnapshotStoriesTest {
         });
   }
 
-  /** A snapshot was installed and the older log, which contradicts it, was left; then a crash. */
+  /** Known bug: a crash after installing a snapshot left a conflicting older log. */
   @Test
-  void b37ACrashWhileASnapshotTakesThePlaceOfTheLogLeavesOneOfThem() {
+  void b37CrashDuringSnapshotInstallLeavesLogOrSnapshot() {
     Scenario.playWithSnapshots(
         3,
         false,
@@ -95,11 +95,10 @@ class SnapshotStoriesTest {
   }
 
   /**
-   * A second snapshot was installed while the first was being restored, and the applied index
-   * decreased.
+   * Known bug: installing a second snapshot while restoring the first lowered the applied index.
    */
   @Test
-  void b38TwoSnapshotsOneAfterTheOtherNeverLeadBack() {
+  void b38ConsecutiveSnapshotsNeverLowerAppliedIndex() {
     Scenario.playWithSnapshots(
         3,
         false,
@@ -125,9 +124,9 @@ class SnapshotStoriesTest {
         });
   }
 
-  /** A snapshot was overwritten in place, and a crash in the middle left none. */
+  /** Known bug: a crash while a snapshot was overwritten in place left no snapshot. */
   @Test
-  void b39ACrashWhileASnapshotIsWrittenLeavesTheOldOrTheNewOne() {
+  void b39CrashDuringSnapshotWriteLeavesOldOrNew() {
     Scenario.playWithSnapshots(
         1,
         false,
@@ -136,7 +135,7 @@ class SnapshotStoriesTest {
           for (int i = 0; i < 40; i++) {
             CompletableFuture<String> answer = s.put(s.leader(), "x" + i % 5, "v".repeat(1800));
             while (!answer.isDone()) {
-              // Not longer, or the snapshot that the write leads to is there before the crash.
+              // Use small steps, or the snapshot triggered by the write completes before the crash.
               s.run(0.0002);
             }
             s.run(0.00025 * i);
@@ -146,9 +145,9 @@ class SnapshotStoriesTest {
         });
   }
 
-  /** The receiver named a wrong index or term, and the same snapshot was sent for ever. */
+  /** Known bug: the receiver reported a wrong index or term, so the snapshot was resent forever. */
   @Test
-  void b41ASnapshotThatArrivedIsNotSentAgain() {
+  void b41InstalledSnapshotIsNotResent() {
     Scenario.playWithSnapshots(
         3,
         false,
@@ -165,9 +164,11 @@ class SnapshotStoriesTest {
         });
   }
 
-  /** The log was discarded while a snapshot was on its way, so another one was needed, for ever. */
+  /**
+   * Known bug: the log was compacted during each transfer, so another snapshot was always needed.
+   */
   @Test
-  void b41AFollowerCatchesUpBySnapshotWhileWritesGoOn() {
+  void b41FollowerCatchesUpBySnapshotDuringWrites() {
     Scenario.playWithSnapshots(
         3,
         false,
@@ -189,9 +190,9 @@ class SnapshotStoriesTest {
         });
   }
 
-  /** A node that was closed, or lost its leadership, with a snapshot under way never came back. */
+  /** Known bug: a node that was closed or deposed during a snapshot transfer never recovered. */
   @Test
-  void b53WhoStopsWhileASnapshotIsSentLeavesNothingBehind() {
+  void b53RecoversFromStopDuringSnapshotTransfer() {
     Scenario.playWithSnapshots(
         3,
         false,
@@ -213,9 +214,9 @@ class SnapshotStoriesTest {
         });
   }
 
-  /** A follower was sent all of a snapshot of which it had nearly everything. */
+  /** Known bug: a follower received a full snapshot although it had nearly all of the data. */
   @Test
-  void whoHasAnOlderSnapshotIsSentTheRest() {
+  void followerWithOlderSnapshotReceivesOnlyMissingChunks() {
     Scenario.playWithSnapshots(
         3,
         false,
@@ -231,7 +232,7 @@ class SnapshotStoriesTest {
             s.write(s.leader(), "x", "" + i);
             long reused = s.times(REUSED);
             s.join();
-            s.await("a snapshot put together", () -> s.times(REUSED) > reused);
+            s.await("a snapshot with reused chunks", () -> s.times(REUSED) > reused);
             if (i % 2 == 1) {
               s.cutPower(behind);
               s.start(behind);

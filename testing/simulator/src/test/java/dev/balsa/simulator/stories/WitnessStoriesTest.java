@@ -7,11 +7,11 @@ import dev.balsa.node.RequestException;
 import dev.balsa.simulator.Witnessing;
 import org.junit.jupiter.api.Test;
 
-/** Two members with a state, and a witness. */
+/** Scenarios for two full members and a witness. */
 class WitnessStoriesTest {
-  /** The only other copy of an acknowledged write was lost with a member that kept no entries. */
+  /** Known bug: an acknowledged write was lost because the witness stored no entries. */
   @Test
-  void whatWasCommittedWithAWitnessOutlivesTheLeader() {
+  void writeCommittedWithWitnessSurvivesLeaderLoss() {
     Witnessing.play(s -> {
       long first = Witnessing.leader(s);
       long second = s.others(first, WITNESS).getFirst();
@@ -26,9 +26,9 @@ class WitnessStoriesTest {
     });
   }
 
-  /** A witness answered from a state that it does not have. */
+  /** Known bug: a witness served reads although it has no state. */
   @Test
-  void aWitnessSaysThatItHasNothingToAnswerWith() {
+  void witnessRejectsReadsAndWrites() {
     Witnessing.play(s -> {
       s.write(Witnessing.leader(s), "x", "there");
       assertThat(s.failure(s.get(WITNESS, "x")))
@@ -38,9 +38,9 @@ class WitnessStoriesTest {
     });
   }
 
-  /** The log of a member that takes no snapshots grew until the disk was full. */
+  /** Known bug: the log of a member that takes no snapshots grew until the disk was full. */
   @Test
-  void theLogOfAWitnessStaysShortWithTheSnapshotsOfWhoeverLives() {
+  void witnessCompactsLogWithSnapshotsFromPeers() {
     Witnessing.play(s -> {
       long leader = Witnessing.leader(s);
       long other = s.others(leader, WITNESS).getFirst();
@@ -57,9 +57,9 @@ class WitnessStoriesTest {
     });
   }
 
-  /** A member that was away got a snapshot of the witness, which had none or an empty one. */
+  /** Known bug: a restarted member received a missing or empty snapshot from the witness. */
   @Test
-  void aWitnessHandsOnTheSnapshotThatItWasGiven() {
+  void witnessForwardsReceivedSnapshot() {
     Witnessing.play(s -> {
       long first = Witnessing.leader(s);
       long second = s.others(first, WITNESS).getFirst();

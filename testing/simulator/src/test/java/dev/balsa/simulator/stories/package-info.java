@@ -1,6 +1,6 @@
 /**
- * What went wrong in other systems, told again with this one. The numbers (B01 and so on) are those
- * of {@code docs/internals/stories.md}.
+ * Scenarios that reproduce known bugs from other systems. The numbers, such as B01, refer to {@code
+ * docs/internals/stories.md}.
  */
 @NullMarked
 package dev.balsa.simulator.stories;

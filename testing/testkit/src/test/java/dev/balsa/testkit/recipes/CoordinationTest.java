@@ -19,11 +19,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Elections, latches and barriers. */
+/** Tests of elections, latches and barriers. */
 @BalsaTest
 class CoordinationTest {
   @Test
-  void aLeaderThatResignsIsToldFirstAndStandsAgain(TestCluster cluster) throws Exception {
+  void resigningLeaderIsNotifiedFirstAndCampaignsAgain(TestCluster cluster) throws Exception {
     List<String> calls = new ArrayList<>();
     Election ann = cluster.member(1).election("e", "ann");
     ann.onFollower(token -> {
@@ -51,7 +51,7 @@ class CoordinationTest {
   }
 
   @Test
-  void aLatchStaysOpenUntilItIsReset(TestCluster cluster) throws Exception {
+  void latchStaysOpenUntilReset(TestCluster cluster) throws Exception {
     assertThat(cluster.member(1).latch("l", 2).countDown()).isEqualTo(1);
     DistributedLatch latch = cluster.member(2).latch("l", 99);
     assertThat(latch.await(ofSeconds(1))).isFalse();
@@ -62,7 +62,7 @@ class CoordinationTest {
   }
 
   @Test
-  void aResetDoesNotHideThatALatchWasOpen(TestCluster cluster) {
+  void resetDoesNotHideOpeningFromWaiter(TestCluster cluster) {
     var waiter = cluster.member(1).async(() -> cluster.member(1).latch("l", 1).await(ofMinutes(1)));
     cluster.advance(ofSeconds(3));
     cluster.pause(1);
@@ -77,7 +77,7 @@ class CoordinationTest {
   }
 
   @Test
-  void aBarrierCountsNeitherADeadPartyNorOneThatGaveUp(TestCluster cluster) {
+  void barrierIgnoresDeadAndTimedOutParties(TestCluster cluster) {
     assertThatThrownBy(() -> cluster.member(2).barrier("b", 2).await(ofSeconds(3)))
         .isInstanceOf(TimeoutException.class)
         .hasMessage("/barrier/b had 1 of 2 parties: [member-2.test:8002]");
@@ -93,7 +93,7 @@ class CoordinationTest {
   }
 
   @Test
-  void theLargestBarrierFitsIntoOneTransaction(TestCluster cluster) {
+  void largestBarrierFitsInOneTransaction(TestCluster cluster) {
     Balsa member = cluster.member(1);
     var all =
         Stream.generate(() -> member.async(() -> member.barrier("b", 127).await(ofMinutes(1))))

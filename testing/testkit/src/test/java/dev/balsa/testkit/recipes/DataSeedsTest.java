@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The models of the recipes that need no hold. */
+/** Model-based tests of the recipes that do not use a hold. */
 @FaultsTest
 @QuickTest
 class DataSeedsTest {
-  /** Calls that each get the next place in one order: 1, 2, 3. */
+  /** Checks that calls receive consecutive sequence numbers, starting at 1. */
   private static final class Places {
     private final TreeSet<Long> answered = new TreeSet<>(Set.of(0L));
     private long begun;
@@ -53,7 +53,7 @@ class DataSeedsTest {
         assertThat(place)
             .as("each call counts once, in real-time order")
             .isBetween(before + 1, begun);
-        assertThat(answered.add(place)).as("no two calls have one place").isTrue();
+        assertThat(answered.add(place)).as("sequence numbers are unique").isTrue();
       } catch (NotDone nothingHappened) {
         begun--;
         throw nothingHappened;
@@ -77,13 +77,14 @@ class DataSeedsTest {
         switch (run.random.nextInt(3)) {
           case 0 -> sums.take(() -> program.balsa.counter("c").add(1));
           case 1 -> counts.take(() -> 9999 - program.balsa.latch("l", 9999).countDown());
-          default -> assertThat(ids.add(program.balsa.ids("i").next())).as("no id twice").isTrue();
+          default ->
+              assertThat(ids.add(program.balsa.ids("i").next())).as("IDs are unique").isTrue();
         }
       });
     }
   }
 
-  /** Each transaction claims the first free number. It depends only on a key that is absent. */
+  /** Each transaction claims the first free number, so it depends only on an absent key. */
   @ParameterizedTest
   @MethodSource(RecipeRun.SEEDS)
   void transactions(long seed) {
@@ -96,7 +97,7 @@ class DataSeedsTest {
             return program.balsa.transaction(tx -> {
               ReplicatedSet<Long> claimed = program.balsa.set("s", Long.class).in(tx);
               assertThat(known == 0 || claimed.contains(known))
-                  .as("answered writes are seen")
+                  .as("acknowledged writes are visible")
                   .isTrue();
               long number = known + 1;
               while (!claimed.add(number)) {
@@ -165,7 +166,7 @@ class DataSeedsTest {
           program.sleep(300);
         }
         assertThat(run.cluster.elapsed())
-            .as("no entry ends early")
+            .as("no entry expires early")
             .isGreaterThanOrEqualTo(earliest);
       });
     }
@@ -193,7 +194,7 @@ class DataSeedsTest {
       });
       heard.forEach((program, own) ->
           assertThat(own.changes)
-              .as("a listener hears the history")
+              .as("a listener receives the history")
               .isEqualTo(
                   history(run, "m/")
                       .filter(change -> change.revision() > own.after)
@@ -233,7 +234,7 @@ class DataSeedsTest {
         long old = answered.floorEntry(run.cluster.elapsed().minusMillis(1010)).getValue();
         long read = near.get("x");
         assertThat(read)
-            .as("reads show own writes and never go back")
+            .as("reads show own writes and are monotonic")
             .isGreaterThanOrEqualTo(known);
         assertThat(read).as("reads are at most a second old").isGreaterThanOrEqualTo(old);
         seen.merge(program.balsa, read, Math::max);

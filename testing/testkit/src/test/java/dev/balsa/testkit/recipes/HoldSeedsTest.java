@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The invariants of the recipes that stand on the member's lease. */
+/** Checks the invariants of the recipes that rely on the member's lease. */
 @FaultsTest
 @QuickTest
 class HoldSeedsTest {
   /**
-   * All holds of one name. A hold never comes back, so a check at each grant finds every overlap.
+   * All holds of one name. A lost hold is never regained, so a check per grant finds any overlap.
    */
   private static final class Holders {
     private record Held(Program program, Hold hold, int permits) {}
@@ -51,7 +51,7 @@ class HoldSeedsTest {
           .as("holders exclude each other")
           .isLessThanOrEqualTo(capacity);
       assertThat(all)
-          .as("tokens rise")
+          .as("tokens increase")
           .allMatch(each -> each.permits + permits <= capacity || each.hold.token() < hold.token());
       all.add(new Held(program, hold, permits));
     }
@@ -163,7 +163,7 @@ class HoldSeedsTest {
             program.work();
             election.resign();
           }
-          // Closing waits for a callback for only a second.
+          // Closing waits only one second for a callback.
           while (isInCallback.get()) {
             program.sleep(500);
           }
@@ -179,7 +179,8 @@ class HoldSeedsTest {
   void barrier(long seed) {
     int parties = 7;
     try (RecipeRun run = new RecipeRun(seed)) {
-      // For each party that waits: the most living parties that have waited at one moment with it.
+      // For each waiting party, the maximum number of live parties that waited concurrently with
+      // it.
       Map<Program, Long> most = new LinkedHashMap<>();
       Map<Long, Integer> passed = new HashMap<>();
       run.play(program -> {

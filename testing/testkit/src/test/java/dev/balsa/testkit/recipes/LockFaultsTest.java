@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The rows of the table of faults in docs/library/recipes/README.md. */
+/** Tests each row of the fault table in docs/library/recipes/README.md. */
 @BalsaTest
 class LockFaultsTest {
   static int follower(TestCluster cluster) {
@@ -50,7 +50,7 @@ class LockFaultsTest {
     return member.store().range(RangeRequest.prefix(Bytes.utf8(prefix))).kvs();
   }
 
-  /** Writes as a client of the store does. */
+  /** Writes directly to the store, as an external client would. */
   static void write(TestCluster cluster, Request request) {
     var answer =
         cluster
@@ -62,7 +62,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void theLockOfADeadHolderPassesOnAfterItsLease() throws Exception {
+  void lockOfDeadHolderIsReleasedWhenLeaseExpires() throws Exception {
     for (int heldMillis = 0; heldMillis < 4000; heldMillis += 800) {
       try (TestCluster cluster = new TestCluster(3, heldMillis)) {
         int holder = follower(cluster);
@@ -78,7 +78,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aRestartFreesTheLocksOfTheMemberAtOnce(TestCluster cluster) throws Exception {
+  void restartReleasesLocksImmediately(TestCluster cluster) throws Exception {
     int holder = follower(cluster);
     cluster.member(holder).lock("l").acquire();
     CompletableFuture<Hold> next = waiter(cluster, cluster.leader());
@@ -91,7 +91,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aPausedHolderKnowsOfItsLossAndItsLateWriteIsRefused(TestCluster cluster) throws Exception {
+  void pausedHolderDetectsLossAndLateWriteIsRejected(TestCluster cluster) throws Exception {
     Balsa holder = cluster.member(1);
     AtomicInteger losses = new AtomicInteger();
     Hold first = holder.lock("l").acquire().onLost(losses::incrementAndGet);
@@ -120,7 +120,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aHolderThatIsCutOffIsToldBeforeTheNextOneBegins(TestCluster cluster) throws Exception {
+  void isolatedHolderIsNotifiedBeforeNextAcquires(TestCluster cluster) throws Exception {
     int holder = follower(cluster);
     Balsa other = cluster.member(cluster.leader());
     AtomicInteger losses = new AtomicInteger();
@@ -136,7 +136,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aNewLeaderChangesNeitherHoldsNorTheOrderOfWaiters(TestCluster cluster) throws Exception {
+  void leaderChangePreservesHoldsAndWaiterOrder(TestCluster cluster) throws Exception {
     int holder = follower(cluster);
     Hold first = cluster.member(holder).lock("l").acquire();
     CompletableFuture<Hold> second = waiter(cluster, holder % 3 + 1);
@@ -154,7 +154,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void withoutAMajorityHoldsAreLostAndWaitersWaitOn(TestCluster cluster) throws Exception {
+  void quorumLossLosesHoldsButKeepsWaiters(TestCluster cluster) throws Exception {
     Hold first = cluster.member(1).lock("l").acquire();
     CompletableFuture<Hold> next = waiter(cluster, 2);
     cluster.cut(1);
@@ -171,7 +171,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aWaiterThatGivesUpOrIsInterruptedLeaves(TestCluster cluster) throws Exception {
+  void timedOutOrInterruptedWaiterLeavesQueue(TestCluster cluster) throws Exception {
     cluster.member(1).lock("l").acquire();
     Balsa member = cluster.member(2);
     assertThat(member.lock("l").tryAcquire(Duration.ZERO)).isNull();
@@ -188,14 +188,14 @@ class LockFaultsTest {
     assertThat(keys(member, "/lock/l/")).hasSize(1);
   }
 
-  /** The lease outlives the outages of a test, so it cannot be the lease that cleans up. */
+  /** Creates a cluster whose leases outlast the test's outages, so expiry cannot cause cleanup. */
   static TestCluster withLongLeases() {
     return new TestCluster(
         3, 1, cluster -> cluster.settings(MemberSettings.STANDARD.withLeaseSeconds(600)));
   }
 
   @Test
-  void aWaiterWithoutAnAnswerNeverGetsTheLockLater() throws Exception {
+  void acquireWithUnknownOutcomeLeavesNoLock() throws Exception {
     try (TestCluster cluster = withLongLeases()) {
       int slow = follower(cluster);
       Balsa other = cluster.member(cluster.leader());
@@ -210,7 +210,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aReleaseWithoutAnAnswerGoesOnInTheBackground() throws Exception {
+  void releaseIsRetriedInBackground() throws Exception {
     try (TestCluster cluster = withLongLeases()) {
       Hold first = cluster.member(1).lock("l").acquire();
       CompletableFuture<Hold> next = waiter(cluster, 2);
@@ -225,7 +225,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aWaiterWhoseLeaseIsRevokedQueuesAgain(TestCluster cluster) throws Exception {
+  void waiterRequeuesAfterLeaseRevocation(TestCluster cluster) throws Exception {
     Hold first = cluster.member(1).lock("l").acquire();
     CompletableFuture<Hold> next = waiter(cluster, 2);
     write(cluster, new LeaseRevokeRequest(keys(cluster.member(2), "/lease/2/").getFirst().lease()));
@@ -235,7 +235,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aHoldWhoseKeyAClientDeletesIsLost(TestCluster cluster) throws Exception {
+  void deletingKeyLosesHold(TestCluster cluster) throws Exception {
     AtomicInteger losses = new AtomicInteger();
     Hold hold = cluster.member(1).lock("l").acquire().onLost(losses::incrementAndGet);
     write(cluster, DeleteRangeRequest.prefix(Bytes.utf8("/lock/l/")));
@@ -244,7 +244,7 @@ class LockFaultsTest {
   }
 
   @Test
-  void aFullStoreKeepsHoldsAndRefusesNewOnes() throws Exception {
+  void fullStoreKeepsHoldsAndRejectsNewOnes() throws Exception {
     MemberSettings small = MemberSettings.STANDARD.with(StoreLimits.STANDARD.withStoreBytes(8192));
     try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
       Balsa member = cluster.member(1);

@@ -23,7 +23,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
-@SuppressWarnings("LockNotBeforeTry") // The locks end with the cluster.
+@SuppressWarnings("LockNotBeforeTry") // Closing the cluster releases the locks.
 class LocksTest {
   @Test
   void membersWithoutHoldsHaveNoLeaseAndNoTicks(TestCluster cluster) {
@@ -37,7 +37,7 @@ class LocksTest {
   }
 
   @Test
-  void allHoldsOfAMemberAreKeysOfEtcdsLayoutOnOneLease(TestCluster cluster) throws Exception {
+  void holdsUseEtcdKeyLayoutAndShareOneLease(TestCluster cluster) throws Exception {
     Balsa member = cluster.member(1);
     Hold hold = member.lock("l").acquire();
     member.lock("/billing/nightly").acquire();
@@ -49,7 +49,7 @@ class LocksTest {
   }
 
   @Test
-  void aSecondCloseLeavesTheNextHoldAlone(TestCluster cluster) throws Exception {
+  void secondCloseDoesNotAffectNextHold(TestCluster cluster) throws Exception {
     AtomicInteger losses = new AtomicInteger();
     Hold first = cluster.member(1).lock("l").acquire().onLost(losses::incrementAndGet);
     first.close();
@@ -61,7 +61,7 @@ class LocksTest {
   }
 
   @Test
-  void aThreadEntersAgainThroughAnyObjectOfTheName(TestCluster cluster) {
+  void lockIsReentrantAcrossInstances(TestCluster cluster) {
     Balsa member = cluster.member(1);
     member.lock("l").lock();
     Hold hold = member.lock("l").current();
@@ -75,7 +75,7 @@ class LocksTest {
   }
 
   @Test
-  void aThreadCannotEnterALostLockUntilItHasLeft(TestCluster cluster) {
+  void lostLockCannotBeReenteredUntilUnlocked(TestCluster cluster) {
     DistributedLock lock = cluster.member(1).lock("l");
     lock.lock();
     LockFaultsTest.write(cluster, DeleteRangeRequest.prefix(Bytes.utf8("/lock/")));
@@ -85,7 +85,7 @@ class LocksTest {
   }
 
   @Test
-  void noRecipeWaitsWithinATransaction(TestCluster cluster) throws Exception {
+  void recipesCannotBlockInTransaction(TestCluster cluster) throws Exception {
     Balsa member = cluster.member(1);
     List<ThrowingCallable> waits =
         List.of(
@@ -105,7 +105,7 @@ class LocksTest {
   }
 
   @Test
-  void readersShareAndDoNotOvertakeAWriter(TestCluster cluster) throws Exception {
+  void readersShareAndDoNotOvertakeWriter(TestCluster cluster) throws Exception {
     DistributedReadWriteLock lock = cluster.member(1).readWriteLock("l");
     lock.readLock().lock();
     assertThatThrownBy(lock.writeLock()::lock).hasMessageContaining("would deadlock");
@@ -120,7 +120,7 @@ class LocksTest {
   }
 
   @Test
-  void aResizeWakesWaitersAndTakesNoPermitAway(TestCluster cluster) throws Exception {
+  void resizeWakesWaitersAndRevokesNoPermit(TestCluster cluster) throws Exception {
     Hold two = cluster.member(1).semaphore("s", 3).acquire(2);
     DistributedSemaphore semaphore = cluster.member(2).semaphore("s", 99);
     assertThat(semaphore.available()).isEqualTo(1);

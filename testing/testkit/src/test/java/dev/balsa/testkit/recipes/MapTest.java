@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Time to live, listeners and the near cache. */
+/** Tests of time to live, listeners and the near cache. */
 @BalsaTest
 class MapTest {
   private final List<MapChange<String, Integer>> heard = new ArrayList<>();
@@ -32,7 +32,7 @@ class MapTest {
   }
 
   @Test
-  void anEntryEndsAfterItsTimeUnlessAPlainPutFollows(TestCluster cluster) {
+  void entryExpiresUnlessOverwrittenWithoutTtl(TestCluster cluster) {
     ReplicatedMap<String, Integer> map = map(cluster, cluster.leader());
     cluster
         .member(1)
@@ -54,7 +54,7 @@ class MapTest {
   }
 
   @Test
-  void putsOfOneSecondShareALease(TestCluster cluster) {
+  void putsWithinOneSecondShareLease(TestCluster cluster) {
     int member = cluster.leader();
     for (int i = 0; i < 50; i++) {
       map(cluster, member).put("hot", i, ofMinutes(60));
@@ -63,7 +63,7 @@ class MapTest {
   }
 
   @Test
-  void aListenerResumesAfterARestart(TestCluster cluster) {
+  void listenerResumesAfterRestart(TestCluster cluster) {
     map(cluster, 2).put("a", 1);
     map(cluster, 1).listen(heard::add);
     map(cluster, 2).put("a", 2);
@@ -81,7 +81,7 @@ class MapTest {
   }
 
   @Test
-  void compactedChangesArriveAsAGap(TestCluster cluster) {
+  void compactedChangesArriveAsGap(TestCluster cluster) {
     map(cluster, 1).put("a", 1);
     map(cluster, 1).remove("a");
     compact(cluster, 3);
@@ -96,7 +96,7 @@ class MapTest {
   }
 
   @Test
-  void aQuietMapHasNoGap(TestCluster cluster) {
+  void idleMapHasNoGap(TestCluster cluster) {
     map(cluster, 1).listen(heard::add);
     cluster.member(1).counter("other").add(1);
     cluster.member(1).counter("other").add(1);
@@ -107,7 +107,7 @@ class MapTest {
   }
 
   @Test
-  void aSlowListenerReadsOnUntilCompactionPassesIt(TestCluster cluster) {
+  void slowListenerContinuesUntilCompaction(TestCluster cluster) {
     map(cluster, 1)
         .listen(change -> {
           heard.add(change);
@@ -123,7 +123,7 @@ class MapTest {
   }
 
   @Test
-  void aListenerSurvivesItsExceptionsAndUnreadableValues(TestCluster cluster) {
+  void listenerSurvivesExceptionsAndUnreadableValues(TestCluster cluster) {
     map(cluster, 1)
         .listen(change -> {
           heard.add(change);
@@ -136,7 +136,7 @@ class MapTest {
   }
 
   @Test
-  void aNearMapDecodesEachRevisionOnceAndWaitsForNoThread(TestCluster cluster) {
+  void nearMapDecodesEachRevisionOnceWithoutBlocking(TestCluster cluster) {
     var near = cluster.member(1).map("m", String.class).near(ofSeconds(1));
     near.put("a", "one");
     String first = near.get("a");

@@ -30,7 +30,7 @@ class QueueTest {
   }
 
   @Test
-  void anElementThatIsGivenBackReturnsToItsPlace(TestCluster cluster) throws Exception {
+  void releasedElementKeepsItsPosition(TestCluster cluster) throws Exception {
     List.of("a", "b", "c").forEach(queue(cluster, 1)::put);
     Delivery<String> first = queue(cluster, 2).receive(Duration.ZERO);
     assertThat(queue(cluster, 3).take()).isEqualTo("b");
@@ -59,7 +59,7 @@ class QueueTest {
   }
 
   @Test
-  void anElementHasItsEffectOnceWheneverItsConsumerIsKilled(TestCluster cluster) throws Exception {
+  void elementTakesEffectOnceDespiteConsumerCrash(TestCluster cluster) throws Exception {
     int victim = LockFaultsTest.follower(cluster);
     Balsa other = cluster.member(cluster.leader());
     List<String> all = new ArrayList<>();
@@ -78,12 +78,12 @@ class QueueTest {
   }
 
   @Test
-  void aLateCloseLeavesTheNextDeliveryAlone(TestCluster cluster) throws Exception {
+  void lateCloseDoesNotAffectNextDelivery(TestCluster cluster) throws Exception {
     arrivesLate(cluster, Delivery::close);
   }
 
   @Test
-  void aLateDoneLeavesTheNextDeliveryAlone(TestCluster cluster) throws Exception {
+  void lateDoneDoesNotAffectNextDelivery(TestCluster cluster) throws Exception {
     arrivesLate(cluster, Delivery::done);
   }
 
@@ -99,12 +99,12 @@ class QueueTest {
     Delivery<String> second = other.receive(ofSeconds(5));
     cluster.heal();
     cluster.advance(ofSeconds(5));
-    assertThat(second.isHeld()).as("the next delivery stays").isTrue();
+    assertThat(second.isHeld()).as("the next delivery is still held").isTrue();
     assertThat(ending.exceptionNow()).isInstanceOf(LockLostException.class);
   }
 
   @Test
-  void aReceiveWithoutAnAnswerGivesItsElementBack() throws Exception {
+  void receiveWithUnknownOutcomeReleasesElement() throws Exception {
     try (TestCluster cluster = LockFaultsTest.withLongLeases()) {
       int slow = LockFaultsTest.follower(cluster);
       queue(cluster, slow).put("a");
@@ -118,7 +118,7 @@ class QueueTest {
   }
 
   @Test
-  void aPutCostsOneRequestHoweverManyThreadsWait(TestCluster cluster) {
+  void putCostsOneRequestRegardlessOfWaiters(TestCluster cluster) {
     Balsa member = cluster.member(cluster.leader());
     ReplicatedQueue<String> queue = member.queue("q", String.class);
     var takers = Stream.generate(() -> member.async(queue::take)).limit(20).toList();
@@ -133,7 +133,7 @@ class QueueTest {
   }
 
   @Test
-  void anUnreadableElementCanBeRemoved(TestCluster cluster) throws Exception {
+  void unreadableElementCanBeRemoved(TestCluster cluster) throws Exception {
     queue(cluster, 1).put("no number");
     Delivery<Long> job = cluster.member(1).queue("q", Long.class).receive(Duration.ZERO);
     assertThatThrownBy(job::value).isInstanceOf(CodecException.class);
@@ -142,7 +142,7 @@ class QueueTest {
   }
 
   @Test
-  void anElementThatReplacesTheLastOneBeginsWithAttemptOne(TestCluster cluster) throws Exception {
+  void elementReplacingLastOneStartsAtAttemptOne(TestCluster cluster) throws Exception {
     ReplicatedQueue<String> queue = queue(cluster, 1);
     queue.put("a");
     Delivery<String> job = queue.receive(Duration.ZERO);
@@ -161,7 +161,7 @@ class QueueTest {
   }
 
   @Test
-  void aTransactionCannotWait(TestCluster cluster) {
+  void takeCannotBlockInTransaction(TestCluster cluster) {
     cluster
         .member(1)
         .transaction(tx ->

@@ -23,15 +23,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plants one bug at a time in the real classes, and expects a test to fail with the right property.
- * The same tests pass without the bug. See docs/library/recipes/tests.md.
+ * Plants one bug at a time in the production classes and expects a test to fail with the matching
+ * property. The same tests pass without the bug. See docs/library/recipes/tests.md.
  */
 class RecipeMutantsTest {
   private static final int SEEDS_MAX = 60;
   private static final String LIBRARY = "library/balsa/src/main/java/dev/balsa/";
   private static final String HOLDS = LIBRARY + "recipes/holds/";
 
-  /** A search and a replacement in a file, and the test that must fail with these words. */
+  /** A text replacement in a file, and the test that must fail with the given message. */
   record Bug(String what, String file, String search, String replace, String test, String words) {
     String source() throws IOException {
       String source = Files.readString(Sources.root().resolve(file + ".java"));
@@ -48,28 +48,28 @@ class RecipeMutantsTest {
   private static final List<Bug> BUGS =
       List.of(
           new Bug(
-              "time counts from the answer of a renewal",
+              "lease measured from the renewal response",
               HOLDS + "GrantedLease",
               "extend(sent);",
               "extend(Renewal.sentNow(threads, sent.ttlSeconds()));",
               "HoldSeedsTest.lock",
               "holders exclude each other"),
           new Bug(
-              "close compares no revision",
+              "close does not compare the revision",
               HOLDS + "LeasedKey",
               "List.of(exists())",
               "List.of()",
-              "QueueTest.aLateCloseLeavesTheNextDeliveryAlone",
-              "the next delivery stays"),
+              "QueueTest.lateCloseDoesNotAffectNextDelivery",
+              "the next delivery is still held"),
           new Bug(
-              "a waiter that gives up leaves its key",
+              "a timed-out waiter leaves its key",
               HOLDS + "WaitQueue",
               "own.abandon();\n        } else",
               "return false; } else",
               "HoldSeedsTest.lock",
               "every waiter is served"),
           new Bug(
-              "require asks only isHeld",
+              "require checks only isHeld",
               HOLDS + "LeasedKey",
               "transaction.require(exists());",
               "",
@@ -104,7 +104,7 @@ class RecipeMutantsTest {
               "HoldSeedsTest.barrier",
               "all parties waited at one moment"),
           new Bug(
-              "a repeated command gets a new number",
+              "a retried command gets a new number",
               "engine/node/src/main/java/dev/balsa/node/sessions/SessionWindow",
               "call.sent(answers);",
               "if (call.attempts() > 0) { givenUp(call); add(call); } call.sent(answers);",
@@ -115,8 +115,8 @@ class RecipeMutantsTest {
               HOLDS + "ReceivedElement",
               "new TxnRequest(isOwn,",
               "new TxnRequest(List.of(),",
-              "QueueTest.aLateDoneLeavesTheNextDeliveryAlone",
-              "the next delivery stays"),
+              "QueueTest.lateDoneDoesNotAffectNextDelivery",
+              "the next delivery is still held"),
           new Bug(
               "a transaction's done does not remove the element",
               HOLDS + "ReceivedElement",
@@ -125,7 +125,7 @@ class RecipeMutantsTest {
               "HoldSeedsTest.deliveries",
               "each element has its effect once"),
           new Bug(
-              "take leaves its element",
+              "take does not remove its element",
               "engine/kv/src/main/java/dev/balsa/kv/Changes",
               "draft.delete(element);",
               "if (element.modRevision() % 9 > 0) draft.delete(element);",
@@ -137,23 +137,23 @@ class RecipeMutantsTest {
               "conditions.add(Compare.absent(read.key()));",
               "",
               "DataSeedsTest.transactions",
-              "no two calls have one place"),
+              "sequence numbers are unique"),
           new Bug(
-              "the leader's clock decides on a time to live",
+              "time to live uses the leader's clock",
               "engine/kv/src/main/java/dev/balsa/kv/duties/Ticks",
               "new TickRequest(seenMillis, elapsedMillis)",
               "new TickRequest(Math.max(seenMillis, nowNanos / MILLI - elapsedMillis), elapsedMillis)",
               "DataSeedsTest.timeToLive",
-              "no entry ends early"),
+              "no entry expires early"),
           new Bug(
               "the change at the registration is skipped",
               LIBRARY + "requests/ChangeCursor",
               "afterRevision + 1",
               "afterRevision + 2",
               "DataSeedsTest.listeners",
-              "a listener hears the history"),
+              "a listener receives the history"),
           new Bug(
-              "decoded values are found by key alone",
+              "decoded values are cached by key only",
               LIBRARY + "requests/DecodedValues",
               "&& known.revision() == pair.modRevision()",
               "",
@@ -162,7 +162,7 @@ class RecipeMutantsTest {
 
   @TempDir Path classes;
 
-  /** Each bug loads the whole library again, so only a long run tries more than two. */
+  /** Each bug reloads the whole library, so only a long run tests more than two. */
   static Stream<Bug> bugs() {
     String words =
         System.getProperty(
@@ -180,20 +180,21 @@ class RecipeMutantsTest {
   @ParameterizedTest
   @MethodSource("bugs")
   @FaultsTest
-  void aTestCatchesIt(Bug bug) throws Exception {
+  void testDetectsBug(Bug bug) throws Exception {
     try (URLClassLoader loader = libraryWith(bug)) {
       for (long seed = 1; seed <= SEEDS_MAX; seed++) {
         try {
           run(loader, bug.test, seed);
         } catch (InvocationTargetException failed) {
           if (String.valueOf(failed.getCause().getMessage()).contains(bug.words)) {
-            System.out.printf("%s: seed %d of %s breaks \"%s\"%n", bug, seed, bug.test, bug.words);
+            System.out.printf(
+                "%s: seed %d of %s violates \"%s\"%n", bug, seed, bug.test, bug.words);
             return;
           }
         }
       }
     }
-    throw new AssertionError("none of " + SEEDS_MAX + " seeds has caught: " + bug);
+    throw new AssertionError("none of " + SEEDS_MAX + " seeds detected: " + bug);
   }
 
   private URLClassLoader libraryWith(Bug bug) throws IOException {

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/recipes. Each page shows the lines between two comments of this file. */
+/** The examples in docs/library/recipes. Each page shows the lines between two marker comments. */
 @BalsaTest
 class RecipePagesTest {
   private final List<String> done = new ArrayList<>();
@@ -61,7 +61,7 @@ class RecipePagesTest {
   }
 
   @Test
-  void theEtcdPortIsOpenedAsInTheSuite() throws IOException {
+  void etcdPortExampleMatchesTestSuite() throws IOException {
     String page = Files.readString(Path.of("../../docs/library/recipes/etcd-clients.md"));
     List<String> shown = page.split("```java\n|\n  …", -1)[1].lines().toList();
     assertThat(

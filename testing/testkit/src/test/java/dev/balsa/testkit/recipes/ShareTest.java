@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader has the shortest path to the log, so it could win every contended update. */
+/** Checks fairness: the leader has the lowest latency, so it could win every contended update. */
 class ShareTest {
   private static final int CLIENTS_PER_MEMBER = 3;
   private static final int UPDATES = 150;

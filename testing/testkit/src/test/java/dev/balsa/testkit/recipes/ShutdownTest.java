@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Closing a member or an election never releases anything that is still in use. */
 @BalsaTest
 class ShutdownTest {
-  /** Less than what remains of a lease of 10 s that is renewed after a third of that. */
+  /** Less than the remainder of a 10 s lease that is renewed after a third of its TTL. */
   private static final Duration WITHIN_LEASE = ofSeconds(5);
 
   enum Recipe {
@@ -82,7 +82,7 @@ class ShutdownTest {
   }
 
   @Test
-  void aHoldThatOutlastsTheWaitIsLostAndExpiresWithTheLease() throws Exception {
+  void holdOutlastingCloseIsLostAndExpiresWithLease() throws Exception {
     Hold hold = Recipe.LOCK.acquire(closing);
     CompletableFuture<Hold> next = waiter(other, Recipe.LOCK);
     assertThat(closeInBackground()).succeedsWithin(ofSeconds(11));
@@ -91,7 +91,7 @@ class ShutdownTest {
   }
 
   @Test
-  void aHolderDoesNotWaitForItselfAndARestartDoesNotRevokeItsLease() throws Exception {
+  void holderDoesNotBlockOwnCloseAndRestartKeepsLease() throws Exception {
     closing.lock("l").lock();
     CompletableFuture<Hold> next = waiter(other, Recipe.LOCK);
     Duration before = cluster.elapsed();
@@ -119,7 +119,7 @@ class ShutdownTest {
   }
 
   @Test
-  void aLeaderWithoutOnFollowerKeepsItsKeyUntilTheLeaseExpires() throws Exception {
+  void leaderWithoutOnFollowerKeepsKeyUntilLeaseExpires() throws Exception {
     assertThat(closing.election("e").waitUntilLeader(ofSeconds(1))).isPresent();
     CompletableFuture<Long> next = successor();
     assertThat(closeInBackground()).succeedsWithin(ofSeconds(1));
@@ -134,7 +134,7 @@ class ShutdownTest {
 
   @ParameterizedTest
   @EnumSource
-  void theNextLeaderWaitsForOnFollower(Exit exit) throws Exception {
+  void nextLeaderWaitsForOnFollower(Exit exit) throws Exception {
     Election election = closing.election("e");
     var stopped = other.async(() -> other.latch("stopped", 1).await(ofSeconds(60)));
     election.onFollower(token -> stopped.join());

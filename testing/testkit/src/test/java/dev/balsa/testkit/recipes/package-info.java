@@ -1,4 +1,4 @@
-/** The recipes on simulated members: single faults, seeds with many, and planted bugs. */
+/** Tests of the recipes on simulated members: single faults, random faults and planted bugs. */
 @NullMarked
 package dev.balsa.testkit.recipes;
 
