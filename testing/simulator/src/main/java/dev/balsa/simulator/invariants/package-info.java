@@ -31,7 +31,8 @@
  * receivers</td><td>EveryoneAnswers</td></tr>
  * <tr><td>a leader starts with a no-op entry</td><td>§8</td><td>LeaderBeginsWithNoOp</td></tr>
  * <tr><td>a leader counts replicas only for its own term</td><td>§5.4.2</td><td>CommitsOwnTerm</td></tr>
- * <tr><td>commits are announced within a millisecond, or immediately if a client is waiting</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreTold</td></tr>
+ * <tr><td>commits are announced within a millisecond, or immediately if a client is
+ *     waiting</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreTold</td></tr>
  * <tr><td>a follower adopts the leader's commit index</td><td>Figure 2, AppendEntries, receiver
  * 5</td><td>FollowerCommits</td></tr>
  * <tr><td>a leader backtracks by term, not by entry</td><td>§5.3</td><td>GoesBackByTerms</td></tr>
@@ -45,11 +46,14 @@
  * §6.4</td><td>ReadsAreFresh</td></tr>
  * <tr><td>a read is confirmed by a majority</td><td>dissertation
  * §6.4</td><td>ReadsAreConfirmed</td></tr>
- * <tr><td>a session's command is applied at most once, and returns the matching result</td><td>dissertation §6.3</td><td>AppliedAtMostOnce</td></tr>
+ * <tr><td>a session's command is applied at most once, and returns the matching
+ *     result</td><td>dissertation §6.3</td><td>AppliedAtMostOnce</td></tr>
  * <tr><td>only a leader can order an election</td><td>dissertation §3.10,
  * §4.2.3</td><td>CampaignsAtOnceIfTold</td></tr>
- * <tr><td>a transfer finishes within an election timeout, and blocks proposals</td><td>dissertation §3.10</td><td>HandsOver</td></tr>
- * <tr><td>a leaseholder cannot be replaced; a promised vote is given to no other server; a transferring leader has no lease</td><td>dissertation §6.4.1</td><td>LeasesHold</td></tr>
+ * <tr><td>a transfer finishes within an election timeout, and blocks
+ *     proposals</td><td>dissertation §3.10</td><td>HandsOver</td></tr>
+ * <tr><td>a leaseholder cannot be replaced; a promised vote is given to no other server; a
+ *     transferring leader has no lease</td><td>dissertation §6.4.1</td><td>LeasesHold</td></tr>
  * <tr><td>a lease tolerates clock drift</td><td>dissertation
  * §6.4.1</td><td>LeaseAllowsForDrift</td></tr>
  * <tr><td>one membership change at a time, and not before an entry of the term is
@@ -67,11 +71,13 @@
  * <tr><td>a removed member does not disrupt the cluster</td><td>dissertation
  * §4.2.3</td><td>RemovedDisturbNobody</td></tr>
  * <tr><td>a snapshot has the configuration of its last entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
- * <tr><td>a received snapshot is intact, even if it reuses chunks</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
+ * <tr><td>a received snapshot is intact, even if it reuses
+ *     chunks</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
  * <tr><td>an active member is not replaced</td><td>docs/server/repair.md,
  * readmission</td><td>HeardKeepItsPlace</td></tr>
  * <tr><td>equal logs produce equal states</td><td>§2</td><td>EqualStates</td></tr>
- * <tr><td>an intact copy of committed entries remains</td><td>P1, with a minority corrupted</td><td>GoodCopyStays</td></tr>
+ * <tr><td>an intact copy of committed entries remains</td><td>P1, with a minority
+ *     corrupted</td><td>GoodCopyStays</td></tr>
  * <tr><td>a corrupt member does not participate</td><td>rule
  * D3</td><td>DamagedStaysSilent</td></tr>
  * </table>
