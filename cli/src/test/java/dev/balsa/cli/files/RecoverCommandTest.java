@@ -105,7 +105,6 @@ class RecoverCommandTest {
     }
   }
 
-  /** Follows the backup and restore steps in docs/server/backup.md. */
   @Test
   @SystemTest
   void copyOfStoppedMemberContainsAcknowledgedWrites() throws Exception {
