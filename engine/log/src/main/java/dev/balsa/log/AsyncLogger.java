@@ -4,15 +4,15 @@ import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A logger that never blocks its caller. The program's logger may write to a console that hangs,
- * and a leader that waits for it would lose its place.
+ * A logger that never blocks its caller. The application's logger may write to a blocked console,
+ * and a leader that waited for it would lose leadership.
  *
- * <p>Another thread passes the lines on to the program's logger, from a queue of {@value
- * #LINES_MAX} lines. When the queue is full, further lines are dropped, and a later line says how
- * many. Safe for use by many threads.
+ * <p>A background thread forwards messages to the application's logger from a queue of {@value
+ * #LINES_MAX} lines. When the queue is full, new lines are dropped and their number is logged
+ * later. Thread-safe.
  */
 public final class AsyncLogger implements System.Logger {
-  /** Lines that may wait in this process. */
+  /** Maximum number of queued lines per process. */
   public static final int LINES_MAX = 1_000;
 
   private static final DroppingExecutor WRITER =
@@ -21,26 +21,22 @@ public final class AsyncLogger implements System.Logger {
   private final System.Logger target;
   private final DroppingExecutor writer;
 
-  /** Creates a logger that passes its lines on through an executor. */
   AsyncLogger(System.Logger target, DroppingExecutor writer) {
     this.target = target;
     this.writer = writer;
   }
 
-  /** The logger of a class; it has the name of the class's package. */
+  /** Returns the logger named after the package of the given class. */
   public static System.Logger of(Class<?> user) {
     return of(user.getPackageName());
   }
 
-  /** The logger with this name. */
+  /** Returns the logger with the given name. */
   public static System.Logger of(String name) {
     return new AsyncLogger(System.getLogger(name), WRITER);
   }
 
-  /**
-   * Waits until the program's logger has received every line, at most for the given time in
-   * milliseconds.
-   */
+  /** Waits up to the given time for all queued lines to reach the application's logger. */
   public static void flush(long millis) {
     try {
       WRITER.awaitQuiet(millis);
@@ -54,7 +50,7 @@ public final class AsyncLogger implements System.Logger {
   }
 
   static String gap(long lines) {
-    return lines + " log lines were dropped here, since the logger took none for a while";
+    return "dropped " + lines + " log lines: logger is blocked";
   }
 
   @Override

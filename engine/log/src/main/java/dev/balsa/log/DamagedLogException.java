@@ -3,9 +3,9 @@ package dev.balsa.log;
 import java.io.IOException;
 
 /**
- * The log was changed after it was durable: bytes are different or missing. This is rot, not the
- * result of a crash. Acknowledged entries may be lost, so the log is not truncated and not opened
- * (rules D2, D3).
+ * Thrown if log data was modified or lost after it became durable. This indicates corruption rather
+ * than a crash. Acknowledged entries may be lost, so the log is neither truncated nor opened (rules
+ * D2, D3).
  */
 public final class DamagedLogException extends IOException {
   private static final long serialVersionUID = 1;
@@ -17,40 +17,40 @@ public final class DamagedLogException extends IOException {
 
   public DamagedLogException(String file, long offset, long index, String why) {
     super(
-        "The log is damaged: "
+        "The log is corrupt: "
             + file
             + " at byte "
             + offset
-            + ", from entry "
+            + ", starting at entry "
             + index
-            + " on: "
+            + ": "
             + why
-            + ". Acknowledged entries may be lost here, so this member does not go on."
-            + " If other members are healthy, set this data directory aside and let the member join"
-            + " again as a new one; if this is the only member, restore a backup."
-            + " 'balsa log verify' shows what is still whole.");
+            + ". Acknowledged entries may be lost, so this member cannot continue. If "
+                + "other members are healthy, move this data directory aside and rejoin as a "
+                + "new member; if this is the only member, restore a backup. Run 'balsa log "
+                + "verify' to see which data is intact.");
     this.file = file;
     this.offset = offset;
     this.index = index;
     this.why = why;
   }
 
-  /** The name of the damaged or missing file in the data directory. */
+  /** Returns the name of the corrupt or missing file in the data directory. */
   public String file() {
     return file;
   }
 
-  /** The position in the file where the damage begins, in bytes; 0 if the whole file is missing. */
+  /** Returns the byte position at which the corruption starts, or 0 if the file is missing. */
   public long offset() {
     return offset;
   }
 
-  /** The first entry that may be lost. */
+  /** Returns the index of the first entry that may be lost. */
   public long index() {
     return index;
   }
 
-  /** The kind of damage, in a few words. */
+  /** Returns a short description of the corruption. */
   public String why() {
     return why;
   }

@@ -3,8 +3,8 @@ package dev.balsa.log;
 import java.io.IOException;
 
 /**
- * A snapshot was changed after it was durable. It is neither restored nor sent; the log, an older
- * snapshot or another member has the same data.
+ * Thrown if a snapshot was modified after it became durable. A corrupt snapshot is neither restored
+ * nor sent; the data is recovered from the log, an older snapshot, or another member.
  */
 public final class DamagedSnapshotException extends IOException {
   private static final long serialVersionUID = 1;
@@ -15,30 +15,30 @@ public final class DamagedSnapshotException extends IOException {
 
   public DamagedSnapshotException(String file, long offset, String why) {
     super(
-        "The snapshot is damaged: "
+        "The snapshot is corrupt: "
             + file
             + " at byte "
             + offset
             + ": "
             + why
-            + ". It is not used. Take another snapshot, or let this member get one from the"
-            + " leader.");
+            + ". It will not be used. Take a new snapshot, or let this member receive "
+                + "one from the leader.");
     this.file = file;
     this.offset = offset;
     this.why = why;
   }
 
-  /** The name of the file in the data directory. */
+  /** Returns the name of the file in the data directory. */
   public String file() {
     return file;
   }
 
-  /** The position in the file where the damage begins, in bytes. */
+  /** Returns the byte position at which the corruption starts. */
   public long offset() {
     return offset;
   }
 
-  /** The kind of damage, in a few words. */
+  /** Returns a short description of the corruption. */
   public String why() {
     return why;
   }

@@ -6,74 +6,74 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A flat directory of files: everything that the log needs from an operating system.
+ * A flat directory of files: the log's only interface to the operating system.
  *
- * <p>The promises are weak, as those of real disks. Bytes written to a file survive a power loss
- * after {@link File#sync}; created, renamed and deleted names survive it after {@link #sync}.
- * Before that, each 512-byte sector of a write may be old or new, and so may each name. A method
- * that has thrown may have done a part of its work.
+ * <p>The guarantees are as weak as those of real disks. Written bytes survive a power failure after
+ * {@link File#sync}; file creations, renames, and deletions survive it after {@link #sync}. Until
+ * then, each 512-byte sector and each directory entry may have either its old or its new value. A
+ * method that throws may have partially completed.
  *
- * <p>Several threads may use different files at once. While one thread writes a file, others may
- * read it.
+ * <p>Different files may be used concurrently, and a file may be read by other threads while one
+ * thread writes it.
  */
 public interface Disk {
   /**
-   * The names of all files, sorted.
+   * Returns the sorted names of all files.
    *
    * @throws IOException if the directory cannot be read
    */
   List<String> list() throws IOException;
 
   /**
-   * Creates an empty file that only this user can read.
+   * Creates an empty file that is readable only by the current user.
    *
-   * @throws IOException if the name exists or the file cannot be created
-   * @throws DiskFullException if there is no room for it
+   * @throws IOException if the file exists or cannot be created
+   * @throws DiskFullException if the disk is full
    */
   File create(String name) throws IOException;
 
   /**
-   * Opens a file for reading; writing to it fails.
+   * Opens a file read-only.
    *
-   * @throws java.nio.file.NoSuchFileException if there is none of this name
-   * @throws IOException if it cannot be opened
+   * @throws java.nio.file.NoSuchFileException if the file does not exist
+   * @throws IOException if the file cannot be opened
    */
   File open(String name) throws IOException;
 
   /**
    * Opens a file for reading and writing.
    *
-   * @throws java.nio.file.NoSuchFileException if there is none of this name
-   * @throws IOException if it cannot be opened
+   * @throws java.nio.file.NoSuchFileException if the file does not exist
+   * @throws IOException if the file cannot be opened
    */
   File openForWriting(String name) throws IOException;
 
   /**
-   * Renames a file atomically, and replaces a file that had the new name.
+   * Renames a file atomically, replacing the target if it exists.
    *
-   * @throws IOException if that is not possible
+   * @throws IOException if an I/O error occurs
    */
   void rename(String from, String to) throws IOException;
 
   /**
    * Deletes a file.
    *
-   * @throws IOException if there is none or it cannot be deleted
+   * @throws IOException if the file does not exist or cannot be deleted
    */
   void delete(String name) throws IOException;
 
   /**
-   * Makes all created, renamed and deleted names durable.
+   * Makes all file creations, renames, and deletions durable.
    *
-   * @throws IOException if they may not be durable; a second call proves nothing
+   * @throws IOException if the sync fails; a successful retry does not imply durability
    */
   void sync() throws IOException;
 
   /**
-   * The free space for further writes; other programs may use some of it meanwhile.
+   * Returns an estimate of the free space, which other processes may consume at any time.
    *
-   * @return bytes, or {@link Long#MAX_VALUE} if there is no known limit
-   * @throws IOException if it is not known
+   * @return the free space in bytes, or {@link Long#MAX_VALUE} if there is no known limit
+   * @throws IOException if the free space cannot be determined
    */
   default long freeBytes() throws IOException {
     return Long.MAX_VALUE;
@@ -82,40 +82,40 @@ public interface Disk {
   /** An open file. */
   interface File extends Closeable {
     /**
-     * The length of the file in bytes.
+     * Returns the size of the file in bytes.
      *
-     * @throws IOException if it is not known
+     * @throws IOException if an I/O error occurs
      */
     long sizeBytes() throws IOException;
 
     /**
-     * Reads from a position until the buffer is full or the file ends.
+     * Reads from the given position until the buffer is full or the end of the file is reached.
      *
-     * @return number of bytes read; 0 at or after the end of the file
-     * @throws IOException if the disk fails
+     * @return the number of bytes read; 0 at or past the end of the file
+     * @throws IOException if an I/O error occurs
      */
     int read(long position, ByteBuffer into) throws IOException;
 
     /**
-     * Writes the rest of a buffer at a position; the file grows if necessary.
+     * Writes the buffer's remaining bytes at the given position, extending the file if necessary.
      *
-     * @throws IOException if not everything was written
-     * @throws DiskFullException if there is no room for it
+     * @throws IOException if the write is incomplete
+     * @throws DiskFullException if the disk is full
      */
     void write(long position, ByteBuffer from) throws IOException;
 
     /**
      * Makes all writes to this file durable.
      *
-     * @throws IOException if they may not be durable. A second call proves nothing, because an
-     *     operating system reports a failed write once and then treats the page as clean
+     * @throws IOException if the sync fails. A successful retry does not imply durability, because
+     * the operating system reports a failed write only once and then marks the page clean
      */
     void sync() throws IOException;
 
     /**
-     * Closes the file without making anything durable. Idempotent.
+     * Closes the file without syncing it. Idempotent.
      *
-     * @throws IOException if the operating system reports an error
+     * @throws IOException if an I/O error occurs
      */
     @Override
     void close() throws IOException;

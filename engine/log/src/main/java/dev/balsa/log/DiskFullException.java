@@ -3,18 +3,18 @@ package dev.balsa.log;
 import java.io.IOException;
 
 /**
- * There is no room for a write: the disk is full, or a quota or the limit of the file size is
- * reached. No durable data was lost.
+ * Thrown if a write fails because the disk is full or a quota or file size limit is reached. No
+ * durable data was lost.
  */
 public final class DiskFullException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** Creates one with a message that says which write failed and what to do. */
+  /** Creates an exception with the given detail message and cause. */
   public DiskFullException(String message, Throwable cause) {
     super(message, cause);
   }
 
-  /** Creates one with a message that says which write failed and what to do. */
+  /** Creates an exception with the given detail message. */
   public DiskFullException(String message) {
     super(message);
   }

@@ -8,10 +8,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks in order on a thread of its own, so that the caller never waits for their output. If
- * too many wait, further tasks are dropped and counted. Safe for use by many threads.
+ * Runs tasks in order on a dedicated thread, so that callers never block on output. When the queue
+ * is full, new tasks are dropped and counted. Thread-safe.
  *
- * <p>The thread is a daemon, and ends after a second without tasks.
+ * <p>The thread is a daemon and exits after one second of idleness.
  */
 public final class DroppingExecutor {
   private static final long IDLE_MILLIS = 1_000;
@@ -30,9 +30,10 @@ public final class DroppingExecutor {
   /**
    * Creates an executor.
    *
-   * @param weightMax total weight of the waiting tasks, in any unit; a single task may weigh more
-   * @param gap gets the number of dropped tasks, on the executor's thread, when their turn would
-   *     have come
+   * @param weightMax the maximum total weight of queued tasks, in any unit; a single task may
+   * exceed it
+   * @param gap called on the executor's thread with the number of dropped tasks, at the point where
+   * they would have run
    */
   public DroppingExecutor(String threadName, long weightMax, LongConsumer gap) {
     this.threadName = threadName;
@@ -41,9 +42,9 @@ public final class DroppingExecutor {
   }
 
   /**
-   * Adds a task, or drops it. Never blocks.
+   * Enqueues a task, or drops it if the queue is full. Never blocks.
    *
-   * @param task its exceptions are ignored
+   * @param task the task; any exception it throws is ignored
    */
   public synchronized void execute(long taskWeight, Runnable task) {
     if (weight > 0 && weight + taskWeight > weightMax) {
@@ -62,7 +63,7 @@ public final class DroppingExecutor {
     }
   }
 
-  /** Waits until all accepted tasks have run, at most for the given time in milliseconds. */
+  /** Waits up to the given time for all accepted tasks to complete. */
   public synchronized boolean awaitQuiet(long millis) throws InterruptedException {
     return await(() -> weight == 0 && (dropped == 0 || !running), millis);
   }
@@ -88,7 +89,7 @@ public final class DroppingExecutor {
         }
         next.task().run();
       } catch (Throwable thrown) {
-        // It cannot be logged: this is the way to the log.
+        // Cannot be logged, because logging itself uses this executor.
       } finally {
         done(next);
       }

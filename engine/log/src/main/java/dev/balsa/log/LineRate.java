@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits log lines that clients or strangers can cause: lets one line through in ten seconds, with
- * the number of lines that it suppressed before. Safe for use by many threads.
+ * Rate-limits log messages that remote clients can trigger. Allows one message every ten seconds
+ * and appends the number of suppressed messages. Thread-safe.
  */
 public final class LineRate {
   private static final long SECONDS = 10;
@@ -14,10 +14,10 @@ public final class LineRate {
   private long lastNanos;
   private long heldBack;
 
-  /** Creates it; the first line passes. */
+  /** Creates a limiter that allows the first message. */
   public LineRate() {}
 
-  /** The line to write now, or null to suppress it. */
+  /** Returns the message to log, or null if it is suppressed. */
   public synchronized @Nullable String pass(String line, long nowNanos) {
     long sinceNanos = nowNanos - lastNanos;
     if (begun && sinceNanos < TimeUnit.SECONDS.toNanos(SECONDS)) {
@@ -30,7 +30,7 @@ public final class LineRate {
             : line
                 + " ("
                 + heldBack
-                + " more like it in the last "
+                + " similar messages suppressed in the last "
                 + TimeUnit.NANOSECONDS.toSeconds(sinceNanos)
                 + " s)";
     begun = true;

@@ -3,26 +3,26 @@ package dev.balsa.log;
 import dev.balsa.core.Check;
 
 /**
- * The sizes and limits of a log. Existing files contain their own sizes, so every value except
- * {@code owner} and {@code group} may differ from one start to the next.
+ * The sizes and limits of a log. Existing files record their own sizes, so every value except
+ * {@code owner} and {@code group} may change between restarts.
  *
- * @param segmentBytes size of a segment file, allocated when the file is made; 4 KiB to 1 GiB, a
- *     multiple of 512, standard 16 MiB
- * @param recordBytesMax largest payload of one entry; 1 byte to {@link #recordBytesMost}, standard
- *     8 MiB
- * @param batchBytesMax largest write to the disk, except that one record always fits; 512 bytes to
- *     64 MiB, standard 1 MiB
- * @param tailBytesMax memory for the newest entries until they are applied, so that the applier
- *     need not read the disk; after that a 32nd of it. Counted by {@link
- *     dev.balsa.core.Entry#sizeBytes()}; 0 to 4 GiB, standard 32 MiB
- * @param group the Raft group of the log; 0 or more
- * @param owner the number of the data directory; files with another number are refused
- * @param snapshotChunkBytes longest chunk of a snapshot with a checksum of its own; the average is
- *     an eighth of it; 512 bytes to 1 MiB, standard 64 KiB
- * @param snapshotFingerprintsMax chunks of a snapshot with a fingerprint. A chunk that a member
- *     already has, by its fingerprint, is not sent; the chunks after these always are. Each takes
- *     up to 44 bytes of memory while the snapshot is read; 0 to 4 Mi, standard 1 Mi, enough for
- *     some 8 GiB
+ * @param segmentBytes the preallocated size of a segment file; a multiple of 512 from 4 KiB to 1
+ * GiB; the default is 16 MiB
+ * @param recordBytesMax the maximum payload size of an entry; 1 byte to {@link #recordBytesMost};
+ * the default is 8 MiB
+ * @param batchBytesMax the maximum size of a disk write, which a single record may exceed; 512
+ * bytes to 64 MiB; the default is 1 MiB
+ * @param tailBytesMax the size of the cache of unapplied entries, which saves the applier from
+ * reading the disk; applied entries may use 1/32 of it. Measured by {@link
+ * dev.balsa.core.Entry#sizeBytes()}; 0 to 4 GiB; the default is 32 MiB
+ * @param group the Raft group of the log; not negative
+ * @param owner the ID of the data directory; files with a different ID are rejected
+ * @param snapshotChunkBytes the maximum size of a checksummed snapshot chunk; the average size is
+ * 1/8 of this; 512 bytes to 1 MiB; the default is 64 KiB
+ * @param snapshotFingerprintsMax the maximum number of fingerprinted chunks per snapshot. A
+ * fingerprinted chunk is not sent if the receiver already has it; chunks beyond this limit are
+ * always sent. Each fingerprint uses up to 44 bytes of memory while the snapshot is read; 0 to 4
+ * Mi; the default is 1 Mi, which covers about 8 GiB
  */
 public record LogSettings(
     int segmentBytes,
@@ -34,41 +34,43 @@ public record LogSettings(
     int snapshotChunkBytes,
     int snapshotFingerprintsMax) {
   /**
-   * Space in a segment beside one payload: the header, the end mark, and the heads of a batch and
-   * of a record.
+   * Overhead of a segment with one payload: the segment header, end mark, batch header, and record
+   * header.
    */
   private static final int ROOM_BYTES = 2 * Sectors.CONTENT_BYTES + 32 + 36;
 
-  /** The longest segment file, in bytes. */
+  /** Maximum size of a segment file, in bytes. */
   public static final int SEGMENT_BYTES_MAX = 1 << 30;
 
-  /** The shortest chunk of a snapshot, in bytes. */
+  /** Minimum value of {@code snapshotChunkBytes}. */
   public static final int SNAPSHOT_CHUNK_BYTES_LEAST = 512;
 
-  /** The longest chunk of a snapshot, in bytes. */
+  /** Maximum value of {@code snapshotChunkBytes}. */
   public static final int SNAPSHOT_CHUNK_BYTES_MOST = 1 << 20;
 
-  /** The standard length of a chunk, in bytes. */
+  /** Default value of {@code snapshotChunkBytes}. */
   public static final int SNAPSHOT_CHUNK_BYTES_STANDARD = 64 << 10;
 
-  /** The most fingerprints in a snapshot. */
+  /** Maximum value of {@code snapshotFingerprintsMax}. */
   public static final int SNAPSHOT_FINGERPRINTS_MOST = 4 << 20;
 
-  /** The standard number of chunks with a fingerprint. */
+  /** Default value of {@code snapshotFingerprintsMax}. */
   public static final int SNAPSHOT_FINGERPRINTS_STANDARD = 1 << 20;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
 
-  /** Segments of 16 MiB, which are made in some ten milliseconds; payloads up to 8 MiB. */
+  /**
+   * The defaults: 16 MiB segments, which take about 10 ms to create, and payloads of up to 8 MiB.
+   */
   public static final LogSettings STANDARD =
       new LogSettings(16 * MIB, 8 * MIB, MIB, 32 * MIB, 0, 0);
 
   /**
-   * Checks all ranges.
+   * Validates the settings.
    *
-   * @throws IllegalArgumentException naming the setting, its value and its range
+   * @throws IllegalArgumentException if a value is out of range
    */
   public LogSettings {
     Check.range("segmentBytes", segmentBytes, 4 * KIB, SEGMENT_BYTES_MAX);
@@ -88,7 +90,7 @@ public record LogSettings(
     Check.range("snapshotFingerprintsMax", snapshotFingerprintsMax, 0, SNAPSHOT_FINGERPRINTS_MOST);
   }
 
-  /** Settings with the standard length and number of chunks. */
+  /** Creates settings with the default snapshot chunk size and fingerprint limit. */
   public LogSettings(
       int segmentBytes,
       int recordBytesMax,
@@ -107,7 +109,7 @@ public record LogSettings(
         SNAPSHOT_FINGERPRINTS_STANDARD);
   }
 
-  /** The same settings with other sizes of segments and payloads. */
+  /** Returns a copy with the given segment size and maximum payload size. */
   public LogSettings withSizes(int newSegmentBytes, int newRecordBytesMax) {
     return new LogSettings(
         newSegmentBytes,
@@ -120,7 +122,7 @@ public record LogSettings(
         snapshotFingerprintsMax);
   }
 
-  /** The same settings with other limits for a write and for the entries in memory. */
+  /** Returns a copy with the given maximum batch size and entry cache size. */
   public LogSettings withMemory(int newBatchBytesMax, long newTailBytesMax) {
     return new LogSettings(
         segmentBytes,
@@ -133,7 +135,7 @@ public record LogSettings(
         snapshotFingerprintsMax);
   }
 
-  /** The same settings for another data directory. */
+  /** Returns a copy with the given data directory ID. */
   public LogSettings withOwner(long newOwner) {
     return new LogSettings(
         segmentBytes,
@@ -146,7 +148,7 @@ public record LogSettings(
         snapshotFingerprintsMax);
   }
 
-  /** The same settings for another group. */
+  /** Returns a copy with the given group. */
   public LogSettings withGroup(int newGroup) {
     return new LogSettings(
         segmentBytes,
@@ -159,7 +161,7 @@ public record LogSettings(
         snapshotFingerprintsMax);
   }
 
-  /** The same settings with another length of chunks. */
+  /** Returns a copy with the given maximum snapshot chunk size. */
   public LogSettings withSnapshotChunkBytes(int newSnapshotChunkBytes) {
     return new LogSettings(
         segmentBytes,
@@ -172,7 +174,7 @@ public record LogSettings(
         snapshotFingerprintsMax);
   }
 
-  /** The same settings with another number of chunks with a fingerprint. */
+  /** Returns a copy with the given fingerprint limit. */
   public LogSettings withSnapshotFingerprintsMax(int newSnapshotFingerprintsMax) {
     return new LogSettings(
         segmentBytes,
@@ -185,12 +187,12 @@ public record LogSettings(
         newSnapshotFingerprintsMax);
   }
 
-  /** The largest payload that fits into a segment of this length, in bytes. */
+  /** Returns the size of the largest payload that fits in a segment of the given size. */
   public static int recordBytesMost(int segmentBytes) {
     return Sectors.contentBytes(segmentBytes) - ROOM_BYTES;
   }
 
-  /** The shortest segment into which a payload of this length fits, in bytes. */
+  /** Returns the size of the smallest segment that can hold a payload of the given size. */
   public static int segmentBytesLeast(int recordBytesMax) {
     return Math.max(4 * KIB, Sectors.position(Sectors.next(recordBytesMax + ROOM_BYTES)));
   }

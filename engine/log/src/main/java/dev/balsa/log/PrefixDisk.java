@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A part of a disk as a disk of its own: either the files whose names begin with a prefix, without
- * that prefix, or all other files. Safe for use by many threads if the disk is.
+ * A view of a disk that contains either the files with a given name prefix or all other files.
+ * Thread-safe if the underlying disk is.
  */
 public final class PrefixDisk implements Disk {
   private final Disk disk;
@@ -18,12 +18,12 @@ public final class PrefixDisk implements Disk {
     this.hidden = hidden;
   }
 
-  /** The files whose names begin with a prefix. Here their names are without it. */
+  /** Returns a view of the files whose names start with the prefix, with the prefix removed. */
   public static PrefixDisk of(Disk disk, String prefix) {
     return new PrefixDisk(disk, prefix, "");
   }
 
-  /** The files whose names do not begin with a prefix. */
+  /** Returns a view of the files whose names do not start with the prefix. */
   public static PrefixDisk without(Disk disk, String prefix) {
     return new PrefixDisk(disk, "", prefix);
   }

@@ -4,25 +4,25 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The sectors of a segment file. A disk writes a sector completely or not at all. Each one ends
- * with a stamp: the number of the segment for which it was last written.
+ * The sector layout of a segment file. Sector writes are atomic. Each sector ends with a stamp that
+ * identifies the segment for which it was last written.
  *
- * <p>Records use the other bytes. An <em>offset</em> counts only these; a <em>position</em> is a
- * position in the file.
+ * <p>Records use the remaining bytes. An <em>offset</em> counts only those bytes; a
+ * <em>position</em> counts all bytes in the file.
  */
 public final class Sectors {
   /*
-   * A sector with the stamp of a lower segment was never written for this one. That is how a torn
-   * write is told from rot (rule D2), both in a new file, which is filled with stamps of segment
-   * 0, and in the reused file of an older segment. A stamp is the segment number, mixed with the
-   * owner and the place of the sector by an invertible function. Any other value, for example
-   * zeros, a stamp with a changed bit or one from another place, gives a number that no segment
-   * has had, except in one case of many billions.
+   * A sector stamped with a lower segment number was never written for this segment. This
+   * distinguishes a torn write from corruption (rule D2), both in a new file, which is filled with
+   * stamps for segment 0, and in a recycled one. A stamp is the segment number mixed with the owner
+   * and the sector index by an invertible function. Any other value, such as zeros, a stamp with a
+   * flipped bit, or a misplaced stamp, decodes to an unused segment number with overwhelming
+   * probability.
    */
-  /** Bytes that a disk writes completely or not at all. */
+  /** The unit of atomic disk writes, in bytes. */
   public static final int SECTOR_BYTES = 512;
 
-  /** Bytes of a sector without its stamp. */
+  /** Size of a sector without its stamp, in bytes. */
   public static final int CONTENT_BYTES = SECTOR_BYTES - Long.BYTES;
 
   private final long owner;
@@ -33,38 +33,41 @@ public final class Sectors {
     this.segmentId = segmentId;
   }
 
-  /** The position of the next sector, or this one if a sector begins here. */
+  /** Rounds a position up to a sector boundary. */
   public static int roundUp(int position) {
     return (position + SECTOR_BYTES - 1) & -SECTOR_BYTES;
   }
 
-  /** The offset of the next sector, or this one if a sector begins here. */
+  /** Rounds an offset up to a sector boundary. */
   public static int next(int offset) {
     return Math.ceilDiv(offset, CONTENT_BYTES) * CONTENT_BYTES;
   }
 
-  /** Bytes for content in a file of this length. */
+  /** Returns the content capacity of a file of the given size, in bytes. */
   public static int contentBytes(long fileBytes) {
     return (int) (fileBytes / SECTOR_BYTES) * CONTENT_BYTES;
   }
 
-  /** The position in the file of an offset. */
+  /** Converts an offset to a file position. */
   public static int position(int offset) {
     return offset / CONTENT_BYTES * SECTOR_BYTES + offset % CONTENT_BYTES;
   }
 
-  /** The offset of a position; for a position within a stamp, that of the next sector. */
+  /**
+   * Converts a file position to an offset. A position within a stamp maps to the start of the next
+   * sector.
+   */
   public static int offset(int position) {
     return position / SECTOR_BYTES * CONTENT_BYTES
         + Math.min(position % SECTOR_BYTES, CONTENT_BYTES);
   }
 
   /**
-   * Turns the content at the start of a buffer into sectors, in the same buffer.
+   * Converts the content at the start of a buffer to stamped sectors, in place.
    *
-   * @param offset offset of the first sector
-   * @param contentBytes length of the content, a multiple of {@link #CONTENT_BYTES}
-   * @return the same buffer, ready to be written to the file
+   * @param offset the offset of the first sector
+   * @param contentBytes the content length, a multiple of {@link #CONTENT_BYTES}
+   * @return the buffer, ready to be written to the file
    */
   public ByteBuffer stamp(ByteBuffer buffer, int offset, int contentBytes) {
     int count = contentBytes / CONTENT_BYTES;
@@ -77,8 +80,8 @@ public final class Sectors {
   }
 
   /**
-   * Writes the stamps into a buffer of sectors for a position of the file, and changes nothing
-   * else.
+   * Writes the stamps for the given file position into a buffer of sectors, leaving the content
+   * unchanged.
    */
   public void fill(ByteBuffer sectors, int position) {
     for (int at = 0; at + SECTOR_BYTES <= sectors.limit(); at += SECTOR_BYTES) {
@@ -87,7 +90,7 @@ public final class Sectors {
   }
 
   /**
-   * Removes the stamps from a buffer of sectors; an incomplete last sector is left out.
+   * Removes the stamps from a buffer of sectors, discarding an incomplete last sector.
    *
    * @return the stamps
    */
@@ -102,8 +105,8 @@ public final class Sectors {
   }
 
   /**
-   * Reads sectors, beginning with the one that contains an offset, until the buffer is full, and
-   * removes the stamps.
+   * Fills the buffer with sectors, starting with the one that contains the offset, and removes the
+   * stamps.
    *
    * @return the offset of the first byte in the buffer
    */
@@ -114,12 +117,12 @@ public final class Sectors {
     return sector * CONTENT_BYTES;
   }
 
-  /** Whether a sector was written for this segment. */
+  /** Returns whether a sector was written for this segment. */
   public boolean isReached(long stamp, int sector) {
     return stamp == stamp(sector);
   }
 
-  /** Whether a sector was last written for an older segment, or never. */
+  /** Returns whether a sector is unwritten or was last written for an older segment. */
   public boolean isUnreached(long stamp, int sector) {
     long number = unmixed(stamp) ^ place(sector);
     return number >= 0 && number < segmentId;
@@ -133,14 +136,14 @@ public final class Sectors {
     return mixed(owner + sector);
   }
 
-  /** Stafford's mix 13 (the finaliser of SplitMix64). */
+  /** Applies Stafford's Mix13, the finalizer of SplitMix64. */
   private static long mixed(long value) {
     long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
     return z ^ (z >>> 31);
   }
 
-  /** The inverse of {@link #mixed}. */
+  /** Inverts {@link #mixed}. */
   private static long unmixed(long value) {
     long z = (value ^ (value >>> 31) ^ (value >>> 62)) * 0x319642b2d24d8ec3L;
     z = (z ^ (z >>> 27) ^ (z >>> 54)) * 0x96de1b173f119089L;

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * Thrown if stored data has a format version that this release cannot read. The data is not
- * damaged, so it must not be repaired, replaced, or moved.
+ * corrupt, so it must not be repaired, replaced, or moved.
  */
 public final class UnsupportedFormatException extends IOException {
   private static final long serialVersionUID = 1;
@@ -12,21 +12,21 @@ public final class UnsupportedFormatException extends IOException {
   /**
    * Creates an exception.
    *
-   * @param what names the data, such as the path of a file
+   * @param what a description of the data, such as a file path
    * @param found the format version of the data
    * @param supported the format version that this release writes
    */
   public UnsupportedFormatException(String what, long found, long supported) {
     super(
-        ("%s is of format %d, and this version reads format %d. It was written by %s version of"
-                + " Balsa: use the version that wrote it")
+        ("%s has format %d, but this version reads format %d. It was written by %s "
+            + "version of Balsa: use the version that wrote it")
             .formatted(what, found, supported, found < supported ? "an older" : "a newer"));
   }
 
   /**
-   * Creates an exception for an intact record of a kind that has no version number.
+   * Creates an exception for an intact but unrecognized record that has no version number.
    *
-   * @param why says which record this release does not know
+   * @param why a description of the record
    */
   public UnsupportedFormatException(String why) {
     super(why + ". It was written by another version of Balsa: use the version that wrote it");

@@ -1,7 +1,7 @@
 /**
- * The log on disk: append-only segments of checksummed records, snapshot files, and the recovery
- * that decides after a crash which data is valid. All file access goes through one interface,
- * {@link dev.balsa.log.Disk}, so that a simulated disk can lose and tear writes.
+ * The on-disk log: append-only segments of checksummed records, snapshot files, and crash recovery.
+ * All file access goes through {@link dev.balsa.log.Disk}, so that a simulated disk can lose and
+ * tear writes.
  */
 @NullMarked
 package dev.balsa.log;

@@ -1,6 +1,6 @@
 package dev.balsa.net;
 
-/** Reports that a member must stop, because its data directory can no longer be trusted. */
+/** Thrown when a member must stop because its data directory can no longer be trusted. */
 public final class FencedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -2,19 +2,19 @@ package dev.balsa.net;
 
 import java.net.InetSocketAddress;
 
-/** Refuses to open a port to other machines without authentication. */
+/** Thrown on an attempt to listen on a non-loopback address without authentication. */
 public final class InsecureListenException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
   InsecureListenException(String whom, InetSocketAddress address) {
     super(
-        "will not listen for "
+        "cannot listen for "
             + whom
             + " on "
             + address.getAddress().getHostAddress()
             + ":"
             + address.getPort()
-            + ": other machines can reach it, and without TLS the port would trust them all; name"
-            + " certificates, or a loopback address, or say that it is to be unsafe");
+            + ": other machines could connect without authentication; configure TLS "
+                + "certificates, use a loopback address, or explicitly allow unsafe plaintext");
   }
 }

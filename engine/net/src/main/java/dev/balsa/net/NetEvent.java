@@ -8,33 +8,34 @@ import java.net.SocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An event for a {@link NetListener}. The texts are meant for people. */
+/**
+ * An event reported to a {@link NetListener}. Event texts are human-readable and not meant to be
+ * parsed.
+ */
 public sealed interface NetEvent {
-  /** Which way the messages of a connection go. */
+  /** The direction in which a connection carries messages. */
   enum Direction {
-    /** This member dialled and sends. */
+    /** This member dialed the connection and sends on it. */
     OUTBOUND,
-    /** The other side dialled and sends. */
+    /** The peer dialed the connection and sends on it. */
     INBOUND
   }
 
-  /** A handshake succeeded; the address is null if the connection is gone already. */
+  /** A handshake succeeded. The address is null if the connection has already closed. */
   record Connected(long member, Direction direction, @Nullable SocketAddress remote)
       implements NetEvent {}
 
-  /** A connection that had been made is gone. */
+  /** An established connection was closed. */
   record Disconnected(long member, Direction direction, String text) implements NetEvent {}
 
   /**
-   * A handshake did not end in a connection. While the cause lasts this is repeated at each
-   * attempt.
+   * A handshake was rejected. Reported on every attempt.
    *
-   * @param direction whether this member had dialled
-   * @param byPeer whether the other side refused, or this one
-   * @param member the member that this one dialled, or that the other side claims to be; 0 if it
-   *     never said
-   * @param remote the other side's address, or null if it was gone before it was known
-   * @param text the expected value, the received one, and the next step
+   * @param direction the direction of the connection
+   * @param byPeer whether the peer, rather than this member, rejected it
+   * @param member the member that was dialed or that the peer claims to be; 0 if unknown
+   * @param remote the remote address, or null if the connection closed before it was known
+   * @param text the expected and actual values, and the remedy
    */
   record Refused(
       Direction direction,
@@ -46,56 +47,56 @@ public sealed interface NetEvent {
       implements NetEvent {}
 
   /**
-   * A member could not be reached. Told at the first failure, then not before it has been reached
-   * again.
+   * A member is unreachable. Reported on the first failure, and not again until the member has been
+   * reached.
    */
   record Unreachable(long member, SocketAddress remote, String text) implements NetEvent {}
 
   /**
-   * Messages for a member are dropped since too much waits for it. Told once until nothing waits
-   * any more.
+   * Messages to a member are being dropped because its send queue is full. Reported once until the
+   * queue drains.
    */
   record Overloaded(long member, String text) implements NetEvent {}
 
   /**
-   * These records of other members must be kept from now on, durably.
+   * The known peers have changed and must be stored durably.
    *
-   * @param members at most {@link KnownPeer#MAX}, the earliest met first
+   * @param members at most {@link KnownPeer#MAX} peers, oldest first
    */
   record Known(List<KnownPeer> members) implements NetEvent {}
 
   /**
-   * This member has joined a cluster. The listener must store the id durably before it returns. If
+   * This member has joined a cluster. The listener must store the ID durably before it returns. If
    * it throws an exception, the connection is rejected, and the next handshake repeats the event.
    *
-   * @param bootstrapId the beginning of that cluster
+   * @param bootstrapId the bootstrap ID of the cluster
    */
   record Joined(long bootstrapId) implements NetEvent {}
 
   /**
-   * A known peer has found that the data of this member are old, copied or replaced. The member
-   * must stop for good; see docs/server/identity.md.
+   * A known peer detected that this member's data is stale, cloned, or replaced. The member must
+   * stop permanently; see docs/server/identity.md.
    */
   record Retired(FencedDirectory fencedDirectory, String text) implements NetEvent {}
 
   /**
-   * A member came with another data directory than the one that is known. It is sent away until a
-   * configuration names it, or let in as a provisional peer if it has one that names both. Repeated
-   * with each attempt, or as often while it is provisional; see docs/server/repair.md.
+   * A member connected with a data directory other than the known one. It is rejected until a
+   * configuration includes it, or admitted as a provisional peer if it has a configuration that
+   * includes both members. Reported on every attempt, and at the same rate while it is provisional;
+   * see docs/server/repair.md.
    */
   record JoinRequested(Identity successor) implements NetEvent {}
 
-  /**
-   * The files of the certificates were replaced, and the new ones are in use. By another thread.
-   */
+  /** The certificate files changed and were reloaded. Not reported on the transport thread. */
   record CertificatesLoaded(String text) implements NetEvent {}
 
   /**
-   * The files of the certificates were replaced by some that cannot be used, so the old ones stay
-   * in use; or this member's certificate is past its dates: an alarm, told once. By another thread.
+   * The certificate files changed but cannot be used, so the previous certificates remain in use;
+   * or this member's certificate is outside its validity period. Reported once, and not on the
+   * transport thread.
    */
   record CertificatesKept(String text) implements NetEvent {}
 
-  /** Code of this process failed in the transport's thread; the transport goes on. */
+  /** An unexpected exception occurred on the transport thread. The transport keeps running. */
   record Failed(String text, Throwable cause) implements NetEvent {}
 }

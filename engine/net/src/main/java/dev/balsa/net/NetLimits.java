@@ -3,8 +3,8 @@ package dev.balsa.net;
 import dev.balsa.core.Check;
 
 /**
- * The bounds and times of the transport. Each group checks its own, and throws an {@link
- * IllegalArgumentException} that names the limit, its value and its range.
+ * The limits and timeouts of the transport. The constructor of each nested record throws {@link
+ * IllegalArgumentException} if a value is out of range.
  */
 public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes handshakes) {
   public static final int FRAME_BYTES_LEAST = 1 << 10;
@@ -13,7 +13,7 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
 
-  /** Fit for machines in one building and for processes on one machine. */
+  /** The defaults, which suit a single data center or a single machine. */
   public static final NetLimits STANDARD =
       new NetLimits(
           new Sizes(64 * KIB, 8 * MIB, 32 * MIB, MIB),
@@ -22,19 +22,20 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
           new Handshakes(64, 16));
 
   /**
-   * Sizes of frames and messages, and how much may wait.
+   * Size limits for frames, messages, and send queues.
    *
-   * @param frameBytesMax longest body of a frame; longer messages go in fragments, between which
-   *     short ones pass; 1 KiB to 16 MiB, standard 64 KiB
-   * @param messageBytesMax longest message; {@code frameBytesMax} to 256 MiB, standard 8 MiB
-   * @param bulkBytesMax messages with payloads waiting for one member before further ones are
-   *     dropped; {@code messageBytesMax} to 4 GiB, standard 32 MiB
-   * @param urgentBytesMax the same for messages without payloads (heartbeats, votes, answers); 4
-   *     KiB to 1 GiB, standard 1 MiB
+   * @param frameBytesMax the maximum size of a frame body; larger messages are fragmented, and
+   * small messages may be sent between the fragments; 1 KiB to 16 MiB; the default is 64 KiB
+   * @param messageBytesMax the maximum message size; {@code frameBytesMax} to 256 MiB; the default
+   * is 8 MiB
+   * @param bulkBytesMax the per-member queue limit for messages with payloads, beyond which they
+   * are dropped; {@code messageBytesMax} to 4 GiB; the default is 32 MiB
+   * @param urgentBytesMax the per-member queue limit for messages without payloads (heartbeats,
+   * votes, responses); 4 KiB to 1 GiB; the default is 1 MiB
    */
   public record Sizes(
       int frameBytesMax, int messageBytesMax, long bulkBytesMax, long urgentBytesMax) {
-    /** Checks every range. */
+    /** Validates the ranges. */
     public Sizes {
       Check.range("frameBytesMax", frameBytesMax, FRAME_BYTES_LEAST, 16 * MIB);
       Check.range("messageBytesMax", messageBytesMax, frameBytesMax, 256 * MIB);
@@ -44,18 +45,17 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
   }
 
   /**
-   * How long the transport waits for what.
+   * The timeouts and intervals of the transport.
    *
-   * @param overtakeMillis how long an urgent message keeps its place behind messages with payloads
-   *     before it overtakes them; 0 to 60,000, standard 10
-   * @param connectMillis time for a TCP connection; 10 to 60,000, standard 1,000
-   * @param handshakeMillis time for a handshake; 10 to 60,000, standard 5,000
-   * @param pingMillis time between two questions whether the other side is alive; 5 to 60,000,
-   *     standard 500
-   * @param idleMillis a connection on which nothing has arrived for so long is dropped; twice
-   *     {@code pingMillis} to 600,000, standard 3,000
-   * @param closeMillis time for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 60,000,
-   *     standard 2,000
+   * @param overtakeMillis how long an urgent message waits behind messages with payloads before it
+   * overtakes them; 0 to 60,000; the default is 10
+   * @param connectMillis the TCP connect timeout; 10 to 60,000; the default is 1,000
+   * @param handshakeMillis the handshake timeout; 10 to 60,000; the default is 5,000
+   * @param pingMillis the keepalive interval; 5 to 60,000; the default is 500
+   * @param idleMillis the time without incoming data after which a connection is closed; twice
+   * {@code pingMillis} to 600,000; the default is 3,000
+   * @param closeMillis the timeout for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 60,000;
+   * the default is 2,000
    */
   public record Times(
       int overtakeMillis,
@@ -64,7 +64,7 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
       int pingMillis,
       int idleMillis,
       int closeMillis) {
-    /** Checks every range. */
+    /** Validates the ranges. */
     public Times {
       Check.range("overtakeMillis", overtakeMillis, 0, 60_000);
       Check.range("connectMillis", connectMillis, 10, 60_000);
@@ -76,17 +76,17 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
   }
 
   /**
-   * Waits before connecting again.
+   * Reconnect delays.
    *
-   * @param reconnectMillisMin first wait before dialling again, doubled after each failure; 1 to
-   *     60,000, standard 50
-   * @param reconnectMillisMax longest such wait; {@code reconnectMillisMin} to 600,000, standard
-   *     1,000
-   * @param refusedRetryMillis wait after a refused handshake, which only people can mend; {@code
-   *     reconnectMillisMin} to 3,600,000, standard 5,000
+   * @param reconnectMillisMin the initial delay, doubled after each failure; 1 to 60,000; the
+   * default is 50
+   * @param reconnectMillisMax the maximum delay; {@code reconnectMillisMin} to 600,000; the default
+   * is 1,000
+   * @param refusedRetryMillis the delay after a rejected handshake, which requires operator action;
+   * {@code reconnectMillisMin} to 3,600,000; the default is 5,000
    */
   public record Retries(int reconnectMillisMin, int reconnectMillisMax, int refusedRetryMillis) {
-    /** Checks every range. */
+    /** Validates the ranges. */
     public Retries {
       Check.range("reconnectMillisMin", reconnectMillisMin, 1, 60_000);
       Check.range("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, 600_000);
@@ -95,15 +95,16 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
   }
 
   /**
-   * How many inbound connections may have an unfinished handshake. Together with one connection for
-   * each member this bounds all inbound connections.
+   * Limits on inbound connections with a pending handshake. Since each member has at most one
+   * established inbound connection, they bound the total number.
    *
-   * @param handshakesMax of all addresses; above it the oldest is closed; 1 to 10,000, standard 64
-   * @param handshakesPerAddressMax the same of one address, so that it does not push out the
-   *     others; 1 to {@code handshakesMax}, standard 16
+   * @param handshakesMax the overall limit, beyond which the oldest connection is closed; 1 to
+   * 10,000; the default is 64
+   * @param handshakesPerAddressMax the limit per remote address, which keeps one address from
+   * evicting the others; 1 to {@code handshakesMax}; the default is 16
    */
   public record Handshakes(int handshakesMax, int handshakesPerAddressMax) {
-    /** Checks every range. */
+    /** Validates the ranges. */
     public Handshakes {
       Check.range("handshakesMax", handshakesMax, 1, 10_000);
       Check.range("handshakesPerAddressMax", handshakesPerAddressMax, 1, handshakesMax);

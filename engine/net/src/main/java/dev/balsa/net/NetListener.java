@@ -1,14 +1,14 @@
 package dev.balsa.net;
 
-/** Watches a transport, for logs and for the lab. */
+/** Receives the events of a transport. */
 @FunctionalInterface
 public interface NetListener {
-  /** Watches nothing. */
+  /** A listener that ignores all events. */
   NetListener NONE = event -> {};
 
   /**
-   * Receives an event. Must return at once. Called by the transport's thread, and by another one
-   * for events about certificates.
+   * Called for each event. Must not block. Certificate events are reported on a separate thread,
+   * and all others on the transport thread.
    */
   void on(NetEvent event);
 }

@@ -14,17 +14,16 @@ import java.util.TreeMap;
 /**
  * The settings of a transport.
  *
- * @param groupId the Raft group that is served; all members of a group name the same
- * @param identity the identity of this member
- * @param bind where to listen; with port 0 the system chooses one, see {@link
- *     dev.balsa.net.tcp.TcpTransport#boundAddress()}
- * @param peers the other members and where they listen. An entry for this member itself is left
- *     out, so that all members may share one list. An unresolved address is resolved anew each time
- *     it is dialled
- * @param limits bounds and times
- * @param security how members know each other
- * @param cluster the name of the cluster as in certificates, see {@link CertificateNames#member};
- *     without TLS of no importance
+ * @param groupId the Raft group to serve; must be the same on all members of the group
+ * @param identity this member's identity
+ * @param bind the address to listen on; port 0 selects an ephemeral port (see {@link
+ * dev.balsa.net.tcp.TcpTransport#boundAddress()})
+ * @param peers the addresses of the other members. An entry for this member is ignored, so all
+ * members can share one list. An unresolved address is resolved on every dial
+ * @param limits the limits and timeouts
+ * @param security how members authenticate each other
+ * @param cluster the cluster name used in certificates (see {@link CertificateNames#member});
+ * ignored without TLS
  * @param known the known peers
  */
 public record NetSettings(
@@ -37,30 +36,30 @@ public record NetSettings(
     String cluster,
     List<KnownPeer> known) {
   /**
-   * Checks all that can be checked without a network.
+   * Validates the settings without accessing the network.
    *
-   * @throws IllegalArgumentException if the own address cannot be resolved, a member id is not
-   *     positive, two members share an address, or TLS lacks the name of the cluster or the file of
-   *     trusted authorities
-   * @throws InsecureListenException if the address is not fit for the security
+   * @throws IllegalArgumentException if the bind address is unresolved, a member ID is not
+   * positive, two members share an address, or TLS is configured without a cluster name or a
+   * trusted CA file
+   * @throws InsecureListenException if the security setting does not permit the bind address
    */
   public NetSettings {
     if (bind.isUnresolved()) {
       throw new IllegalArgumentException(
           "cannot listen on "
               + bind.getHostString()
-              + ": no such host; give an address of this machine");
+              + ": no such host; specify a local address");
     }
-    security.check(bind, "the other members");
+    security.check(bind, "peers");
     if (security instanceof Security.Tls tls && tls.namesMembers()) {
       if (tls.files().trusted() == null) {
         throw new IllegalArgumentException(
-            "TLS between members needs the authority that issues their certificates; name the file"
-                + " of trusted authorities");
+            "peer TLS requires the CA that issues the members' certificates; specify a "
+                + "trusted CA file");
       }
       if (cluster.isEmpty()) {
         throw new IllegalArgumentException(
-            "TLS between members needs the name of the cluster, which their certificates bear");
+            "peer TLS requires the cluster name that appears in the members' certificates");
       }
     }
     peers = others(identity, peers);
@@ -68,9 +67,9 @@ public record NetSettings(
   }
 
   /**
-   * The other members among these.
+   * Returns the given peers without this member.
    *
-   * @throws IllegalArgumentException as the constructor
+   * @throws IllegalArgumentException if a member ID is not positive or two members share an address
    */
   public static Map<Long, InetSocketAddress> others(
       Identity identity, Map<Long, InetSocketAddress> peers) {
@@ -80,7 +79,7 @@ public record NetSettings(
     others.forEach((member, address) -> {
       if (member <= 0) {
         throw new IllegalArgumentException(
-            "member id " + member + " at " + address + "; member ids are positive");
+            "invalid member ID " + member + " at " + address + ": must be positive");
       }
       Long same = members.put(address, member);
       if (same != null) {
@@ -91,7 +90,7 @@ public record NetSettings(
     return Collections.unmodifiableMap(others);
   }
 
-  /** Settings of the one group of a process, on loopback, with the standard limits. */
+  /** Returns single-group, loopback-only settings with the default limits. */
   public static NetSettings of(
       Identity identity, InetSocketAddress bind, Map<Long, InetSocketAddress> peers) {
     return new NetSettings(
@@ -99,9 +98,9 @@ public record NetSettings(
   }
 
   /**
-   * Settings of the one group of a process, with the standard limits.
+   * Returns single-group settings with the default limits.
    *
-   * @param cluster the name of the cluster
+   * @param cluster the cluster name
    */
   public static NetSettings of(
       Identity identity,
@@ -113,12 +112,12 @@ public record NetSettings(
         0, identity, bind, peers, NetLimits.STANDARD, security, cluster, List.of());
   }
 
-  /** The same settings with other limits. */
+  /** Returns a copy with the given limits. */
   public NetSettings withLimits(NetLimits newLimits) {
     return new NetSettings(groupId, identity, bind, peers, newLimits, security, cluster, known);
   }
 
-  /** The same settings with another memory of the others. */
+  /** Returns a copy with the given known peers. */
   public NetSettings withKnown(List<KnownPeer> newKnown) {
     return new NetSettings(groupId, identity, bind, peers, limits, security, cluster, newKnown);
   }

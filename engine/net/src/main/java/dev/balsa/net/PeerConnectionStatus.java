@@ -6,24 +6,25 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections with one member, at a moment.
+ * A snapshot of the state of the connections to one member.
  *
- * @param member the member
- * @param address the address at which it is dialled
- * @param state of the connection on which this member sends
- * @param connectedSince when that connection was made, or null without one
- * @param inbound whether the member has a connection to this one
- * @param lastError why the last connection or attempt ended, or null if none has
- * @param lastDrop why messages were last dropped for their size or for want of room, or null if
- *     none were
- * @param framesOut frames handed to the system since the start
- * @param bytesOut their bytes
- * @param framesIn frames that arrived, on connections of both directions
- * @param bytesIn their bytes
- * @param dropped messages dropped because the member could not be reached or too much was waiting
- * @param waitingBytes the bytes that wait to be sent
- * @param roundTripMicros of the last answered ping; -1 before the first
- * @param roundTrips of all answered pings; it goes on counting
+ * @param member the member ID
+ * @param address the address that is dialed
+ * @param state the state of the outbound connection
+ * @param connectedSince when the outbound connection was established, or null if there is none
+ * @param inbound whether there is an inbound connection from the member
+ * @param lastError why the last connection or attempt failed, or null if none has
+ * @param lastDrop why a message was last dropped because of its size or a full queue, or null if
+ * none was
+ * @param framesOut the number of frames written since startup
+ * @param bytesOut the number of bytes written
+ * @param framesIn the number of frames received on both connections
+ * @param bytesIn the number of bytes received
+ * @param dropped the number of messages dropped because the member was unreachable or its queue was
+ * full
+ * @param waitingBytes the number of queued bytes
+ * @param roundTripMicros the round-trip time of the last ping, or -1 if there is none yet
+ * @param roundTrips a live histogram of all ping round-trip times
  */
 public record PeerConnectionStatus(
     long member,
@@ -41,15 +42,15 @@ public record PeerConnectionStatus(
     long waitingBytes,
     long roundTripMicros,
     DurationHistogram roundTrips) {
-  /** Where the making of a connection stands. */
+  /** The state of an outbound connection. */
   public enum State {
-    /** Waiting before the next attempt, or not started. */
+    /** Not started, or waiting for the next attempt. */
     WAITING,
-    /** An attempt is under way. */
+    /** A connection attempt is in progress. */
     CONNECTING,
     /** Messages can be sent. */
     CONNECTED,
-    /** The last attempt was refused; the next one comes later. */
+    /** The last handshake was rejected and will be retried. */
     REFUSED,
     /** The transport is closed. */
     CLOSED

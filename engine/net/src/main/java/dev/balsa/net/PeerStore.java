@@ -15,9 +15,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Persists what a transport learns about its peers, and detects that this member is fenced (see
- * docs/server/identity.md). Writes on a dedicated thread, so that the network does not wait for the disk.
- * Thread-safe.
+ * Persists the peer information that a transport reports, and detects when this member is fenced
+ * (see docs/server/identity.md). Writes on a dedicated thread, so that network I/O does not wait
+ * for the disk. Thread-safe.
  */
 public final class PeerStore implements NetListener, AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(PeerStore.class);
@@ -35,16 +35,18 @@ public final class PeerStore implements NetListener, AutoCloseable {
         return thread;
       });
 
-  /** Starts to record peers in a directory, which the caller closes after this store. */
+  /**
+   * Creates a store backed by a directory. The caller must close the directory after this store.
+   */
   public PeerStore(DataDirectory directory) {
     this(directory, false);
   }
 
   /**
-   * As {@link #PeerStore(DataDirectory)}, for a member that may be replacing a lost directory.
+   * Like {@link #PeerStore(DataDirectory)}, for a member that may be replacing a lost directory.
    *
    * @param believesAnyone whether the directory is blank, so that the member is fenced if any peer
-   *     reports an earlier directory
+   * reports an earlier directory
    */
   public PeerStore(DataDirectory directory, boolean believesAnyone) {
     this.directory = directory;
@@ -69,12 +71,12 @@ public final class PeerStore implements NetListener, AutoCloseable {
       String text =
           "The data directory of member "
               + MemberId.number(directory.identity().memberId())
-              + " is gone: "
+              + " is missing: "
               + directory.path()
-              + ", or the log in it, was deleted, renamed or replaced while the member ran, or its"
-              + " file system was unmounted. The member has stopped, since it would lose the writes"
-              + " that it acknowledges. Bring the directory back and start it again; if that cannot"
-              + " be done, start it with --rejoin, or add it as a new member.";
+              + ", or its log, was deleted, renamed, replaced, or unmounted while the "
+                  + "member was running. The member has stopped to avoid losing acknowledged "
+                  + "writes. Restore the directory and restart the member; if that is not "
+                  + "possible, start it with --rejoin or add it as a new member.";
       LOG.log(Level.ERROR, text);
       fenced.complete(new FencedException(text, true));
     }
@@ -92,7 +94,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
     }
   }
 
-  /** Waits for the disk. It happens once, while the member has no connection to its cluster. */
+  /** Blocks on disk I/O. This happens only once, before the member is connected to its cluster. */
   private void join(long bootstrapId) {
     CompletableFuture.runAsync(
             () -> {
@@ -117,14 +119,14 @@ public final class PeerStore implements NetListener, AutoCloseable {
     }
   }
 
-  /** Fences the directory, because a node found that it lacks entries. Blocks on the disk. */
+  /** Fences the directory because a node detected missing entries. Blocks on disk I/O. */
   public void entriesLost(EntriesLostException lost) {
     try {
       retire(
           new FencedDirectory(FencedDirectory.Cause.ENTRIES_LOST, lost.leader()),
           "up to entry " + lost.matchIndex());
     } catch (IOException e) {
-      LOG.log(Level.ERROR, "that the directory lacks entries could not be written down", e);
+      LOG.log(Level.ERROR, "cannot record that the data directory is missing entries", e);
     }
   }
 
@@ -132,7 +134,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
     try {
       directory.retire(fencedDirectory);
     } finally {
-      // A disk that cannot keep the verdict does not make it wrong.
+      // The member is fenced even if that cannot be recorded.
       String self = MemberId.text(directory.identity().memberId());
       String message =
           "The data directory of member %s %s (%s)".formatted(self, fencedDirectory.text(), text);
@@ -150,11 +152,11 @@ public final class PeerStore implements NetListener, AutoCloseable {
         try {
           writing.run();
         } catch (IOException e) {
-          LOG.log(Level.ERROR, "the known peers could not be recorded", e);
+          LOG.log(Level.ERROR, "cannot store the known peers", e);
         }
       });
     } catch (RejectedExecutionException closed) {
-      LOG.log(Level.DEBUG, "nothing is written down any more", closed);
+      LOG.log(Level.DEBUG, "skipping write: the peer store is closed", closed);
     }
   }
 

@@ -6,23 +6,23 @@ import java.net.InetSocketAddress;
 
 /** How a port authenticates its clients or peers. */
 public sealed interface Security {
-  /** Only this machine can connect: the port listens on a loopback address and no other. */
+  /** Plaintext on a loopback address, so that only local processes can connect. */
   record LoopbackOnly() implements Security {}
 
-  /** The port trusts every machine that reaches it. For networks without other machines. */
+  /** Plaintext without authentication. Suitable only for isolated networks. */
   record UnsafePlaintext() implements Security {}
 
   /**
-   * Certificates decide.
+   * Authentication with TLS certificates.
    *
-   * @param files where they are
+   * @param files the certificate files
    */
   record Tls(TlsFiles files) implements Security {}
 
   /**
-   * Checks that this is enough for an address.
+   * Checks that this setting permits listening on an address.
    *
-   * @param users the users of the port, as in "cannot listen for clients on"
+   * @param users who connects to the port, such as "clients"; used in the error message
    * @throws InsecureListenException if other machines could connect without authentication
    */
   default void check(InetSocketAddress address, String users) {
@@ -33,7 +33,10 @@ public sealed interface Security {
     }
   }
 
-  /** Whether certificates name the members, so that no member can pose as another one. */
+  /**
+   * Returns whether certificates identify individual members, so that one cannot impersonate
+   * another.
+   */
   default boolean namesMembers() {
     return this instanceof Tls tls && tls.files().rules().peerName() == TlsRules.PeerName.MEMBER;
   }

@@ -1,6 +1,7 @@
 /**
- * Messages between members over TCP: frames with a checksum, the message codec, and the handshake
- * in which two members check each other's identity. The only library package that knows Netty.
+ * The TCP transport between members: checksummed frames, the message codec, and the handshake in
+ * which members verify each other's identity. This is the only part of the library that depends on
+ * Netty.
  */
 @NullMarked
 package dev.balsa.net;

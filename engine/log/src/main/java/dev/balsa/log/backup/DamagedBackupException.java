@@ -3,16 +3,16 @@ package dev.balsa.log.backup;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A backup is damaged, incomplete, or no backup at all. */
+/** Thrown if a backup is corrupt or incomplete, or if the directory is not a backup. */
 public final class DamagedBackupException extends IOException {
   private static final long serialVersionUID = 1;
 
   /**
-   * Names the backup and its fault.
+   * Creates an exception for the given backup.
    *
-   * @param why a clause, such as "it is cut short"
+   * @param why the reason, such as "it is truncated"
    */
   public DamagedBackupException(Path backup, String why) {
-    super("cannot use " + backup + ": " + why + ". Use another copy, or make a new one");
+    super("cannot use " + backup + ": " + why + ". Use another copy or create a new backup");
   }
 }

@@ -12,16 +12,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The entries after a snapshot that a log has in the end. Its files also contain the entries that a
- * later leader has replaced.
+ * Iterates over the effective log entries after a snapshot, skipping entries that are still in the
+ * files but were overwritten by a later leader.
  */
 final class FinalEntries {
-  /** Receives entries. */
   interface Visitor {
     void accept(Entry entry) throws IOException;
   }
 
-  /** For each run of the final log with one term: its first index, and the term. */
+  /** Maps the first index of each run of entries with the same term to that term. */
   private final NavigableMap<Long, Long> terms = new TreeMap<>();
 
   private long lastIndex;
@@ -31,15 +30,18 @@ final class FinalEntries {
     this.nextIndex = nextIndex;
   }
 
-  /** Visits them in order, up to an index. The files must be sound and must not change. */
+  /**
+   * Visits the entries in order, up to the given index. The files must be intact and must not
+   * change.
+   */
   static void forEach(LogScanner log, LogId snapshot, long toIndex, Visitor visitor)
       throws IOException {
     FinalEntries entries = new FinalEntries(snapshot.index() + 1);
     log.cat(entries::note);
     Map.Entry<Long, Long> run = entries.terms.floorEntry(snapshot.index());
     if (run != null && run.getValue() != snapshot.term()) {
-      // The member had received a snapshot that contradicts its log, and not yet dropped the log
-      // (§7).
+      // The member received a snapshot that conflicts with its log and had not yet discarded the
+      // log (§7).
       return;
     }
     try {

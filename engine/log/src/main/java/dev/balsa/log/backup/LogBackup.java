@@ -26,15 +26,17 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * A folder with the newest snapshot and the log of one member. It does not depend on the state
- * machine. It has no identity, so no member starts from it; {@link NewMember} restores it.
+ * A backup directory with the latest snapshot and the log of one member. It is independent of the
+ * state machine. It contains no identity, so a member cannot start from it directly; use {@link
+ * NewMember} to restore it.
  *
- * @param folder where it is
- * @param id a random number that tells it from other backups
- * @param time when it was made, by the clock of that machine
- * @param snapshotIndex the last entry in its snapshot, 0 if it has none; the earliest state in it
- * @param lastIndex its last entry. The last entries may not have been committed
- * @param voterAddresses the peer addresses of the cluster's voters at that time, as host:port
+ * @param folder the backup directory
+ * @param id a random ID of the backup
+ * @param time the creation time, according to the clock of the machine that created it
+ * @param snapshotIndex the last index in the snapshot, or 0 if there is none; the earliest index
+ * that can be restored
+ * @param lastIndex the index of the last entry; the last entries may be uncommitted
+ * @param voterAddresses the peer addresses (host:port) of the voters at the time of the backup
  */
 public record LogBackup(
     Path folder,
@@ -44,36 +46,36 @@ public record LogBackup(
     long lastIndex,
     List<String> voterAddresses) {
   /*
-   * A snapshot's file never changes, so a hard link is enough. The log writes new segments into the
-   * files of old ones, so segments are copied. A running member changes its files meanwhile: the
-   * copy is checked as a start checks it, and made again if it fails. The snapshot is taken last,
-   * so that it is at least as new as the start of the copied log.
+   * Snapshot files are immutable, so they are hard-linked. Segment files are recycled, so they are
+   * copied. A running member modifies its files concurrently, so the copy is verified as at startup
+   * and retried if verification fails. The snapshot is linked last, so that it is at least as
+   * recent as the start of the copied log.
    */
   private static final String MANIFEST = "backup.properties";
   private static final int FORMAT = 1;
   private static final int ATTEMPTS_MAX = 10;
 
-  /** Copies the list. */
+  /** Makes a defensive copy of the list. */
   public LogBackup {
     voterAddresses = List.copyOf(voterAddresses);
   }
 
   /**
-   * Makes a backup of a data directory and checks it. The member may run. The backup has every
-   * entry that was durable on this member before the call.
+   * Creates and verifies a backup of a data directory. The member may be running. The backup
+   * contains every entry that was durable on the member before the call.
    *
-   * @param folder must be missing or empty
-   * @throws IllegalArgumentException if the folder is not empty, or the directory has no log
-   * @throws DamagedLogException if the data of the member are damaged
-   * @throws IOException if a disk fails; no backup is left then
+   * @param folder the target directory, which must be empty or not exist
+   * @throws IllegalArgumentException if the target is not empty or the data directory has no log
+   * @throws DamagedLogException if the member's data is corrupt
+   * @throws IOException if an I/O error occurs; no partial backup is left behind
    */
   public static LogBackup create(Path directory, Path folder, Instant now) throws IOException {
     FileFormats.check(directory);
     if (segments(directory).isEmpty()) {
       throw new IllegalArgumentException(
-          "there is no log in "
+          "no log found in "
               + directory
-              + "; name the data directory of a member with one group");
+              + "; specify the data directory of a single-group member");
     }
     for (int attempt = 1; ; attempt++) {
       try (StagedFolder staged = new StagedFolder(folder)) {
@@ -95,15 +97,15 @@ public record LogBackup(
   }
 
   /**
-   * Opens a backup and checks all its bytes.
+   * Opens a backup and verifies its entire contents.
    *
-   * @throws DamagedBackupException if it is damaged, incomplete, or not a backup
+   * @throws DamagedBackupException if the directory is not a complete, intact backup
    * @throws UnsupportedFormatException if this release cannot read its format
    */
   public static LogBackup open(Path folder) throws IOException {
     if (!FileDisk.at(folder).list().contains(MANIFEST)
         || Files.exists(folder.resolve(DataDirectory.UNFINISHED))) {
-      throw new DamagedBackupException(folder, "it is no backup, or an unfinished one");
+      throw new DamagedBackupException(folder, "not a backup, or the backup is incomplete");
     }
     try (InputStream in = Files.newInputStream(folder.resolve(MANIFEST))) {
       Properties manifest = new Properties();
@@ -118,17 +120,17 @@ public record LogBackup(
       Instant time = Instant.parse(manifest.getProperty("time", ""));
       List<String> voters = manifest.getProperty("voters", "").lines().toList();
       LogBackup found = verified(folder, folder, id, time, voters);
-      // A log alone cannot tell a lost end from a torn write.
+      // Without the manifest, a truncated log is indistinguishable from a torn write.
       if (found.lastIndex != lastIndex) {
         throw new DamagedBackupException(
-            folder, "it ends with entry " + found.lastIndex + " instead of " + lastIndex);
+            folder, "the last entry is " + found.lastIndex + " instead of " + lastIndex);
       }
       return found;
     } catch (DamagedLogException e) {
       throw new DamagedBackupException(
-          folder, e.file() + " is damaged at byte " + e.offset() + ": " + e.why());
+          folder, e.file() + " is corrupt at byte " + e.offset() + ": " + e.why());
     } catch (IllegalArgumentException | DateTimeException e) {
-      throw new DamagedBackupException(folder, MANIFEST + " is damaged: " + e.getMessage());
+      throw new DamagedBackupException(folder, MANIFEST + " is corrupt: " + e.getMessage());
     }
   }
 
@@ -162,7 +164,7 @@ public record LogBackup(
       String name = SegmentHeader.fileName(id);
       Files.copy(from.resolve(name), to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
       ids = segments(from);
-      // A segment that the member has sealed meanwhile is complete only now.
+      // If the member sealed the segment during the copy, copy it again.
       if (!wasOpen || id == ids.getLast()) {
         id++;
       }

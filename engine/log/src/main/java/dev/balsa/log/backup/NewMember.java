@@ -24,15 +24,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A first member of a new cluster that begins with data. Each member makes its own directory from
- * the same data. Members that began with other data, or with none, refuse each other, as do the
- * members of the cluster that the data come from, and those of another restore of the same data.
+ * An initial member of a new cluster that starts from existing data. Each member creates its own
+ * directory from the same data. It rejects peers that started from different data or none, members
+ * of the source cluster, and members of another restore of the same data.
  *
- * @param directory its data directory, which must be missing or empty
- * @param clusterId the id of the new cluster; it may be that of the former one
- * @param member its number
- * @param voters all first members with their addresses, ascending
- * @param settings the settings of its log
+ * @param directory the data directory, which must be empty or not exist
+ * @param clusterId the ID of the new cluster; may equal that of the source cluster
+ * @param member the member ID
+ * @param voters the initial members and their addresses, in ascending order
+ * @param settings the log settings
  */
 public record NewMember(
     Path directory,
@@ -44,7 +44,7 @@ public record NewMember(
 
   /** Writes the content of a snapshot. */
   public interface Content {
-    /** Writes all of it, and leaves the stream open. */
+    /** Writes the content without closing the stream. */
     void writeTo(OutputStream out) throws IOException;
   }
 
@@ -52,32 +52,32 @@ public record NewMember(
     void fill(SegmentedLog log) throws IOException;
   }
 
-  /** Copies the list. */
+  /** Makes a defensive copy of the list. */
   public NewMember {
     voters = List.copyOf(voters);
   }
 
   /**
-   * Checks the directory early, before a long preparation of the data.
+   * Checks that the directory is empty, so that callers can fail before preparing the data.
    *
-   * @throws IllegalArgumentException if it is not empty
+   * @throws IllegalArgumentException if the directory is not empty
    */
   public void requireEmpty() throws IOException {
     StagedFolder.requireEmpty(directory);
   }
 
   /**
-   * Makes the directory from a backup.
+   * Creates the directory from a backup.
    *
-   * @param toIndex the last entry to restore, from the backup's snapshot to its last entry
-   * @param commands the state machine applies them after the restored entries
-   * @throws IllegalArgumentException if the directory is not empty, or the index is out of range
-   * @throws IOException if a disk fails; no directory is left then
+   * @param toIndex the last entry to restore, between the backup's snapshot index and last index
+   * @param commands commands to apply after the restored entries
+   * @throws IllegalArgumentException if the directory is not empty or the index is out of range
+   * @throws IOException if an I/O error occurs; no partial directory is left behind
    */
   public void restore(LogBackup backup, long toIndex, List<Bytes> commands) throws IOException {
     if (toIndex < backup.snapshotIndex() || toIndex > backup.lastIndex()) {
       throw new IllegalArgumentException(
-          "this backup can be restored up to an entry from %s to %s, not up to %s"
+          "the restore index must be from %s to %s for this backup, but is %s"
               .formatted(backup.snapshotIndex(), backup.lastIndex(), toIndex));
     }
     create(
@@ -104,12 +104,12 @@ public record NewMember(
   }
 
   /**
-   * Makes the directory from a state.
+   * Creates the directory from a state machine snapshot.
    *
-   * @param stateHash equal on all members if, and only if, their states are equal
-   * @param commands the state machine applies them to that state
+   * @param stateHash a hash that is equal on all members if and only if their states are equal
+   * @param commands commands to apply after the snapshot
    * @throws IllegalArgumentException if the directory is not empty
-   * @throws IOException if the disk fails; no directory is left then
+   * @throws IOException if an I/O error occurs; no partial directory is left behind
    */
   public void beginWith(Content snapshot, long stateHash, List<Bytes> commands) throws IOException {
     create(
@@ -121,7 +121,7 @@ public record NewMember(
         });
   }
 
-  /** Returns the {@link Bootstrap#unformed} id that {@link #restore} gives the directory. */
+  /** Returns the {@link Bootstrap#unformed} ID that {@link #restore} assigns to the directory. */
   public long unformedId(LogBackup backup, long toIndex) {
     return bootstrap(origin(backup, toIndex)).id();
   }
@@ -167,7 +167,10 @@ public record NewMember(
     }
   }
 
-  /** Copies entries under their own indexes, which sessions and state machines may have stored. */
+  /**
+   * Copies entries, preserving their indexes because sessions and state machines may have stored
+   * them.
+   */
   private static void copy(LogScanner from, LogId start, long toIndex, SegmentedLog log)
       throws IOException {
     int[] unsyncedBytes = {0};

@@ -8,20 +8,20 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * A folder whose files appear at their place only when all are complete and durable. So an
- * interrupted backup or restore leaves nothing that looks whole.
+ * A directory whose files are published only when all of them are complete and durable, so that an
+ * interrupted backup or restore never appears complete.
  */
 final class StagedFolder implements AutoCloseable {
   /*
-   * The files are made in a folder inside the target, because the target may be the root of a
-   * volume, which cannot be renamed. Members and restores refuse a target that has that folder.
+   * Files are staged inside the target, because the target may be a mount point, which cannot be
+   * renamed. Startup and restore reject a target that contains the staging directory.
    */
   private final Path target;
   private final Path staged;
   private final boolean existed;
   private boolean isPublishing;
 
-  /** Begins a folder. The target must be missing or empty. */
+  /** Creates the staging directory. The target must be empty or not exist. */
   StagedFolder(Path target) throws IOException {
     requireEmpty(target);
     this.target = target;
@@ -38,17 +38,16 @@ final class StagedFolder implements AutoCloseable {
     try (Stream<Path> files = Files.isDirectory(target) ? Files.list(target) : Stream.of(target)) {
       if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
         throw new IllegalArgumentException(
-            "there is something in " + target + " already; name a new or empty folder");
+            "directory " + target + " is not empty; specify a new or empty directory");
       }
     }
   }
 
-  /** Where the files are made. */
   Path path() {
     return staged;
   }
 
-  /** Moves the files to their place, durably. */
+  /** Moves the files to the target and syncs it. */
   void publish() throws IOException {
     isPublishing = true;
     for (String name : FileDisk.at(staged).list()) {
@@ -59,7 +58,7 @@ final class StagedFolder implements AutoCloseable {
     FileDisk.at(target).sync();
   }
 
-  /** Deletes the files, unless some may have moved already. */
+  /** Deletes the staged files unless publishing has started. */
   @Override
   public void close() throws IOException {
     if (!isPublishing) {

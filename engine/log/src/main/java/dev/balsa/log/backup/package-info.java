@@ -1,4 +1,4 @@
-/** Backups of a data directory, and the directories of new clusters that begin with data. */
+/** Backup of a data directory, and creation of new clusters from existing data. */
 @NullMarked
 package dev.balsa.log.backup;
 

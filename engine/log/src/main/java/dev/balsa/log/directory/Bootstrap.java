@@ -7,49 +7,49 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
- * The beginning of a cluster. The first start of a member stores it, and later lists of members do
- * not change it.
+ * The initial configuration of a cluster. It is stored at a member's first start and is unaffected
+ * by later member lists.
  *
- * @param id tells clusters with a different beginning apart, even if they have the same name. All
- *     members of a cluster have the same id; two members with different ids must refuse each other.
- *     0 while a member waits to join a cluster, see {@link #JOINING}; negative while a restored
- *     cluster has not formed, see {@link #unformed}
- * @param voters the first voters, ascending; empty if this member joined later, so that only the
- *     log names the voters
+ * @param id distinguishes clusters that were bootstrapped differently, even if they have the same
+ * name. All members of a cluster share it, and members with different IDs must reject each other.
+ * It is 0 while a member waits to join (see {@link #JOINING}) and negative until a restored cluster
+ * has formed (see {@link #unformed})
+ * @param voters the initial voters in ascending order; empty if this member joined later, in which
+ * case the voters are only in the log
  */
 public record Bootstrap(long id, List<Long> voters) {
   /** The value for a member that joins an existing cluster. */
   public static final Bootstrap JOINING = new Bootstrap(0, List.of());
 
-  /** The bits of a restored cluster's id that identify its data. The lower 32 bits are random. */
+  /** The bits of a restored cluster's ID that identify its data. The lower 32 bits are random. */
   private static final long ORIGIN_BITS = 0x7fff_ffff_0000_0000L;
 
   /**
-   * Checks the values.
+   * Validates the arguments.
    *
-   * @throws IllegalArgumentException if there are voters and no id, or the voters do not fit into a
-   *     {@link Configuration}
+   * @throws IllegalArgumentException if there are voters but no ID, or the voters do not form a
+   * valid {@link Configuration}
    */
   public Bootstrap {
     voters = voters.isEmpty() ? List.of() : new Configuration(voters).voters();
     if (id == 0 && !voters.isEmpty()) {
-      throw new IllegalArgumentException("a cluster that began with voters has an id");
+      throw new IllegalArgumentException("the bootstrap ID must not be 0 if there are initial voters");
     }
   }
 
   /**
-   * The beginning of a new cluster. Members with the same cluster id and the same voters get the
-   * same result, in whatever order they start.
+   * Returns the value for a new cluster. The result depends only on the cluster ID and the voters,
+   * so members may start in any order.
    *
-   * @param voters ascending
+   * @param voters the initial voters in ascending order
    */
   public static Bootstrap of(long clusterId, List<Long> voters) {
     return new Bootstrap(hash(clusterId, voters, List.of()), voters);
   }
 
   /**
-   * Returns the value for a member of a cluster that starts with existing data. The id is a
-   * placeholder that depends only on the arguments. The members replace it with a random id when
+   * Returns the value for a member of a cluster that starts with existing data. The ID is a
+   * placeholder that depends only on the arguments. The members replace it with a random ID when
    * the cluster forms, and exchange no Raft messages before that.
    *
    * @param origin numbers that identify the data
@@ -58,17 +58,19 @@ public record Bootstrap(long id, List<Long> voters) {
     return new Bootstrap(Long.MIN_VALUE | (hash(clusterId, voters, origin) & ORIGIN_BITS), voters);
   }
 
-  /** Returns whether an id is the placeholder of a cluster that has not formed. */
+  /** Returns whether an ID is the placeholder of a cluster that has not formed. */
   public static boolean isUnformed(long id) {
     return (id & ~ORIGIN_BITS) == Long.MIN_VALUE;
   }
 
-  /** Returns the id of a cluster that forms now, from its placeholder and a random number. */
+  /**
+   * Returns the ID of a newly formed cluster, derived from its placeholder and a random number.
+   */
   public static long formed(long placeholder, long random) {
     return positive((placeholder & ORIGIN_BITS) | (random & ~ORIGIN_BITS));
   }
 
-  /** Returns whether two ids, formed or not, stand for the same data and the same first voters. */
+  /** Returns whether two IDs, formed or not, denote the same data and the same initial voters. */
   public static boolean haveSameOrigin(long id, long other) {
     return (id & ORIGIN_BITS) == (other & ORIGIN_BITS);
   }
@@ -82,7 +84,7 @@ public record Bootstrap(long id, List<Long> voters) {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes.array());
       return positive(ByteBuffer.wrap(hash).getLong());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The directory with all durable data of one member. Only one process can have it open. For one
- * thread, except {@link #disk} and {@link #identity}.
+ * The directory that holds all durable data of one member. Only one process can open it at a time.
+ * Not thread-safe, except for {@link #disk} and {@link #identity}.
  */
 public final class DataDirectory implements AutoCloseable {
-  /** The folder in which a restore or an import makes the files, until they are complete. */
+  /** The subdirectory in which a restore or import stages its files. */
   public static final String UNFINISHED = "unfinished";
 
   private final Path directory;
@@ -41,16 +41,16 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the data directory of a member. Creates it, readable only by this user, if it does not
-   * exist.
+   * Opens a member's data directory. If it does not exist, creates it with access for the current
+   * user only.
    *
-   * @param memberId the number of the member; {@link #identity} may have the id of a replacement
-   * @param bootstrap the beginning of the cluster, stored if the directory is new: {@link
-   *     Bootstrap#of}, or {@link Bootstrap#JOINING}. A replacement always joins. For an existing
-   *     directory {@link #bootstrap} returns the stored value
-   * @throws DataDirectoryException if a running process has it open, it belongs to another cluster
-   *     or member, its data is missing or damaged, or it cannot be written; {@link
-   *     DataDirectoryException#problem} says which
+   * @param memberId the member number; {@link #identity} may return the ID of a replacement
+   * @param bootstrap the value to store if the directory is new: {@link Bootstrap#of} or {@link
+   * Bootstrap#JOINING}. A replacement always joins. For an existing directory, {@link #bootstrap}
+   * returns the stored value
+   * @throws DataDirectoryException if the directory is in use, belongs to another cluster or
+   * member, has missing or corrupt data, or is not writable; see {@link
+   * DataDirectoryException#problem}
    */
   public static DataDirectory open(
       Path directory, long clusterId, long memberId, Bootstrap bootstrap)
@@ -58,10 +58,7 @@ public final class DataDirectory implements AutoCloseable {
     return open(directory, clusterId, memberId, bootstrap, new SecureRandom()::nextLong);
   }
 
-  /**
-   * As {@link #open(Path, long, long, Bootstrap)}, with a source for the directory id of a new
-   * directory.
-   */
+  /** Like {@link #open(Path, long, long, Bootstrap)}, but with the given source of random IDs. */
   static DataDirectory open(
       Path directory, long clusterId, long memberId, Bootstrap bootstrap, LongSupplier random)
       throws DataDirectoryException {
@@ -97,99 +94,102 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Moves the content of a data directory into a folder {@code lost-1}, {@code lost-2} and so on
-   * inside it. The next member to open the directory is a replacement, see {@link MemberId}. If
-   * this is interrupted, the directory cannot be opened until the call is repeated.
+   * Moves the contents of a data directory to a subdirectory named {@code lost-1}, {@code lost-2},
+   * and so on. The next member to open the directory is a replacement; see {@link MemberId}. If
+   * this call is interrupted, the directory cannot be opened until it is repeated.
    *
-   * @return the folder
-   * @throws DataDirectoryException if a running process has the directory open
-   * @throws IOException if the disk fails
+   * @return the subdirectory
+   * @throws DataDirectoryException if the directory is in use
+   * @throws IOException if an I/O error occurs
    */
   public static Path setAside(Path directory) throws IOException {
     return DirectoryArchive.setAside(directory);
   }
 
-  /** The identity of this member, with the number of this start. */
+  /** Returns this member's identity, including the current boot counter. */
   public Identity identity() {
     return identityFile.identity();
   }
 
-  /** The beginning of this member's cluster, as its first start stored it. */
+  /** Returns the cluster's initial configuration, as stored at the first start. */
   public Bootstrap bootstrap() {
     return identityFile.bootstrap();
   }
 
   /**
-   * Stores durably that a member with {@link Bootstrap#JOINING} or {@link Bootstrap#unformed} has
-   * joined a cluster. No effect if it had joined this one before. For any thread.
+   * Durably records that a member in state {@link Bootstrap#JOINING} or {@link Bootstrap#unformed}
+   * has joined a cluster. Has no effect if it has already joined that cluster. Thread-safe.
    *
-   * @param bootstrapId {@link Bootstrap#id} of the member that accepted it
+   * @param bootstrapId the {@link Bootstrap#id} of the member that accepted it
    * @throws IllegalStateException if this member belongs to another cluster
-   * @throws IOException if the disk fails; the call may be repeated
+   * @throws IOException if an I/O error occurs; the call may be retried
    */
   public void joined(long bootstrapId) throws IOException {
     identityFile.joined(bootstrapId);
   }
 
-  /** The members and addresses in the settings of the last successful start, ascending. */
+  /**
+   * Returns the members and addresses configured at the last successful start, in ascending order.
+   */
   public List<Address> startedWith() {
     return identityFile.startedWith();
   }
 
   /**
-   * Stores the members and addresses in the settings of this start. For any thread.
+   * Stores the members and addresses configured for this start. Thread-safe.
    *
-   * @param members ascending; at most {@link Configuration#VOTERS_MAX}
-   * @throws IOException if the disk fails
+   * @param members at most {@link Configuration#VOTERS_MAX} members, in ascending order
+   * @throws IOException if an I/O error occurs
    */
   public void startedWith(List<Address> members) throws IOException {
     identityFile.startedWith(members);
   }
 
-  /** The peers that this member has met. */
+  /** Returns the stored known peers. */
   public List<KnownPeer> knownPeers() {
     return identityFile.knownPeers();
   }
 
   /**
-   * Replaces the stored known peers. For any thread.
+   * Replaces the stored known peers. Thread-safe.
    *
-   * @param members at most {@link KnownPeer#MAX}; {@code Admission} decides which of them to keep
-   * @throws IOException if the disk fails; the old list stays
+   * @param members at most {@link KnownPeer#MAX} peers, as selected by {@code Admission}
+   * @throws IOException if an I/O error occurs; the previous list is retained
    */
   public void remember(List<KnownPeer> members) throws IOException {
     identityFile.remember(members);
   }
 
   /**
-   * Fences this directory: it can never be opened again. For any thread.
+   * Fences this directory, so that it can never be opened again. Thread-safe.
    *
-   * @throws IOException if the disk fails
+   * @throws IOException if an I/O error occurs
    */
   public void retire(FencedDirectory fencedDirectory) throws IOException {
     identityFile.retire(fencedDirectory);
   }
 
   /**
-   * Makes this member the only one of a new cluster, which draws its {@link Bootstrap#id} at the
-   * next start. For any thread.
+   * Makes this member the only member of a new cluster, whose {@link Bootstrap#id} is generated at
+   * the next start. Thread-safe.
    *
-   * @throws IOException if the disk fails; the member then belongs to one of the two clusters
+   * @throws IOException if an I/O error occurs; the member then belongs to either the old or the
+   * new cluster
    */
   public void recover(long newClusterId) throws IOException {
     identityFile.recover(newClusterId, new SecureRandom()::nextLong);
   }
 
   /**
-   * Whether the directory is still at its place, with the newest segment of its log. If not, it was
-   * deleted, renamed or replaced, or its file system was unmounted, and the next start would not
-   * find the data that is written now. For any thread; may take as long as a disk access.
+   * Returns whether the directory and its latest segment still exist at the original path. If not,
+   * the directory was deleted, renamed, replaced, or unmounted, and data written now would be
+   * missing after a restart. Thread-safe; may block on disk I/O.
    */
   public boolean isInPlace() {
     return lock.isInPlace() && hasNewestSegment();
   }
 
-  /** A running log deletes only its oldest segments, so the highest number never decreases. */
+  /** An open log deletes only its oldest segments, so the highest number never decreases. */
   private synchronized boolean hasNewestSegment() {
     try {
       long newest = disk.list().stream().mapToLong(SegmentHeader::idOf).max().orElse(0);
@@ -197,29 +197,29 @@ public final class DataDirectory implements AutoCloseable {
       newestSegment = Math.max(newest, newestSegment);
       return isThere;
     } catch (IOException unclear) {
-      // The log notices a failed disk by itself.
+      // The log detects disk failures separately.
       return true;
     }
   }
 
-  /** The path of the directory, without symbolic links. */
+  /** Returns the real path of the directory, with symbolic links resolved. */
   public Path path() {
     return directory;
   }
 
-  /** The files of the directory. */
+  /** Returns the directory as a {@link Disk}. */
   public Disk disk() {
     return disk;
   }
 
   /**
-   * Opens the log in this directory, and stores that it exists: a later start without it is
-   * refused. If the member was restored and its cluster has not formed, this also raises the term
-   * to the wall clock in milliseconds, and a single voter draws the id of its cluster.
+   * Opens the log and records that it exists, so that a later start fails if it is missing. If the
+   * member was restored and its cluster has not formed, this also raises the term to the wall-clock
+   * time in milliseconds, and a single voter generates the ID of its cluster.
    *
-   * @param settings this directory's id replaces the owner in them
-   * @throws DamagedLogException as {@link SegmentedLog#open}
-   * @throws IOException as {@link SegmentedLog#open}
+   * @param settings the log settings; the owner is replaced by this directory's ID
+   * @throws DamagedLogException see {@link SegmentedLog#open}
+   * @throws IOException see {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(LogSettings settings) throws IOException {
     LogSettings own = settings.withOwner(identity().directoryId());
@@ -239,9 +239,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Releases the directory for other processes. Close the log first.
+   * Releases the directory lock. The log must be closed first.
    *
-   * @throws IOException if the operating system reports an error
+   * @throws IOException if an I/O error occurs
    */
   @Override
   public void close() throws IOException {
@@ -249,8 +249,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates a directory durably, readable only by this user, unless it exists. The path is
-   * absolute.
+   * Durably creates a directory with access for the current user only, unless it exists. The path
+   * must be absolute.
    */
   public static void make(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
@@ -262,7 +262,7 @@ public final class DataDirectory implements AutoCloseable {
       existing = existing.getParent();
     }
     if (parent == null || existing == null) {
-      throw new IOException("there is no directory to make it in");
+      throw new IOException("no parent directory exists");
     }
     Files.createDirectories(parent);
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {

@@ -4,48 +4,48 @@ import dev.balsa.log.UnsupportedFormatException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A data directory cannot be used. It was not changed. */
+/** Thrown if a data directory cannot be used. The directory is left unchanged. */
 public final class DataDirectoryException extends IOException {
   private static final long serialVersionUID = 1;
 
   /** The reason why a data directory cannot be used. */
   public sealed interface Problem {
     /**
-     * A running process has it open.
+     * The directory is in use by a running process.
      *
-     * @param pid its process id, 0 if unknown
-     * @param started start time of that process, empty if unknown
+     * @param pid the process ID, or 0 if unknown
+     * @param started the start time of the process, or empty if unknown
      */
     record Locked(long pid, String started) implements Problem {}
 
-    /** It belongs to another cluster. */
+    /** The directory belongs to another cluster. */
     record WrongCluster(long expected, long actual) implements Problem {}
 
-    /** It belongs to another member of the cluster. */
+    /** The directory belongs to another member of the cluster. */
     record WrongMember(long expected, long actual) implements Problem {}
 
-    /** It contains no data of a member. */
+    /** The directory contains no member data. */
     record Empty() implements Problem {}
 
-    /** A restore or an import into it has not ended. */
+    /** A restore or import into the directory has not completed. */
     record Unfinished() implements Problem {}
 
-    /** Its identity cannot be read. */
+    /** The identity cannot be read. */
     record Damaged(String file, String why) implements Problem {}
 
-    /** It was written by a version of the program with another format. */
+    /** The directory was written by a release with a different format. */
     record OtherVersion(String why) implements Problem {}
 
-    /** It contains a log, but no identity. */
+    /** The directory contains a log but no identity. */
     record IdentityMissing(String logFile) implements Problem {}
 
-    /** Its log is missing. */
+    /** The log is missing. */
     record LogMissing() implements Problem {}
 
-    /** It is fenced: another member has recognised that its data is not complete. */
+    /** The directory is fenced because a peer detected that its data is incomplete. */
     record Retired(FencedDirectory fencedDirectory) implements Problem {}
 
-    /** It cannot be created or written. */
+    /** The directory cannot be created or written. */
     record NotWritable(String why) implements Problem {}
   }
 
@@ -68,12 +68,12 @@ public final class DataDirectoryException extends IOException {
     initCause(cause);
   }
 
-  /** The directory. */
+  /** Returns the directory. */
   public Path directory() {
     return directory;
   }
 
-  /** The reason. */
+  /** Returns the reason why the directory cannot be used. */
   public Problem problem() {
     return problem;
   }
@@ -84,45 +84,43 @@ public final class DataDirectoryException extends IOException {
           "is in use by "
               + (locked.pid() == 0 ? "another process" : "process " + locked.pid())
               + (locked.started().isEmpty() ? "" : ", started " + locked.started())
-              + ". Stop that one first, or give this one a directory of its own.";
+              + ". Stop that process first, or use a different directory.";
       case Problem.WrongCluster wrong ->
           String.format(
-              "belongs to cluster %016x, and this member was told to be in cluster %016x. Check the"
-                  + " cluster's name and the path, or use an empty directory.",
+              "belongs to cluster %016x, but this member is configured for cluster "
+                  + "%016x. Check the cluster name and the path, or use an empty directory.",
               wrong.actual(), wrong.expected());
       case Problem.WrongMember wrong ->
           String.format(
-              "belongs to member %d, and this is member %d. Two members must not share a log:"
-                  + " check the path, or use an empty directory.",
+              "belongs to member %d, but this is member %d. Members must not share a "
+                  + "log: check the path, or use an empty directory.",
               wrong.actual(), wrong.expected());
       case Problem.Unfinished unfinished ->
-          "holds a restore or an import that has not ended. If that was interrupted, empty the"
-              + " directory and repeat it.";
+          "contains an incomplete restore or import. If it was interrupted, empty the "
+              + "directory and run it again.";
       case Problem.Empty() ->
-          "holds nothing of a member. Check the path; if it lies on a disk of its own, see whether"
-              + " that is mounted.";
+          "contains no member data. Check the path and that the volume is mounted.";
       case Problem.Damaged damaged ->
-          "has a damaged identity: "
+          "has a corrupt identity: "
               + damaged.file()
               + " "
               + damaged.why()
-              + ". This member cannot prove who it was: set the directory aside and let the member"
-              + " join as a new one.";
+              + ". Move the directory aside and rejoin as a new member.";
       case Problem.OtherVersion other -> "was not changed: " + other.why() + ".";
       case Problem.IdentityMissing missing ->
-          "holds a log ("
+          "contains a log ("
               + missing.logFile()
-              + ") but no identity. Restore the two identity files, or set the directory aside and"
-              + " let the member join as a new one.";
+              + ") but no identity. Restore the two identity files, or move the "
+                  + "directory aside and rejoin as a new member.";
       case Problem.LogMissing() ->
-          "has lost its log: this member ran here before, and no segment is left. It must not vote"
-              + " again as if it knew nothing: restore the segments, or set the directory aside and"
-              + " let the member join as a new one.";
+          "has lost its log: the member has run before, but no segment files remain, "
+              + "so it cannot vote safely. Restore the segments, or move the directory aside "
+              + "and rejoin as a new member.";
       case Problem.Retired retired -> retired.fencedDirectory().text();
       case Problem.NotWritable not ->
           "cannot be used: "
               + not.why()
-              + ". Check the path, its owner and permissions, and the space on the disk.";
+              + ". Check the path, its owner and permissions, and the free disk space.";
     };
   }
 }

@@ -8,13 +8,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Moves the data of a member aside, so that the member begins again with a new id. */
+/** Moves a member's data aside so that the member restarts with a new ID. */
 final class DirectoryArchive {
   /*
-   * The file MARK is created first and stays: a directory with it gets the identity of a
-   * replacement. The identity is moved before the log. A log without an identity is always
-   * refused, while an identity with a part of its log could look like a complete member. So this
-   * can be interrupted at any point and repeated.
+   * The MARK file is created first and never removed: a directory that has it is given a
+   * replacement identity. The identity is moved before the log, because a log without an identity
+   * is always rejected, whereas an identity with a partial log could pass for a complete member.
+   * The operation can therefore be interrupted at any point and repeated.
    */
   static final String MARK = "successor";
   private static final String FOLDER = "lost-";
@@ -22,7 +22,7 @@ final class DirectoryArchive {
 
   private DirectoryArchive() {}
 
-  /** Moves all files except the lock and the mark into a new folder, and returns that folder. */
+  /** Moves all files except the lock and the marker to a new subdirectory and returns it. */
   static Path setAside(Path directory) throws IOException {
     DirectoryLock lock = DirectoryLock.acquire(directory);
     try {

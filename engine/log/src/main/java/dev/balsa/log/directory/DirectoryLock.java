@@ -18,12 +18,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Locks a data directory against other processes, and names the process that has the lock. */
+/** Locks a data directory against other processes and records the lock holder. */
 final class DirectoryLock implements AutoCloseable {
   /*
-   * The operating system releases the lock when the process ends, in whatever way. It also
-   * releases the lock when the same process closes any handle to the file. So a second attempt
-   * within this process must fail before it opens the file; HELD is for that.
+   * The operating system releases the lock when the process exits, but also when the process closes
+   * any handle to the file. A second attempt in the same process must therefore fail before it
+   * opens the file, which HELD ensures.
    */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -44,7 +44,7 @@ final class DirectoryLock implements AutoCloseable {
   /**
    * Locks an existing directory.
    *
-   * @throws DataDirectoryException if a process has the lock
+   * @throws DataDirectoryException if the directory is already locked
    */
   static DirectoryLock acquire(Path directory) throws IOException {
     if (Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
@@ -67,9 +67,9 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Whether the locked file is still at its place. It is not if the directory was deleted, renamed
-   * or replaced, or its file system unmounted. While this lock is held, no other file can have the
-   * same key.
+   * Returns whether the lock file is still at its path, which is false if the directory was
+   * deleted, renamed, replaced, or unmounted. No other file can have the same key while the lock is
+   * held.
    */
   boolean isInPlace() {
     try {
@@ -77,20 +77,20 @@ final class DirectoryLock implements AutoCloseable {
     } catch (NoSuchFileException gone) {
       return false;
     } catch (IOException unclear) {
-      // The log notices a failed disk by itself.
+      // The log detects disk failures separately.
       return !Files.isRegularFile(directory);
     }
   }
 
-  /** Device and inode number of a file; null if the file system has none. */
+  /** Returns the device and inode number of a file, or null if the file system has none. */
   private static @Nullable Object fileKey(Path file) throws IOException {
     return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
   }
 
   /**
-   * Checks whether a process has the lock of an existing directory. Writes nothing.
+   * Checks that an existing directory is not locked, without writing to it.
    *
-   * @throws DataDirectoryException if a process has it
+   * @throws DataDirectoryException if the directory is locked
    */
   static void refuseIfHeld(Path directory) throws IOException {
     Path real = directory.toRealPath();
@@ -110,7 +110,6 @@ final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /** Releases the lock. */
   @Override
   public void close() throws IOException {
     try {
@@ -155,8 +154,8 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Reads the process that has the lock. It is unknown if that process has not written its id yet,
-   * or if the file is old.
+   * Reads the lock holder, which is unknown if the holder has not written its PID yet or the file
+   * is outdated.
    */
   private static DataDirectoryException.Problem.Locked holder(FileChannel channel)
       throws IOException {

@@ -23,16 +23,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a member that does not run, read without changing it.
+ * A read-only summary of the data directory of a stopped member.
  *
  * @param identity the member's identity as of its last start
- * @param members the newest configuration; without voters if the member never joined a cluster
- * @param startedWith the members and addresses in the settings of the last start
- * @param lastIndex last index of the log, 0 if it is empty
- * @param lastTerm term of that entry
- * @param hardState term and vote
- * @param snapshot the newest one, null if there is none
- * @param lastWrite time of the last write to the log, from its newest file
+ * @param members the latest configuration; has no voters if the member never joined a cluster
+ * @param startedWith the members and addresses configured at the last start
+ * @param lastIndex the last index of the log, or 0 if it is empty
+ * @param lastTerm the term of the last entry
+ * @param hardState the term and vote
+ * @param snapshot the latest snapshot, or null if there is none
+ * @param lastWrite the modification time of the latest segment
  */
 public record DirectoryLook(
     Identity identity,
@@ -43,7 +43,7 @@ public record DirectoryLook(
     HardState hardState,
     @Nullable SnapshotMeta snapshot,
     Instant lastWrite) {
-  /** Copies the list. */
+  /** Makes a defensive copy of the list. */
   public DirectoryLook {
     startedWith = List.copyOf(startedWith);
   }
@@ -51,10 +51,10 @@ public record DirectoryLook(
   /**
    * Reads a data directory.
    *
-   * @param memberId the number of the member
-   * @throws DataDirectoryException as {@link DataDirectory#open}, and if it contains no data of a
-   *     member
-   * @throws DamagedLogException if the log is damaged
+   * @param memberId the member number
+   * @throws DataDirectoryException if the directory contains no member data, or for the same
+   * reasons as {@link DataDirectory#open}
+   * @throws DamagedLogException if the log is corrupt
    * @throws IOException if a file cannot be read
    */
   public static DirectoryLook at(Path directory, long clusterId, long memberId) throws IOException {
@@ -113,8 +113,8 @@ public record DirectoryLook(
   }
 
   /**
-   * The address of a member in the log, or else in the settings of the last start; empty if
-   * unknown.
+   * Returns a member's address from the log, falling back to the settings of the last start.
+   * Returns an empty string if it is unknown.
    */
   public String address(long member) {
     String written = members.address(member);
@@ -128,7 +128,7 @@ public record DirectoryLook(
         .orElse("");
   }
 
-  /** Collects the result of all items of a log. */
+  /** Accumulates the state that results from replaying the log items. */
   private static final class Listing {
     private final List<ConfigurationAt> configurations = new ArrayList<>();
     private LogId last = LogId.ORIGIN;
@@ -172,7 +172,7 @@ public record DirectoryLook(
       }
     }
 
-    /** The log begins after an entry; earlier entries may be deleted. */
+    /** Moves the start of the log past the given entry. */
     private void begin(LogId start, boolean resets) {
       if (resets) {
         configurations.removeIf(each -> each.index() > start.index());

@@ -1,22 +1,22 @@
 package dev.balsa.log.directory;
 
 /**
- * A peer has recognised that this data directory has lost data: the member may have forgotten votes
- * or entries, and must never run on it again.
+ * Records that a peer detected data loss in this data directory. Votes or entries may be missing,
+ * so the member must never use the directory again.
  *
- * @param by the peer
+ * @param by the ID of the peer
  */
 public record FencedDirectory(Cause cause, long by) {
-  /** The kind of loss. The numbers are part of the file format. */
+  /** The kind of data loss. The numbers are part of the file format. */
   public enum Cause {
-    /** It is a new directory with an old member id. */
-    DIRECTORY_CHANGED(1, "another data directory had this member id before"),
-    /** It is an old copy. */
-    OLD_COPY(2, "it is an older copy of a directory that has been started since"),
-    /** It is a copy of a directory that is also in use elsewhere. */
-    SECOND_LIFE(3, "it is a copy of a directory that went on elsewhere"),
-    /** Its log lacks entries that the member had acknowledged. */
-    ENTRIES_LOST(4, "it lacks entries that the member had acknowledged");
+    /** A new directory uses an existing member ID. */
+    DIRECTORY_CHANGED(1, "this member ID was previously used with another data directory"),
+    /** The directory is a stale copy. */
+    OLD_COPY(2, "it is a stale copy of a directory that has been started since"),
+    /** The directory is a clone of one that is in use elsewhere. */
+    SECOND_LIFE(3, "it is a clone of a directory that has been used elsewhere"),
+    /** The log is missing entries that the member had acknowledged. */
+    ENTRIES_LOST(4, "it is missing entries that the member had acknowledged");
 
     private final int number;
     private final String text;
@@ -40,13 +40,13 @@ public record FencedDirectory(Cause cause, long by) {
     }
   }
 
-  /** A text for people, the end of a sentence about a data directory. */
+  /** Returns a description for operators, to be appended to the name of the data directory. */
   public String text() {
-    return "was refused for good by member "
+    return "was permanently fenced by member "
         + by
         + ": "
         + cause.text
-        + ", so votes or entries may be missing from it. Set it aside, and add the member as a new"
-        + " one; if another process runs as this member, that one may go on.";
+        + ", so votes or entries may be lost. Move it aside and rejoin as a new member; "
+            + "another process that runs as this member can continue.";
   }
 }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 public final class FileFormats {
   /*
    * Every version of every file starts with 8 magic bytes and has its version at offset 12. No
-   * checksum is verified, because another version may compute its checksum differently. As a result, a
-   * corrupted version field is reported as an unsupported format. That is the safe mistake: the
-   * member stops and keeps its files.
+   * checksum is verified, because another version may compute its checksum differently. As a
+   * result, a corrupted version field is reported as an unsupported format. This errs on the safe
+   * side: the member stops and keeps its files.
    */
   private static final int VERSION_OFFSET = 12;
   private static final int PREFIX_BYTES = VERSION_OFFSET + Integer.BYTES;
@@ -80,7 +80,7 @@ public final class FileFormats {
     }
     if (prefix.limit() >= PREFIX_BYTES && prefix.getLong(0) == magic) {
       long version = Integer.toUnsignedLong(prefix.getInt(VERSION_OFFSET));
-      // No release writes version 0, so it is left to the checksum.
+      // No release writes version 0, so let the checksum report it as corruption.
       if (version != 0 && (version < oldest || version > newest)) {
         throw new UnsupportedFormatException("the file " + file, version, newest);
       }

@@ -3,18 +3,17 @@ package dev.balsa.log.directory;
 import java.util.List;
 
 /**
- * The identity of a data directory and of the member in it. An address says where a member is; this
- * says which member it is, and that it still has its data.
+ * The identity of a data directory and its member. Peers use it to verify which member they are
+ * connected to and that the member has not lost data.
  *
- * @param clusterId the number of the cluster, see {@code Cluster.clusterId()}
- * @param memberId the id of the member
- * @param directoryId a random number that the directory gets when it is created, to recognise a new
- *     directory under an old member id
- * @param bootCounter number of starts of this directory, to recognise an old copy
- * @param lives a random number for each start, the newest first, at most {@value #LIVES_MAX}, to
- *     recognise a copy with the same number of starts; 0 if unknown
- * @param bootstrapId the beginning of the cluster, see {@link Bootstrap#id}; 0 until this member
- *     joins one
+ * @param clusterId the cluster ID; see {@code Cluster.clusterId()}
+ * @param memberId the member ID
+ * @param directoryId a random ID assigned when the directory is created; detects a new directory
+ * with an existing member ID
+ * @param bootCounter the number of starts of this directory; detects a stale copy
+ * @param lives a random incarnation ID for each of the last {@value #LIVES_MAX} starts, newest
+ * first, or 0 if unknown; detects a clone with the same boot counter
+ * @param bootstrapId the cluster's {@link Bootstrap#id}, or 0 until this member joins a cluster
  */
 public record Identity(
     long clusterId,
@@ -23,45 +22,45 @@ public record Identity(
     long bootCounter,
     List<Long> lives,
     long bootstrapId) {
-  /** Starts whose random number is stored. */
+  /** Maximum number of stored incarnation IDs. */
   public static final int LIVES_MAX = 32;
 
-  /** Checks the number of lives. */
+  /** Validates the number of incarnation IDs. */
   public Identity {
     lives = List.copyOf(lives);
     if (lives.size() > LIVES_MAX) {
-      throw new IllegalArgumentException(lives.size() + " lives; at most " + LIVES_MAX);
+      throw new IllegalArgumentException(lives.size() + " incarnation IDs exceed the limit of " + LIVES_MAX);
     }
   }
 
-  /** An identity that belongs to no cluster yet. */
+  /** Creates an identity without a bootstrap ID. */
   public Identity(
       long clusterId, long memberId, long directoryId, long bootCounter, List<Long> lives) {
     this(clusterId, memberId, directoryId, bootCounter, lives, 0);
   }
 
-  /** An identity without known lives. */
+  /** Creates an identity without incarnation IDs. */
   public Identity(long clusterId, long memberId, long directoryId, long bootCounter) {
     this(clusterId, memberId, directoryId, bootCounter, List.of());
   }
 
-  /** The same identity in the cluster with this beginning. */
+  /** Returns a copy with the given bootstrap ID. */
   public Identity in(long newBootstrapId) {
     return new Identity(clusterId, memberId, directoryId, bootCounter, lives, newBootstrapId);
   }
 
-  /** Returns the id that clients see: the bootstrap id, or 0 if this member has none yet. */
+  /** Returns the ID reported to clients: the bootstrap ID, or 0 if this member has none yet. */
   public long formedId() {
     return Bootstrap.isUnformed(bootstrapId) ? 0 : bootstrapId;
   }
 
-  /** The random number of an earlier start, or 0 if it is unknown. */
+  /** Returns the incarnation ID for the given boot counter, or 0 if it is unknown. */
   public long lifeAt(long counter) {
     long back = bootCounter - counter;
     return back >= 0 && back < lives.size() ? lives.get((int) back) : 0;
   }
 
-  /** The part of this identity that other members remember. */
+  /** Returns the part of this identity that peers store. */
   public KnownPeer knownPeer() {
     return new KnownPeer(memberId, directoryId, bootCounter, lifeAt(bootCounter));
   }

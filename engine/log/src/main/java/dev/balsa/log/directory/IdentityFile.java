@@ -14,21 +14,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a data directory, stored in two slots, so that a crash damages one at most. For
- * any thread.
+ * The identity of a data directory, stored in two slots so that a crash can corrupt at most one.
+ * Thread-safe.
  */
 final class IdentityFile {
   /*
-   * Rule D4. Each slot is a file with a generation and a checksum. The newer valid slot counts,
-   * and the next write goes to the other one; so a crash during a write leaves the old value.
-   *
-   * If the other slot is damaged, it may have held the newest boot counter. Then the counter grows
-   * by two, so that no number is used twice, and the life between is unknown. Both slots are
-   * written then, and also for each change that later damage of one slot must not undo.
+   * Rule D4. Each slot is a file with a generation and a checksum. The newer valid slot is current,
+   * and the next write goes to the other one, so a crash during a write leaves the old value
+   * intact. If the other slot is corrupt, it may have held the latest boot counter. The counter is
+   * then incremented by two so that no value is reused, and the skipped incarnation is recorded as
+   * unknown. Both slots are written in that case, and for every change that must survive the
+   * corruption of one slot.
    */
   private static final List<String> NAMES = List.of("identity.a", "identity.b");
 
-  /** Longer than the slots of all versions; a longer file is not read. */
+  /** Exceeds the slot size of every version; larger files are not read. */
   private static final int SLOT_BYTES_MAX = 65_536;
 
   private final Disk disk;
@@ -42,12 +42,12 @@ final class IdentityFile {
   }
 
   /**
-   * Reads the identity, or creates it in a directory without a log, and increases the boot counter
-   * durably.
+   * Reads the identity, or creates it if the directory has no log, and durably increments the boot
+   * counter.
    *
-   * @param directory only for messages
-   * @param bootstrap the beginning of the cluster, for a new directory
-   * @param random the source of the directory id and of the life
+   * @param directory used only in error messages
+   * @param bootstrap stored if the directory is new
+   * @param random the source of the directory ID and the incarnation ID
    */
   static IdentityFile open(
       Disk disk,
@@ -84,9 +84,9 @@ final class IdentityFile {
   }
 
   /**
-   * Reads the identity without a change.
+   * Reads the identity without modifying it.
    *
-   * @return null if there is none, and no log either
+   * @return null if there is neither an identity nor a log
    */
   static @Nullable IdentitySlot look(Disk disk, Path directory) throws IOException {
     List<String> names = disk.list();
@@ -97,7 +97,7 @@ final class IdentityFile {
     return newest;
   }
 
-  /** As {@link #look(Disk, Path)}, and refuses a directory that this member cannot use. */
+  /** Like {@link #look(Disk, Path)}, but also rejects a directory that this member cannot use. */
   static @Nullable IdentitySlot look(Disk disk, Path directory, long clusterId, long memberId)
       throws IOException {
     IdentitySlot newest = look(disk, directory);
@@ -115,25 +115,23 @@ final class IdentityFile {
     return a == null || (b != null && b.generation() > a.generation()) ? b : a;
   }
 
-  /** Whether a file is one of the two slots. */
   static boolean isSlot(String name) {
     return NAMES.contains(name);
   }
 
-  /** The identity. Never waits for the disk. */
+  /** Returns the identity without blocking on disk I/O. */
   Identity identity() {
     return newest.identity();
   }
 
-  /** The beginning of this member's cluster. */
   synchronized Bootstrap bootstrap() {
     return new Bootstrap(newest.identity().bootstrapId(), newest.initialVoters());
   }
 
   /**
-   * Stores that the member has joined a cluster.
+   * Records that the member has joined a cluster.
    *
-   * @throws IllegalStateException if it belongs to another one already
+   * @throws IllegalStateException if it already belongs to another cluster
    */
   synchronized void joined(long bootstrapId) throws IOException {
     long own = newest.identity().bootstrapId();
@@ -143,24 +141,22 @@ final class IdentityFile {
     if (own != 0 && !Bootstrap.isUnformed(own)) {
       throw new IllegalStateException(
           String.format(
-              "this member is in the cluster that began as %016x, not %016x", own, bootstrapId));
+              "this member belongs to the cluster with bootstrap ID %016x, not %016x", own, bootstrapId));
     }
     writeBoth(newest.with(in(newest.identity(), newest.identity().clusterId(), bootstrapId)));
   }
 
-  /** The members in the settings of the last start. */
   synchronized List<Address> startedWith() {
     return newest.startedWith();
   }
 
-  /** Stores the members in the settings of this start. */
   synchronized void startedWith(List<Address> members) throws IOException {
     if (!members.equals(newest.startedWith())) {
       write(newest.withStartedWith(members), true);
     }
   }
 
-  /** The peers that this member has met, the earliest first. */
+  /** Returns the known peers, oldest first. */
   synchronized List<KnownPeer> knownPeers() {
     return newest.peers();
   }
@@ -170,7 +166,7 @@ final class IdentityFile {
     return newest.logMade();
   }
 
-  /** Stores that there is a log, which later starts must find. */
+  /** Records that a log exists, so that a later start fails if it is missing. */
   synchronized void logMade() throws IOException {
     if (!newest.logMade()) {
       write(newest.withLogMade(true), true);
@@ -185,19 +181,18 @@ final class IdentityFile {
   synchronized void remember(List<KnownPeer> members) throws IOException {
     if (members.size() > KnownPeer.MAX) {
       throw new IllegalArgumentException(
-          members.size() + " other members; at most " + KnownPeer.MAX + " are kept");
+          members.size() + " known peers exceed the limit of " + KnownPeer.MAX);
     }
     if (!members.equals(newest.peers())) {
       write(newest.withPeers(members), true);
     }
   }
 
-  /** Fences this directory. */
   synchronized void retire(FencedDirectory fencedDirectory) throws IOException {
     writeBoth(newest.with(fencedDirectory));
   }
 
-  /** Makes this member the only one of a new cluster. */
+  /** Makes this member the only member of a new cluster. */
   synchronized void recover(long clusterId, LongSupplier random) throws IOException {
     Identity last = newest.identity();
     Bootstrap bootstrap =
@@ -240,7 +235,7 @@ final class IdentityFile {
     IdentitySlot started = newest.with(next).withLogMade(logMade || newest.logMade());
     write(started, otherWhole);
     if (!otherWhole) {
-      // Otherwise the counter would repeat if the slot just written were damaged as well.
+      // Write both slots, so that the counter cannot repeat if one is corrupted later.
       write(started, last.bootCounter() > 0);
     }
   }
@@ -251,7 +246,7 @@ final class IdentityFile {
     }
   }
 
-  /** Writes the slot that does not count; after that it does. */
+  /** Writes the inactive slot and makes it current. */
   private void write(IdentitySlot slot, boolean inPlace) throws IOException {
     int target = 1 - place;
     String name = NAMES.get(target);
@@ -277,8 +272,7 @@ final class IdentityFile {
       throw new DataDirectoryException(directory, new Problem.IdentityMissing(segment));
     }
     if (segment != null || present.size() == NAMES.size()) {
-      // A crash during the first start can damage one slot, but never both, and there is no log
-      // yet.
+      // A crash during the first start can corrupt only one slot, and leaves no log.
       throw new DataDirectoryException(
           directory,
           new Problem.Damaged(
@@ -307,7 +301,7 @@ final class IdentityFile {
     }
   }
 
-  /** Reads a slot; null if it is damaged. */
+  /** Reads a slot, or returns null if it is missing or corrupt. */
   private static @Nullable IdentitySlot read(
       Disk disk, Path directory, List<String> names, int place) throws IOException {
     String name = NAMES.get(place);

@@ -10,14 +10,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of one slot of an {@link IdentityFile}.
+ * The contents of one slot of an {@link IdentityFile}.
  *
- * @param generation increases with each write; the slot with the higher one counts
- * @param initialVoters the first voters of the cluster; empty if this member joined later
- * @param startedWith the members in the settings of the last start
- * @param logMade whether there was a log, which must not be missing
+ * @param generation incremented on each write; the slot with the higher generation is current
+ * @param initialVoters the initial voters of the cluster; empty if this member joined later
+ * @param startedWith the members configured at the last start
+ * @param logMade whether a log was created and must therefore exist
  * @param fencedDirectory why this directory is fenced, or null if it is not
- * @param peers the known peers, the earliest met first
+ * @param peers the known peers, oldest first
  */
 record IdentitySlot(
     long generation,
@@ -28,12 +28,12 @@ record IdentitySlot(
     @Nullable FencedDirectory fencedDirectory,
     List<KnownPeer> peers) {
   /*
-   * Big-endian: 0 "BALSAIDT", 8 checksum of all that follows, 12 version, 16 generation, 24
-   * cluster, 32 bootstrap, 40 member, 48 directory, 56 boot counter, 64 whether there was a log
-   * (1) or not (0), 72 why the directory is fenced or 0, 80 the peer that fenced it, 88 four
-   * lists, each after its length: initial voters; members of the last start as number, length and
-   * text of the address; lives with the newest first; peers as member, directory, boot counter,
-   * life. Zeros to the end. The first 16 bytes have the same meaning in every version.
+   * Layout, big-endian: 0 "BALSAIDT", 8 checksum of the rest, 12 version, 16 generation, 24
+   * cluster, 32 bootstrap, 40 member, 48 directory, 56 boot counter, 64 log created (1 or 0), 72
+   * fencing cause or 0, 80 fencing peer, 88 four length-prefixed lists: initial voters; members at
+   * the last start (ID, address length, address); incarnations, newest first; peers (member,
+   * directory, boot counter, incarnation). The rest is zero. The first 16 bytes have the same
+   * meaning in every version.
    */
   static final int BYTES = 4096;
   static final int VERSION = 3;
@@ -114,7 +114,7 @@ record IdentitySlot(
     all.forEach(one);
   }
 
-  /** The format version of a valid slot; 0 if it is damaged. */
+  /** Returns the format version of a slot, or 0 if it is corrupt. */
   static int versionOf(ByteBuffer bytes) {
     int size = bytes.capacity();
     boolean whole =
@@ -124,7 +124,7 @@ record IdentitySlot(
     return whole ? bytes.getInt(12) : 0;
   }
 
-  /** Reads a valid slot of this version. */
+  /** Decodes a valid slot of the current version. */
   static IdentitySlot decode(ByteBuffer bytes) {
     bytes.position(HEADER_BYTES);
     long generation = bytes.getLong();

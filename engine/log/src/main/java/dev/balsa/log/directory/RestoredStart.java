@@ -14,22 +14,24 @@ import java.util.List;
 /** Prepares each start of a restored member until its cluster has formed. */
 final class RestoredStart {
   /*
-   * Two restores of one backup share nothing but the wall clock, so only the clock can order their
-   * terms. No cluster holds an election every millisecond, so no earlier cluster has reached the
-   * current time in milliseconds. This happens at the start, not during the restore, because a
-   * restored directory may be copied, or stay unused while another restore serves clients.
-   *
-   * The members need not agree on the value: the first leader's term exceeds those of its voters.
+   * Two restores of one backup share only the wall clock, so only the clock can order their terms.
+   * No cluster holds an election every millisecond, so no earlier cluster's term has reached the
+   * current time in milliseconds. The term is raised at startup rather than during the restore,
+   * because a restored directory may be copied, or stay unused while another restore serves
+   * clients. The members need not agree on the value: the first leader's term exceeds those of its
+   * voters.
    */
 
-  /** The increase if the clock is behind the stored term and therefore cannot be trusted. */
+  /** The term increment used if the clock is behind the stored term. */
   static final long TERM_BUMP = 1_000_000;
 
   private static final System.Logger LOG = AsyncLogger.of(RestoredStart.class);
 
   private RestoredStart() {}
 
-  /** Raises the term. A single voter has no peer to agree with, so it also draws the id here. */
+  /**
+   * Raises the term. For a single voter, which needs no agreement, also generates the bootstrap ID.
+   */
   static void prepare(IdentityFile identity, Disk disk, LogSettings settings, long nowMillis)
       throws IOException {
     Bootstrap bootstrap = identity.bootstrap();

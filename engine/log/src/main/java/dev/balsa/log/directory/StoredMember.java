@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The member that a data directory belongs to.
  *
- * @param identity as of its last start
- * @param initialVoters the voters with which its cluster began; empty if it joined later
- * @param startedWith the members and addresses in the settings of its last start
+ * @param identity the identity as of the last start
+ * @param initialVoters the initial voters of the cluster; empty if the member joined later
+ * @param startedWith the members and addresses configured at the last start
  */
 public record StoredMember(
     Identity identity, List<Long> initialVoters, List<Configuration.Address> startedWith) {
   /**
-   * Reads the identity file, and changes nothing. The member may run.
+   * Reads the identity file without modifying it. The member may be running.
    *
-   * @return null if the directory does not exist or no member has used it
-   * @throws DataDirectoryException if the identity is damaged, missing beside a log, or cannot be
-   *     read
+   * @return null if the directory does not exist or has never been used
+   * @throws DataDirectoryException if the identity is corrupt or unreadable, or is missing although
+   * a log exists
    */
   public static @Nullable StoredMember at(Path directory) throws DataDirectoryException {
     if (!Files.isDirectory(directory)) {

@@ -1,4 +1,4 @@
-/** The data directory of a member, and its identity. */
+/** A member's data directory and identity. */
 @NullMarked
 package dev.balsa.log.directory;
 

@@ -1,20 +1,20 @@
 package dev.balsa.log.disk;
 
 /**
- * A range of bytes.
+ * A non-empty range of bytes.
  *
- * @param from position of the first byte, from 0
- * @param to position after the last byte, greater than {@code from}
+ * @param from the start position, inclusive; not negative
+ * @param to the end position, exclusive; greater than {@code from}
  */
 public record ByteRange(long from, long to) {
   /**
-   * Checks that the range is not empty.
+   * Validates the range.
    *
-   * @throws IllegalArgumentException if it is, or {@code from} is negative
+   * @throws IllegalArgumentException if the range is empty or {@code from} is negative
    */
   public ByteRange {
     if (from < 0 || to <= from) {
-      throw new IllegalArgumentException("no bytes lie from " + from + " to " + to);
+      throw new IllegalArgumentException("invalid byte range from " + from + " to " + to);
     }
   }
 }

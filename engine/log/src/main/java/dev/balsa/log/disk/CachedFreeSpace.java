@@ -4,16 +4,16 @@ import dev.balsa.log.Disk;
 import java.io.IOException;
 
 /**
- * The free space of a volume that many groups share, asked for at most once a second. Safe for use
- * by many threads.
+ * Caches the free space of a volume shared by many groups, querying it at most once per second.
+ * Thread-safe.
  */
 public final class CachedFreeSpace {
   private static final long AGE_NANOS_MAX = 1_000_000_000L;
 
-  /** Asks the operating system for the free space. */
+  /** Queries the operating system for the free space. */
   @FunctionalInterface
   public interface Look {
-    /** As {@link Disk#freeBytes}. */
+    /** Returns the free space; see {@link Disk#freeBytes}. */
     public long freeBytes() throws IOException;
   }
 
@@ -25,7 +25,7 @@ public final class CachedFreeSpace {
     this.look = look;
   }
 
-  /** As {@link Disk#freeBytes}, at most a second old. */
+  /** Returns the free space, which may be up to one second stale; see {@link Disk#freeBytes}. */
   public synchronized long freeBytes() throws IOException {
     long nowNanos = System.nanoTime();
     if (nowNanos - lookedNanos > AGE_NANOS_MAX) {

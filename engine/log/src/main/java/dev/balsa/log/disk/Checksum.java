@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * CRC32C over a part of a buffer. It begins with the owner and the number of the segment, so that
- * valid bytes from another file do not match (rule D1). For one thread.
+ * A CRC32C seeded with the owner and the segment number, so that valid bytes from another file fail
+ * verification (rule D1). Not thread-safe.
  */
 public final class Checksum {
   private final CRC32C crc = new CRC32C();
@@ -15,20 +15,23 @@ public final class Checksum {
     seed = ByteBuffer.allocate(2 * Long.BYTES).putLong(owner).putLong(segmentId).array();
   }
 
-  /** The checksum of the bytes from {@code from} to {@code to}. Does not change the buffer. */
+  /**
+   * Returns the checksum of the bytes from {@code from} to {@code to}, leaving the buffer
+   * unchanged.
+   */
   public int of(ByteBuffer bytes, int from, int to) {
     begin();
     add(bytes, from, to);
     return value();
   }
 
-  /** Begins a checksum of bytes that come in parts. */
+  /** Starts an incremental checksum. */
   public void begin() {
     crc.reset();
     crc.update(seed, 0, seed.length);
   }
 
-  /** Adds the bytes from {@code from} to {@code to}. Does not change the buffer. */
+  /** Adds the bytes from {@code from} to {@code to}, leaving the buffer unchanged. */
   public void add(ByteBuffer bytes, int from, int to) {
     int position = bytes.position();
     int limit = bytes.limit();
@@ -37,7 +40,7 @@ public final class Checksum {
     bytes.limit(limit).position(position);
   }
 
-  /** The checksum of all bytes since {@link #begin}. */
+  /** Returns the checksum of the bytes added since {@link #begin}. */
   public int value() {
     return (int) crc.getValue();
   }

@@ -22,12 +22,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of the operating system. Safe for use by many threads.
+ * A {@link Disk} backed by a file system directory. Thread-safe.
  *
- * <p>Do not interrupt a thread while it uses a file: Java would close the file.
+ * <p>A thread must not be interrupted during file I/O, because that closes the underlying channel.
  */
 public final class FileDisk implements Disk {
-  /** All disks of a process share its limit of open files. */
+  /** Static because the open file limit is per process. */
   private static final SpareFiles SPARE =
       new SpareFiles(() -> FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ));
 
@@ -48,18 +48,18 @@ public final class FileDisk implements Disk {
             : new FileAttribute<?>[0];
   }
 
-  /** The disk for an existing directory. */
+  /** Returns a disk for an existing directory. */
   public static FileDisk at(Path directory) {
     return new FileDisk(directory, null);
   }
 
-  /** The disk for an existing directory on a volume with others. */
+  /** Returns a disk for an existing directory on a shared volume. */
   public static FileDisk at(Path directory, CachedFreeSpace volume) {
     return new FileDisk(directory, volume);
   }
 
   @Override
-  @SuppressWarnings("StreamResourceLeak") // It is closed below, which the check does not see.
+  @SuppressWarnings("StreamResourceLeak") // Closed by try-with-resources.
   public List<String> list() throws IOException {
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> files = SPARE.open(() -> Files.newDirectoryStream(directory))) {
@@ -110,8 +110,8 @@ public final class FileDisk implements Disk {
 
   @Override
   public void sync() throws IOException {
-    // On other systems a directory cannot be opened, and the file system itself makes names
-    // durable.
+    // Non-POSIX systems cannot open a directory; their file systems make names durable
+    // automatically.
     if (posix) {
       try (FileChannel channel =
           SPARE.open(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
@@ -144,7 +144,7 @@ public final class FileDisk implements Disk {
     return directory.resolve(name);
   }
 
-  /** Java gives the reason of the operating system only as text. */
+  /** Detects a full disk from the message, because Java does not expose errno. */
   private static IOException named(Path path, IOException e) {
     String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     boolean full =

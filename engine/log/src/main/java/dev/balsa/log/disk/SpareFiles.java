@@ -10,46 +10,45 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Open files in reserve. When connections use up all files that the process or the machine may
- * open, a log that cannot open its next segment would end the member. So one of these is closed to
- * make room. Safe for use by many threads.
+ * A reserve of file descriptors. If connections exhaust the open file limit, the log could not open
+ * its next segment and the member would fail, so a reserved descriptor is closed instead.
+ * Thread-safe.
  */
 final class SpareFiles {
-  /** Files that the threads of a log, its snapshots and its readers can open at the same time. */
+  /** Number of files that the log, snapshot, and reader threads may open concurrently. */
   static final int COUNT = 8;
 
   private static final int WAIT_SECONDS_MAX = 60;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Opens a file. */
   interface Opening<T> {
-    /** Returns the open file. */
     T open() throws IOException;
   }
 
   private final Opening<? extends Closeable> spare;
   private final Deque<Closeable> spares = new ArrayDeque<>();
 
-  /** Opens the files in reserve, as many as possible. */
+  /** Reserves as many descriptors as possible. */
   SpareFiles(Opening<? extends Closeable> spare) {
     this.spare = spare;
     fill();
   }
 
   /**
-   * Creates a file, if necessary in place of one in reserve.
+   * Creates a file, releasing a reserved descriptor if necessary.
    *
-   * @throws DiskFullException if no file can be opened, and none is in reserve
+   * @throws DiskFullException if no descriptor is available and the reserve is empty
    */
   <T> T create(Opening<T> opening) throws IOException {
     return open(opening, 0);
   }
 
   /**
-   * Opens an existing file, if necessary in place of one in reserve. A log must be able to read its
-   * files, so without a reserve this waits, as for a slow disk.
+   * Opens an existing file, releasing a reserved descriptor if necessary. The log must be able to
+   * read its files, so this method blocks if the reserve is empty.
    *
-   * @throws DiskFullException if no file can be opened within {@value #WAIT_SECONDS_MAX} seconds
+   * @throws DiskFullException if no descriptor becomes available within {@value #WAIT_SECONDS_MAX}
+   * seconds
    */
   <T> T open(Opening<T> opening) throws IOException {
     return open(opening, TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX));
@@ -68,7 +67,7 @@ final class SpareFiles {
         if (!giveUpOne()) {
           if (System.nanoTime() - begun >= waitNanos) {
             throw new DiskFullException(
-                e.getMessage() + "; this process needs a higher limit of open files (ulimit -n)",
+                e.getMessage() + "; raise the open file limit (ulimit -n)",
                 e);
           }
           LockSupport.parkNanos(PAUSE_NANOS);
@@ -77,14 +76,14 @@ final class SpareFiles {
     }
   }
 
-  /** Fills the reserve again, if possible. */
+  /** Replenishes the reserve, if possible. */
   private synchronized void fill() {
     try {
       while (spares.size() < COUNT) {
         spares.push(spare.open());
       }
     } catch (IOException stillNoneFree) {
-      // The next call tries again.
+      // Retried on the next call.
     }
   }
 
@@ -96,7 +95,7 @@ final class SpareFiles {
     return true;
   }
 
-  /** Java gives the reason of the operating system only as text. */
+  /** Inspects the message, because Java does not expose errno. */
   private static boolean isNoFileFree(IOException e) {
     return String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("too many open files");
   }

@@ -1,4 +1,4 @@
-/** Files, sectors and checksums. */
+/** File system access and checksums. */
 @NullMarked
 package dev.balsa.log.disk;
 

@@ -5,40 +5,40 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 
-/** A part of a log, found in its files. Items come in the order of the files. */
+/** An item found in the files of a log. Items are reported in file order. */
 public sealed interface LogItem {
-  /** The name of the file. */
+  /** Returns the file name. */
   String file();
 
-  /** The position in the file, in bytes. */
+  /** Returns the byte position in the file. */
   long offset();
 
   /**
    * The start of a segment.
    *
-   * @param firstIndex one more than the last index when the segment began
-   * @param hardState term and vote at that time
+   * @param firstIndex the log's last index plus one when the segment was started
+   * @param hardState the term and vote at that time
    * @param start the start of the log at that time
-   * @param owner the data directory in which it was written
+   * @param owner the ID of the data directory that wrote the segment
    */
   record SegmentStart(
       String file, long offset, long firstIndex, HardState hardState, LogId start, long owner)
       implements LogItem {}
 
-  /** Term and vote changed. */
+  /** A change of term or vote. */
   record HardStateChanged(String file, long offset, HardState hardState) implements LogItem {}
 
   /**
-   * An entry.
+   * An appended entry.
    *
-   * @param cuts whether its index is not above the last one, so that the log was truncated first
+   * @param cuts whether the entry truncated the log, because its index was not above the last index
    */
   record EntryAppended(String file, long offset, Entry entry, boolean cuts) implements LogItem {}
 
   /**
-   * A new start of the log, after an entry that a snapshot contains.
+   * A move of the log's start past an entry that a snapshot covers.
    *
-   * @param resets whether the log did not have that entry, so that it is empty afterwards
+   * @param resets whether the log did not contain that entry and was therefore emptied
    */
   record StartMoved(String file, long offset, LogId start, boolean resets) implements LogItem {}
 
@@ -47,24 +47,23 @@ public sealed interface LogItem {
       implements LogItem {}
 
   /**
-   * A damaged snapshot that the log does not need; the next start removes it.
+   * A corrupt snapshot that the log does not need; it is deleted at the next start.
    *
-   * @param why the kind of damage, in a few words
+   * @param why a short description of the corruption
    */
   record SnapshotUseless(String file, long offset, String why) implements LogItem {}
 
   /** The end mark of a segment that is followed by another one. */
   record SegmentEnd(String file, long offset, String nextFile) implements LogItem {}
 
-  /** A torn write, which the next start removes. It was not acknowledged. */
+  /** A torn write, which was never acknowledged and is removed at the next start. */
   record TornTail(String file, long offset) implements LogItem {}
 
   /**
-   * Damage: durable data has changed. Later items of the same listing were only checked on their
-   * own.
+   * Corruption of durable data. Later items in the listing are verified only individually.
    *
    * @param index the first entry that may be lost
-   * @param why the kind of damage, in a few words
+   * @param why a short description of the corruption
    */
   record Damage(String file, long offset, long index, String why) implements LogItem {}
 }

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the segments of a log as items: checked in relation to each other up to the first damage,
- * each on its own after it.
+ * Lists the segments of a log as items. Segments are verified against each other up to the first
+ * corruption, and individually after it.
  */
 final class LogListing {
   private final Consumer<LogItem> consumer;
@@ -37,22 +37,21 @@ final class LogListing {
     this.consumer = consumer;
   }
 
-  /** Index of the last entry before any damage. */
+  /** Returns the index of the last entry before any corruption. */
   long lastIndex() {
     return replay.terms().lastIndex();
   }
 
-  /** The number of listed segments. */
   int segments() {
     return segments;
   }
 
-  /** The start of the log, before any damage. */
+  /** Returns the start of the log as of the first corruption, if any. */
   LogId start() {
     return replay.start();
   }
 
-  /** Term and vote, before any damage. */
+  /** Returns the term and vote as of the first corruption, if any. */
   HardState hardState() {
     return replay.hardState();
   }
@@ -151,7 +150,7 @@ final class LogListing {
       return null;
     }
     if (record.kind() != LogRecord.ENTRY) {
-      return "a record has a kind that this version does not know";
+      return "unknown record kind";
     }
     String unreadable = Replay.unreadable(record, file);
     if (unreadable != null) {

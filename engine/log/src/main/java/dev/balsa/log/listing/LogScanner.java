@@ -19,13 +19,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a log without opening it. Takes no lock and changes nothing, so it can read the directory
- * of a running member, or a damaged one. For one thread.
+ * Reads a log without opening it. Takes no lock and modifies nothing, so it can be used on a
+ * corrupt directory or that of a running member. Not thread-safe.
  */
 public final class LogScanner {
   /*
-   * While a member writes, a read may see half a write. Damage counts only if it is still at the
-   * same place in a second read.
+   * A read may observe a partial concurrent write, so corruption is reported only if a second read
+   * finds it at the same position.
    */
   private static final int READS_MAX = 10;
 
@@ -36,14 +36,14 @@ public final class LogScanner {
   }
 
   /**
-   * The result of a check.
+   * The result of a verification.
    *
-   * @param segments number of segment files
+   * @param segments the number of segment files
    * @param start the start of the log
-   * @param lastIndex index of the last entry, that of the start if there is none
-   * @param hardState term and vote
-   * @param snapshot the newest complete snapshot, null if there is none
-   * @param findings torn ends, useless snapshots and damage; only damage is an error
+   * @param lastIndex the last index, or the start index if the log is empty
+   * @param hardState the term and vote
+   * @param snapshot the latest complete snapshot, or null if there is none
+   * @param findings torn writes, unusable snapshots, and corruption; only corruption is an error
    */
   public record Verdict(
       int segments,
@@ -52,38 +52,38 @@ public final class LogScanner {
       HardState hardState,
       @Nullable SnapshotMeta snapshot,
       List<LogItem> findings) {
-    /** Copies the findings. */
+    /** Makes a defensive copy of the findings. */
     public Verdict {
       findings = List.copyOf(findings);
     }
 
-    /** Whether a member would start with this log. */
+    /** Returns whether a member can start with this log. */
     public boolean sound() {
       return findings.stream().noneMatch(LogItem.Damage.class::isInstance);
     }
   }
 
-  /** A scanner of the log in a data directory. */
+  /** Returns a scanner for the log in a data directory. */
   public static LogScanner of(Path directory) {
     return new LogScanner(FileDisk.at(directory));
   }
 
-  /** A scanner of the log on a disk. */
+  /** Returns a scanner for the log on a disk. */
   public static LogScanner of(Disk disk) {
     return new LogScanner(disk);
   }
 
   /**
-   * Checks the whole log and the snapshot that it needs, as a start does.
+   * Verifies the log and the snapshot that it requires, using the same checks as at startup.
    *
-   * @throws IOException if a file cannot be read at all
+   * @throws IOException if a file cannot be read
    */
   public Verdict verify() throws IOException {
     for (int read = 1; ; read++) {
       try {
         return verifyOnce();
       } catch (NoSuchFileException e) {
-        // A running member has deleted a segment that it no longer needs.
+        // A running member deleted an obsolete segment.
         if (read == READS_MAX) {
           throw e;
         }
@@ -112,11 +112,12 @@ public final class LogScanner {
   }
 
   /**
-   * Passes all items of the log to a consumer, also the readable ones after damage, and then the
-   * snapshots.
+   * Passes all log items to the consumer, including readable items after corruption, followed by
+   * the snapshots.
    *
-   * @throws NoSuchFileException if a running member has deleted a file meanwhile; try again then
-   * @throws IOException if a file cannot be read at all
+   * @throws NoSuchFileException if a running member deleted a file concurrently; the call may be
+   * retried
+   * @throws IOException if a file cannot be read
    */
   public void cat(Consumer<LogItem> consumer) throws IOException {
     scan(new LogListing(consumer));
@@ -130,14 +131,15 @@ public final class LogScanner {
       if (id < ids.getLast()) {
         file = SegmentImage.of(disk, id);
         if (!disk.list().contains(SegmentHeader.fileName(id))) {
-          // A running member may have reused the file meanwhile.
+          // A running member may have recycled the file during the read.
           throw new NoSuchFileException(SegmentHeader.fileName(id));
         }
       } else {
         file = steady(id);
         ids = LogWalk.ids(disk.list());
         if (next(ids, id) > 0) {
-          // A running member has begun the next segment, so this one is complete only now.
+          // A running member has started the next segment, so reread this one now that it is
+          // complete.
           file = SegmentImage.of(disk, id);
         }
       }
@@ -149,7 +151,7 @@ public final class LogScanner {
     return snapshots;
   }
 
-  /** The lowest number above another one; 0 if there is none. */
+  /** Returns the lowest ID above the given one, or 0 if there is none. */
   private static long next(List<Long> ids, long id) {
     for (long candidate : ids) {
       if (candidate > id) {
@@ -174,7 +176,7 @@ public final class LogScanner {
     return file;
   }
 
-  /** The position of the first damage, or -1. */
+  /** Returns the offset of the first corruption, or -1. */
   private static int damage(SegmentImage file) {
     if (file.complaint() != null) {
       return 0;

@@ -1,4 +1,4 @@
-/** Listings of a log for people. */
+/** Offline listing and verification of a log. */
 @NullMarked
 package dev.balsa.log.listing;
 

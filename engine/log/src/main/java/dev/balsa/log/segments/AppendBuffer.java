@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of the log that is not written yet: encodes appended entries into batches, and decides
- * their segments and offsets. Uses no disk. For one thread.
+ * The unwritten tail of the log. Encodes appended entries into batches and assigns their segments
+ * and offsets. Performs no I/O. Not thread-safe.
  */
 final class AppendBuffer {
   private static final int BUFFERS_KEPT = 4;
@@ -31,13 +31,13 @@ final class AppendBuffer {
   private int chain;
 
   /**
-   * Continues after the recovered entries.
+   * Creates a buffer that continues after the recovered entries.
    *
-   * @param segmentId number of the open segment
-   * @param segmentBytes its length
-   * @param offset offset of its next batch
-   * @param sequence number of that batch
-   * @param chain checksum of the last record
+   * @param segmentId the number of the open segment
+   * @param segmentBytes the size of that segment
+   * @param offset the offset of the next batch
+   * @param sequence the sequence number of the next batch
+   * @param chain the checksum of the last record
    */
   AppendBuffer(
       LogSettings settings,
@@ -59,12 +59,15 @@ final class AppendBuffer {
     this.checksum = new Checksum(settings.owner(), segmentId);
   }
 
-  /** Index of the last appended entry. */
+  /** Returns the index of the last appended entry. */
   public long lastIndex() {
     return terms.lastIndex();
   }
 
-  /** Room in the open segment after all waiting batches; 0 if these need another segment. */
+  /**
+   * Returns the space left in the open segment after all pending batches, or 0 if they need a new
+   * segment.
+   */
   public int roomBytes() {
     Batch last = batches.peekLast();
     for (Batch batch : batches) {
@@ -75,12 +78,12 @@ final class AppendBuffer {
     return Math.max(0, usable() - (last == null ? offset : last.end()));
   }
 
-  /** The batch to write next, or null if none waits. */
+  /** Returns the next batch to write, or null if there is none. */
   public @Nullable Batch first() {
     return batches.peekFirst();
   }
 
-  /** Removes the first batch, which was written. */
+  /** Removes the first batch after it has been written. */
   public void removeFirst() {
     Batch batch = batches.removeFirst();
     if (batches.isEmpty()) {
@@ -88,7 +91,7 @@ final class AppendBuffer {
     }
   }
 
-  /** Returns the buffer of a written batch, to be used again. */
+  /** Recycles the buffer of a written batch. */
   public void recycle(ByteBuffer buffer) {
     if (buffer.capacity() == bufferBytes(0) && buffers.size() < BUFFERS_KEPT) {
       buffers.addLast(buffer);
@@ -96,10 +99,11 @@ final class AppendBuffer {
   }
 
   /**
-   * Encodes term and vote, a new start, and entries, in this order; the first two may be null.
+   * Encodes the hard state, the new start, and the entries, in that order. The first two may be
+   * null.
    *
-   * @throws IllegalArgumentException if they cannot follow or are too large; nothing is appended
-   *     then
+   * @throws IllegalArgumentException if they are inconsistent with the log or too large; nothing is
+   * appended
    */
   public void append(@Nullable HardState newHardState, @Nullable LogId start, List<Entry> entries) {
     check(newHardState, start, entries);
@@ -150,7 +154,7 @@ final class AppendBuffer {
                 + entry.index()
                 + " has "
                 + entry.payload().length()
-                + " bytes, and the most is "
+                + " bytes, which exceeds the limit of "
                 + settings.recordBytesMax();
       } else if (entry.term() > termMax) {
         complaint = Replay.newerThan(termMax, entry.index(), entry.term());
@@ -161,11 +165,14 @@ final class AppendBuffer {
       }
     }
     if (complaint != null) {
-      throw new IllegalArgumentException("This cannot be appended to the log: " + complaint);
+      throw new IllegalArgumentException("cannot append to the log: " + complaint);
     }
   }
 
-  /** Why an entry cannot follow a new start, or else the log; null if it can. */
+  /**
+   * Returns why an entry cannot follow the new start (or the log, if there is none), or null if it
+   * can.
+   */
   private @Nullable String complaint(@Nullable LogId start, Entry entry) {
     if (start == null || (terms.holds(start) && entry.index() > start.index())) {
       return terms.complaint(entry.index(), entry.term());
@@ -226,7 +233,7 @@ final class AppendBuffer {
         terms.start());
   }
 
-  /** The last sector is for the segment's end mark. */
+  /** The last sector is reserved for the end mark. */
   private int usable() {
     return Sectors.contentBytes(segmentBytes) - Sectors.CONTENT_BYTES;
   }

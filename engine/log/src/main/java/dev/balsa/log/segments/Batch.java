@@ -11,13 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one write, encoded, with their entries. For one thread. */
+/** The encoded records of one disk write, along with their entries. Not thread-safe. */
 public final class Batch {
   /**
-   * A new start of the log.
+   * A move of the log's start.
    *
-   * @param resets whether the log is empty afterwards
-   * @param entriesBefore number of entries of the batch before it
+   * @param resets whether it empties the log
+   * @param entriesBefore the number of preceding entries in the batch
    */
   record Start(LogId start, boolean resets, int entriesBefore) {}
 
@@ -36,9 +36,10 @@ public final class Batch {
   /**
    * Creates an empty batch.
    *
-   * @param opens header of a new segment that begins with this batch, or null to continue the open
-   *     one
-   * @param buffer for the encoded bytes; whole sectors, large enough for all records and the frame
+   * @param opens the header of the segment that this batch starts, or null to continue the open
+   * segment
+   * @param buffer the encoding buffer; a whole number of sectors, large enough for the frame and
+   * all records
    */
   Batch(
       @Nullable SegmentHeader opens,
@@ -55,53 +56,50 @@ public final class Batch {
     this.buffer = buffer.clear().position(BatchFrame.HEAD_BYTES);
   }
 
-  /** The header of the segment that begins with this batch, or null. */
+  /** Returns the header of the segment that this batch starts, or null. */
   public @Nullable SegmentHeader opens() {
     return opens;
   }
 
-  /** The number of its segment. */
+  /** Returns the number of the segment that contains this batch. */
   public long segmentId() {
     return segmentId;
   }
 
-  /** The offset in its segment. */
   int offset() {
     return offset;
   }
 
-  /** Number of the batch. */
   long sequence() {
     return sequence;
   }
 
-  /** The offset after its end. */
+  /** Returns the offset just past this batch. */
   int end() {
     return offset + BatchFrame.spaceBytes(recordsBytes);
   }
 
-  /** The length of all records so far. */
   int recordsBytes() {
     return recordsBytes;
   }
 
-  /** The buffer, to be used again after the write. */
+  /** Returns the buffer, which can be reused after the write. */
   public ByteBuffer buffer() {
     return buffer;
   }
 
-  /** Whether there is room for a record with a payload of this length. */
+  /** Returns whether a record with the given payload size fits. */
   boolean hasRoom(int payloadBytes) {
     int end = buffer.position() + LogRecord.HEAD_BYTES + payloadBytes;
     return finishedBytes == 0 && end <= Sectors.contentBytes(buffer.capacity());
   }
 
-  /** Encodes a record of another kind, and returns its checksum. */
+  /** Encodes a record without a payload and returns its checksum. */
   int add(Checksum checksum, int chain, int kind, int group, long term, long index) {
     return add(checksum, chain, kind, 0, group, term, index);
   }
 
-  /** Encodes a start and returns its checksum. */
+  /** Encodes a start record and returns its checksum. */
   int add(Checksum checksum, int chain, int group, LogId start, boolean resets) {
     starts.add(new Start(start, resets, entries.size()));
     int how = resets ? LogRecord.RESETS : LogRecord.KEEPS;
@@ -139,9 +137,9 @@ public final class Batch {
   }
 
   /**
-   * Completes the frame and returns the bytes to write; no more records can be added. A second call
-   * returns the same bytes: when a full disk has written only a part, the write is repeated at the
-   * same position, and a crash leaves the same result as with one write.
+   * Completes the frame and returns the bytes to write. No records can be added afterward. Repeated
+   * calls return the same bytes, so a partial write to a full disk can be retried at the same
+   * position with the same crash behavior as a single write.
    */
   ByteBuffer finished(Checksum checksum, Sectors sectors, int syncedBytes) {
     if (finishedBytes == 0) {
@@ -155,17 +153,15 @@ public final class Batch {
     return buffer.clear().limit(finishedBytes);
   }
 
-  /** The entries of the batch. */
   List<Entry> entries() {
     return entries;
   }
 
-  /** The new starts in the batch. */
   List<Start> starts() {
     return starts;
   }
 
-  /** The offset of an entry's record in the segment, by the entry's number in the batch. */
+  /** Returns the segment offset of the record for the batch's i-th entry. */
   int offsetOf(int i) {
     return offsets[i];
   }

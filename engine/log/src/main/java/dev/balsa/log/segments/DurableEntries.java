@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 
-/** The durable entries of a log, and their places in the files. Safe for use by many threads. */
+/** The durable entries of a log and their file locations. Thread-safe. */
 final class DurableEntries {
   /*
-   * Synced bytes are never written again, so a reader needs no lock while it reads a file. "lock"
-   * guards only the table of offsets and the newest entries.
+   * Synced bytes are never rewritten, so files are read without locking. The lock guards only the
+   * offset index and the entry cache.
    */
   private final Object lock = new Object();
   private final EntryIndex index;
@@ -20,7 +20,6 @@ final class DurableEntries {
   private LogId start;
   private long neededSegmentId;
 
-  /** Begins with the recovered entries. */
   DurableEntries(Replay replay, long firstSegmentId) {
     this.index = replay.index();
     this.recentEntries = replay.recentEntries();
@@ -37,7 +36,7 @@ final class DurableEntries {
     }
   }
 
-  /** As {@link SegmentedLog#read}. */
+  /** See {@link SegmentedLog#read}. */
   public List<Entry> read(Disk disk, long owner, long fromIndex, long toIndex, int bytesMax)
       throws IOException {
     EntryReader reader;
@@ -53,7 +52,7 @@ final class DurableEntries {
     try {
       return reader.read(disk);
     } catch (NoSuchFileException | DamagedLogException e) {
-      // The files of unneeded segments are deleted or reused.
+      // The file of an obsolete segment may have been deleted or recycled.
       synchronized (lock) {
         if (fromIndex <= index.startIndex()) {
           return List.of();
@@ -63,14 +62,14 @@ final class DurableEntries {
     }
   }
 
-  /** As {@link SegmentedLog#applied}. */
+  /** See {@link SegmentedLog#applied}. */
   public void applied(long upToIndex) {
     synchronized (lock) {
       recentEntries.applied(upToIndex);
     }
   }
 
-  /** As {@link SegmentedLog#discardableIndex}. */
+  /** See {@link SegmentedLog#discardableIndex}. */
   public long discardableIndex(long upToIndex, long bytesKept) {
     synchronized (lock) {
       if (upToIndex <= index.startIndex()) {
@@ -80,28 +79,27 @@ final class DurableEntries {
     }
   }
 
-  /** The start of the log. */
   public LogId start() {
     synchronized (lock) {
       return start;
     }
   }
 
-  /** Index of the last entry, that of the start if there is none. */
+  /** Returns the last index, or the start index if the log is empty. */
   public long lastIndex() {
     synchronized (lock) {
       return index.lastIndex();
     }
   }
 
-  /** The first segment that the log still needs. */
+  /** Returns the first segment that the log still needs. */
   public long neededSegmentId() {
     synchronized (lock) {
       return neededSegmentId;
     }
   }
 
-  /** The open segment; those before it are sealed. */
+  /** Returns the open segment. All earlier segments are sealed. */
   public long openSegmentId() {
     synchronized (lock) {
       return index.openSegmentId();

@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 
 /**
- * The place of each entry of the log; takes four bytes of memory for each. Guarded by its user.
+ * Maps each log entry to its file location, using four bytes of memory per entry. Requires external
+ * synchronization.
  *
- * <p>In each segment, the entries that still belong to the log have contiguous indexes, and these
- * ascend from segment to segment.
+ * <p>The live entries of a segment have contiguous indexes, which ascend from one segment to the
+ * next.
  */
 final class EntryIndex {
   /** The entries of one segment. */
@@ -24,27 +25,24 @@ final class EntryIndex {
       this.firstIndex = firstIndex;
     }
 
-    /** Number of the segment. */
     long segmentId() {
       return segmentId;
     }
 
-    /** Name of the segment's file. */
     String fileName() {
       return fileName;
     }
 
-    /** The number of entries in the segment from an index on. */
+    /** Returns the number of entries in the segment at or after the index. */
     int countFrom(long index) {
       return (int) (firstIndex + count - index);
     }
 
-    /** The offset of an entry's record. */
     int offsetOf(long index) {
       return offsets[(int) (index - firstIndex)];
     }
 
-    /** The offset of the next entry's record, or of this one if it is the last. */
+    /** Returns the offset of the next entry's record, or of this entry's if it is the last. */
     private int endOffsetOf(long index) {
       return offsetOf(Math.min(index + 1, firstIndex + count - 1));
     }
@@ -61,27 +59,26 @@ final class EntryIndex {
   private long startIndex;
   private long lastIndex;
 
-  /** Index of the entry before the first one. */
+  /** Returns the index that precedes the first entry. */
   long startIndex() {
     return startIndex;
   }
 
-  /** The first segment with entries of the log, or the open one. */
+  /** Returns the first segment with live entries, or the open segment if there is none. */
   long neededSegmentId() {
     return parts.getFirst().segmentId;
   }
 
-  /** The number of the open segment. */
   long openSegmentId() {
     return parts.getLast().segmentId;
   }
 
-  /** Index of the last entry, that of the start if there is none. */
+  /** Returns the last index, or the start index if the log is empty. */
   long lastIndex() {
     return lastIndex;
   }
 
-  /** Begins a segment; further entries belong to it. */
+  /** Starts a segment, to which subsequent entries belong. */
   void begin(long segmentId) {
     if (!parts.isEmpty()) {
       Part full = parts.getLast();
@@ -90,7 +87,7 @@ final class EntryIndex {
     parts.add(new Part(segmentId, lastIndex + 1));
   }
 
-  /** Adds an entry. If its index is not above the last one, truncates the log there first. */
+  /** Adds an entry, first truncating any existing entries at or after its index. */
   void add(long index, int offset) {
     if (index <= lastIndex) {
       cut(index);
@@ -99,7 +96,7 @@ final class EntryIndex {
     lastIndex = index;
   }
 
-  /** Moves the start of the log to an entry that it has. */
+  /** Moves the start of the log to an existing entry. */
   void discard(long newStartIndex) {
     startIndex = newStartIndex;
     while (parts.size() > 1 && parts.get(1).firstIndex <= newStartIndex + 1) {
@@ -121,9 +118,8 @@ final class EntryIndex {
   }
 
   /**
-   * The highest index up to {@code upToIndex} with at least this many bytes of the files between
-   * the two; the start of the log if there are fewer. {@code upToIndex} must be an entry of the
-   * log.
+   * Returns the highest index that leaves at least the given number of file bytes before {@code
+   * upToIndex}, or the start index if there are fewer. {@code upToIndex} must be in the log.
    */
   long leaving(long bytes, long upToIndex) {
     long left = bytes;
@@ -147,7 +143,7 @@ final class EntryIndex {
     return end;
   }
 
-  /** The part with an entry, which must belong to the log. */
+  /** Returns the part that contains an entry, which must be in the log. */
   Part partOf(long index) {
     int low = 0;
     int high = parts.size() - 1;

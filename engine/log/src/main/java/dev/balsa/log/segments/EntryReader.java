@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads entries of one segment from its file, through a file handle of its own. For one thread. */
+/** Reads entries from one segment file through a dedicated file handle. Not thread-safe. */
 final class EntryReader {
-  /** Buffer size for the last record of a segment, whose length is in its head. */
+  /**
+   * Initial buffer size for a segment's last record, whose length is known only from its header.
+   */
   private static final int LAST_BYTES = 4 << 10;
 
   private static final int CHUNK_BYTES_MAX = 1 << 20;
@@ -36,7 +38,7 @@ final class EntryReader {
     this.chunk = room(offsets[0], Math.min(endOffset - offsets[0], CHUNK_BYTES_MAX));
   }
 
-  /** Copies the offsets of the entries, so that the table may change during the read. */
+  /** Copies the entry offsets, so that the index may change during the read. */
   static EntryReader of(
       EntryIndex.Part part, long fromIndex, long toIndex, int bytesMax, long owner) {
     int most = Math.min(part.countFrom(fromIndex), bytesMax / Entry.OVERHEAD_BYTES + 1);
@@ -61,7 +63,7 @@ final class EntryReader {
   /**
    * Reads as many entries as fit, but at least one.
    *
-   * @throws DamagedLogException if one of them has changed
+   * @throws DamagedLogException if an entry is corrupt
    */
   List<Entry> read(Disk disk) throws IOException {
     List<Entry> entries = new ArrayList<>();
@@ -91,7 +93,7 @@ final class EntryReader {
           name,
           Sectors.position(offsets[i]),
           index,
-          "the entry on the disk is not the one that was written");
+          "the entry on disk does not match the one that was written");
     }
     return record;
   }
@@ -120,7 +122,7 @@ final class EntryReader {
     chunkStart = Sectors.read(file, offset, chunk);
   }
 
-  /** A buffer for all sectors that contain a range of bytes. */
+  /** Allocates a buffer for the sectors that span a byte range. */
   private static ByteBuffer room(int offset, int bytes) {
     int sectors = (offset + bytes - 1) / Sectors.CONTENT_BYTES - offset / Sectors.CONTENT_BYTES + 1;
     return ByteBuffer.allocate(sectors * Sectors.SECTOR_BYTES).limit(0);

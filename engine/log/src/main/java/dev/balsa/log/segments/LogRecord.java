@@ -10,19 +10,19 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of the log, as read from a file.
+ * A log record as read from a file.
  *
- * @param offset offset of the record in the segment
- * @param checksum its checksum, which the next record repeats
- * @param previous checksum of the record before it
- * @param kind one of the kinds below, or a number that this version does not know
- * @param entryKind the number of an {@link EntryKind}; for a start {@link #KEEPS} or {@link
- *     #RESETS}
+ * @param offset the offset of the record in the segment
+ * @param checksum the record's checksum, which the next record repeats
+ * @param previous the checksum of the preceding record
+ * @param kind one of the kinds below, or an unrecognized value
+ * @param entryKind the number of an {@link EntryKind}; {@link #KEEPS} or {@link #RESETS} in a start
+ * record
  * @param group the Raft group
- * @param term term of the entry, of the hard state or of the start
- * @param index index of the entry or of the start, vote of the hard state, or number of the next
- *     segment
- * @param payloadBytes length of the payload after the head
+ * @param term the term of the entry, hard state, or start
+ * @param index the index of the entry or start, the vote of the hard state, or the number of the
+ * next segment
+ * @param payloadBytes the length of the payload that follows the header
  */
 public record LogRecord(
     int offset,
@@ -35,29 +35,29 @@ public record LogRecord(
     long index,
     int payloadBytes) {
   /*
-   * Layout, big-endian: 0 checksum of all that follows, 4 payload length, 8 previous, 12 kind (1
-   * byte), 13 entry kind (1 byte), 14 zero (2 bytes), 16 group, 20 term, 28 index, 36 payload. The
-   * checksum also includes owner and segment number (see Checksum) and, through "previous", the
-   * record before, as rule D1 demands.
+   * Layout, big-endian: 0 checksum of the rest, 4 payload length, 8 previous, 12 kind (1 byte), 13
+   * entry kind (1 byte), 14 zero (2 bytes), 16 group, 20 term, 28 index, 36 payload. As rule D1
+   * requires, the checksum also covers the owner and segment number (see Checksum) and, through
+   * "previous", the preceding record.
    */
   public static final int HEAD_BYTES = 36;
 
   /** Term and vote (Figure 2, State: currentTerm and votedFor). */
   public static final int HARD_STATE = 1;
 
-  /** An entry. If its index is not above the last one, the log is truncated there first. */
+  /** An entry. It truncates any existing entries at or after its index. */
   public static final int ENTRY = 2;
 
-  /** The last record of a segment: there is a next segment. */
+  /** The end mark of a segment, indicating that the next segment exists. */
   static final int SEAL = 3;
 
-  /** A new start of the log, after an entry that a snapshot contains (§7). */
+  /** Moves the start of the log past an entry that a snapshot covers (§7). */
   public static final int START = 4;
 
-  /** A start after an entry that the log has; later entries stay. */
+  /** The log contains the start entry, so later entries are retained. */
   static final int KEEPS = 0;
 
-  /** A start after an entry that the log does not have; the log is empty afterwards. */
+  /** The log does not contain the start entry, so it is emptied. */
   public static final int RESETS = 1;
 
   /** Writes a record at the buffer's position and returns its checksum. */
@@ -81,7 +81,7 @@ public record LogRecord(
     return value;
   }
 
-  /** The record at an offset, or null if there is no valid one that ends before the limit. */
+  /** Returns the record at the offset, or null if no valid record ends within the limit. */
   public static @Nullable LogRecord decode(
       ByteBuffer file, int offset, int limit, Checksum checksum) {
     if (limit - offset < HEAD_BYTES) {
@@ -99,10 +99,10 @@ public record LogRecord(
   }
 
   /**
-   * The head of a record, before its checksum is verified.
+   * Decodes a record header without verifying the checksum.
    *
-   * @param at position of the head in the buffer
-   * @param offset its offset in the segment
+   * @param at the position of the header in the buffer
+   * @param offset the offset of the header in the segment
    */
   static LogRecord unchecked(ByteBuffer bytes, int at, int offset) {
     return new LogRecord(
@@ -117,12 +117,12 @@ public record LogRecord(
         bytes.getInt(at + 4));
   }
 
-  /** The offset of the next record. */
+  /** Returns the offset of the next record. */
   int end() {
     return offset + HEAD_BYTES + payloadBytes;
   }
 
-  /** A copy of the payload, from the buffer with this record. */
+  /** Copies the payload from the buffer that contains this record. */
   Bytes payload(ByteBuffer file) {
     byte[] payload = new byte[payloadBytes];
     file.get(offset + HEAD_BYTES, payload);
@@ -130,20 +130,20 @@ public record LogRecord(
   }
 
   /**
-   * The entry in this record, with a copy of its payload.
+   * Returns the entry in this record, with a copy of its payload.
    *
-   * @throws IllegalArgumentException if this version does not know its kind
+   * @throws IllegalArgumentException if the entry kind is unknown
    */
   public Entry entry(ByteBuffer file) {
     return new Entry(index, term, EntryKind.of(entryKind), payload(file));
   }
 
-  /** The start in this record; its numbers must be positive. */
+  /** Returns the log start in this record. The index and term must be positive. */
   public LogId start() {
     return new LogId(index, term);
   }
 
-  /** The hard state in this record. */
+  /** Returns the hard state in this record. */
   public HardState hardState() {
     return new HardState(term, index);
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the segments of a log in order and checks that each continues the one before. Changes
- * nothing.
+ * Reads the segments of a log in order and verifies that each continues the previous one.
+ * Read-only.
  */
 public final class LogWalk {
   private final Replay replay;
@@ -20,37 +20,36 @@ public final class LogWalk {
   private long firstId;
 
   /**
-   * A segment that was read.
+   * A scanned segment.
    *
-   * @param file its whole content
-   * @param end how it ends; never {@link SegmentScan.End.Damaged}
-   * @param sequence number of the next batch
-   * @param chain checksum of the last valid record
+   * @param file the contents of the file
+   * @param end how the segment ends; never {@link SegmentScan.End.Damaged}
+   * @param sequence the sequence number of the next batch
+   * @param chain the checksum of the last valid record
    */
   public record Segment(
       SegmentHeader header, SegmentImage file, SegmentScan.End end, long sequence, int chain) {
-    /** The name of its file. */
     String name() {
       return SegmentHeader.fileName(header.id());
     }
   }
 
   /**
-   * Begins with the first segment.
+   * Creates a walk that starts at the first segment.
    *
-   * @param settings owner and group that the log must have, or null to accept any
+   * @param settings the required owner and group, or null to accept any
    */
   public LogWalk(Replay replay, @Nullable LogSettings settings) {
     this.replay = replay;
     this.settings = settings;
   }
 
-  /** The numbers of the segments among some files. */
+  /** Returns the sorted segment numbers found in a list of file names. */
   public static List<Long> ids(List<String> names) {
     return names.stream().map(SegmentHeader::idOf).filter(id -> id > 0).sorted().toList();
   }
 
-  /** Whether a segment has an end mark, so that a next one must exist. */
+  /** Returns whether a segment has an end mark, which implies that the next segment must exist. */
   static boolean sealed(Segment segment) {
     return segment.end() instanceof SegmentScan.End.Sealed;
   }
@@ -58,13 +57,13 @@ public final class LogWalk {
   /**
    * Reads the next segment.
    *
-   * @param id its number
-   * @param lastId the highest number of all segments
-   * @param file its whole content
-   * @param visitor gets each record after the replay
-   * @throws DamagedLogException if a segment is missing or damaged, or does not continue the one
-   *     before. Its cause is an {@link UnsupportedFormatException} if the segment is intact but has
-   *     an unknown record
+   * @param id the segment number
+   * @param lastId the highest segment number
+   * @param file the contents of the file
+   * @param visitor called with each record after it is replayed
+   * @throws DamagedLogException if a segment is missing, corrupt, or does not continue the previous
+   * one. The cause is an {@link UnsupportedFormatException} if the segment is intact but contains
+   * an unknown record
    */
   public Segment next(long id, long lastId, SegmentImage file, SegmentScan.Visitor visitor)
       throws DamagedLogException {
@@ -87,7 +86,7 @@ public final class LogWalk {
       throw unreadable;
     }
     if (end instanceof SegmentScan.End.Sealed seal && seal.nextId() != id + 1) {
-      throw damaged(id, seal.offset(), "its end mark names segment " + seal.nextId());
+      throw damaged(id, seal.offset(), "the end mark refers to segment " + seal.nextId());
     }
     Segment segment = new Segment(header, file, end, scan.sequence(), scan.chain());
     before = segment;
@@ -98,10 +97,10 @@ public final class LogWalk {
   }
 
   /**
-   * Checks that no segment is missing, neither before the first one, which needs a matching start
-   * of the log, nor after the last one.
+   * Checks that no segment is missing at either end. Segments before the first may be absent only
+   * if the start of the log has moved past them.
    *
-   * @throws DamagedLogException if one is
+   * @throws DamagedLogException if a segment is missing
    */
   public void finish(Segment last) throws DamagedLogException {
     if (replay.hasHole()) {
@@ -109,11 +108,11 @@ public final class LogWalk {
           SegmentHeader.fileName(firstId - 1),
           0,
           replay.start().index() + 1,
-          "the segment is missing, and no start of the log stands for its entries");
+          "the segment is missing, but its entries have not been compacted");
     }
     if (last.end() instanceof SegmentScan.End.Sealed seal) {
       throw damaged(
-          seal.nextId(), 0, "the segment is missing, but " + last.name() + " says that it existed");
+          seal.nextId(), 0, "the segment is missing, but " + last.name() + " refers to it");
     }
   }
 
@@ -138,18 +137,18 @@ public final class LogWalk {
             ? settings.group()
             : before != null ? before.header().group() : header.group();
     if (header.id() != id) {
-      complaint = "the file holds segment " + header.id();
+      complaint = "the file contains segment " + header.id();
     } else if (header.owner() != owner) {
       complaint =
           String.format(
-              "it was written by data directory %016x, and this is %016x", header.owner(), owner);
+              "it was written by data directory %016x, but this is %016x", header.owner(), owner);
     } else if (header.group() != group) {
       complaint = "it belongs to group " + header.group() + ", not " + group;
     } else if (before != null
         && (before.chain() != header.chain() || before.sequence() != header.sequence())) {
       complaint = "it does not continue where " + before.name() + " ends";
     } else if (before == null && id > 1) {
-      // Earlier segments may have been deleted; finish() checks whether that was right.
+      // Earlier segments may have been deleted; finish() verifies that they were obsolete.
       replay.adopt(header);
     } else {
       complaint = replay.complaint(header);

@@ -8,15 +8,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A segment file that is being prepared. Until it is complete and durable it has a temporary name,
- * so that a crash leaves either no new segment or a complete one. For one thread.
+ * A segment file under construction. It has a temporary name until it is complete and durable, so a
+ * crash leaves either a complete segment or none. Not thread-safe.
  */
 public final class NewSegment {
   /*
-   * The file is filled page by page: after larger writes, some file systems treat a whole large
-   * unit as dirty when a small record is written later. Filling allocates real blocks, so that a
-   * later sync has no allocation to record. That makes it much cheaper than the sync of a growing
-   * file.
+   * The file is filled page by page, because after larger writes some file systems mark a whole
+   * large unit dirty on each small write. Filling allocates the blocks up front, so later syncs
+   * have no allocation to record and are much cheaper than syncs of a growing file.
    */
   private static final int PIECE_BYTES = 4096;
 
@@ -42,9 +41,9 @@ public final class NewSegment {
   }
 
   /**
-   * Creates the file, without filling it.
+   * Creates the file without filling it.
    *
-   * @throws DiskFullException if there is no room
+   * @throws DiskFullException if the disk is full
    */
   public static NewSegment create(Disk disk, long id, long owner, int segmentBytes)
       throws IOException {
@@ -57,9 +56,9 @@ public final class NewSegment {
   }
 
   /**
-   * Creates the file and fills it. On a full disk it uses the reserve.
+   * Creates and fills the file, using the reserve if the disk is full.
    *
-   * @throws DiskFullException if there is no room, and no reserve of this length
+   * @throws DiskFullException if the disk is full and there is no reserve of this size
    */
   static NewSegment filled(
       Disk disk, LogSettings settings, long id, int segmentBytes, ReserveSegment reserve)
@@ -79,33 +78,31 @@ public final class NewSegment {
     }
   }
 
-  /** Reuses a file that already has the temporary name, and was an older segment or the reserve. */
+  /** Reuses a former segment or reserve file that has already been given the temporary name. */
   public static NewSegment used(Disk disk, long id, long owner, int segmentBytes)
       throws IOException {
     Disk.File file = disk.openForWriting(SegmentHeader.newFileName(id));
     return new NewSegment(disk, id, owner, segmentBytes, file, true);
   }
 
-  /** The number of the segment. */
   public long id() {
     return id;
   }
 
-  /** The length of the file. */
   int segmentBytes() {
     return segmentBytes;
   }
 
-  /** Whether the file is filled completely. */
+  /** Returns whether the file has been completely filled. */
   public boolean full() {
     return filled == segmentBytes;
   }
 
   /**
-   * Fills the next part of the file with the stamps of unwritten sectors. In a reused file, sectors
-   * that already have such a stamp stay as they are.
+   * Fills the next part of the file with the stamps of unwritten sectors. In a recycled file,
+   * sectors that already have such a stamp are skipped.
    *
-   * @throws DiskFullException if there is no room; the file is then closed and deleted
+   * @throws DiskFullException if the disk is full; the file is closed and deleted
    */
   public void fill(long bytesWanted) throws IOException {
     try {
@@ -140,7 +137,9 @@ public final class NewSegment {
     file.sync();
   }
 
-  /** Writes whole sectors, given without stamps, into the filled file before it is valid. */
+  /**
+   * Stamps whole sectors of content and writes them to the filled file, before it is completed.
+   */
   void write(int offset, ByteBuffer content) throws IOException {
     int length = content.remaining();
     ByteBuffer sectors = ByteBuffer.allocate(Sectors.position(length)).put(content);
@@ -148,7 +147,7 @@ public final class NewSegment {
   }
 
   /**
-   * Fills the rest, writes the header, makes the file durable and gives it its final name.
+   * Fills the remainder, writes the header, syncs the file, and renames it to its final name.
    *
    * @return the segment, open for writing
    */
@@ -161,7 +160,7 @@ public final class NewSegment {
     return file;
   }
 
-  /** Closes the file; the next start deletes it. */
+  /** Closes the file, which is deleted at the next start. */
   public void close() throws IOException {
     file.close();
   }
@@ -169,13 +168,13 @@ public final class NewSegment {
   private static DiskFullException noRoom(
       long id, int segmentBytes, int filled, DiskFullException full) {
     return new DiskFullException(
-        "No room for "
+        "No space for "
             + SegmentHeader.fileName(id)
             + ": a log segment needs "
             + segmentBytes
-            + " bytes, and the disk took "
+            + " bytes, but only "
             + filled
-            + ". Free some space; nothing that was durable is lost.",
+            + " could be written. Free some disk space; no durable data was lost.",
         full);
   }
 

@@ -8,29 +8,25 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segment after the open one, prepared before it is needed. Safe for use by two threads: the
- * one that writes the log, and one that prepares segments so that the first need not wait.
+ * Preallocates the segment after the open one. May be used concurrently by two threads: the log
+ * writer and a background thread that preallocates segments.
  */
 public final class NextSegment {
   /*
-   * A sync of the log waits for all other writes to the disk. So a new segment is written and
-   * synced in pieces: the longest wait is for one piece, not for a whole segment.
-   *
-   * A thread holds the monitor while it writes a piece. The log's thread takes the monitor only
-   * when it needs the segment, and finishes it if it is not complete by then. It announces this
-   * before it waits for the monitor; otherwise the other thread could take the monitor again for
-   * piece after piece.
-   *
-   * Without a second thread, the log's thread fills the segment in small steps, with each sync in
-   * the second half of the open one. Four bytes for each written byte are twice as much as
-   * necessary.
+   * A log sync waits for all other writes to the disk, so a new segment is written and synced in
+   * chunks. This limits the delay to one chunk rather than a whole segment. A thread holds the
+   * monitor while it writes a chunk. The log thread acquires the monitor only when it needs the
+   * segment, and then completes it if necessary. It sets a flag before waiting for the monitor, so
+   * that the background thread cannot starve it. Without a background thread, the log thread fills
+   * the segment incrementally on each sync once the open segment is half full. It fills four bytes
+   * per byte written, twice the necessary rate.
    */
-  /** Bytes that are written and synced at once. */
+  /** Number of bytes written per sync. */
   static final int PIECE_BYTES = 1 << 20;
 
   /**
-   * The next segment is prepared when this part of the open one is full, so that a log with few
-   * entries does not use the space of two.
+   * Preallocation starts when the open segment is 1/8 full, so that a small log occupies only one
+   * segment.
    */
   private static final int WANTED_PART = 8;
 
@@ -44,7 +40,7 @@ public final class NextSegment {
   /** The number of the next segment; 0 while none is needed. */
   private volatile long wantedId;
 
-  /** Wakes the thread that prepares segments; null if there is none. */
+  /** Wakes the preallocation thread; null if there is none. */
   private volatile @Nullable Runnable wake;
 
   /** Whether the log's thread is finishing the segment. */
@@ -61,17 +57,16 @@ public final class NextSegment {
     this.spares = spares;
   }
 
-  /** Whether {@link #makePiece} has work. */
+  /** Returns whether {@link #makePiece} has work to do. */
   public boolean isWanted() {
     return wantedId != 0 && !whole && !hasNoRoom && !isTakenOver && failure == null;
   }
 
   /**
-   * Writes and syncs the next piece. If the disk is full, the log's thread tries again at
-   * intervals.
+   * Writes and syncs the next chunk. If the disk is full, the log thread retries periodically.
    *
-   * @return whether a piece was written
-   * @throws IOException if the disk fails; the log then stops (rule D5)
+   * @return whether a chunk was written
+   * @throws IOException if an I/O error occurs, which fails the log (rule D5)
    */
   public synchronized boolean makePiece() throws IOException {
     if (!isWanted()) {
@@ -91,20 +86,20 @@ public final class NextSegment {
   }
 
   /**
-   * Leaves the preparation to another thread. Without one, the thread that appends does it, a
-   * little with each sync.
+   * Delegates preallocation to another thread. By default, the appending thread preallocates
+   * incrementally on each sync.
    *
-   * @param newWake called, by the thread that appends, when {@link #isWanted} becomes true
+   * @param newWake called on the appending thread when {@link #isWanted} becomes true
    */
   public void leaveToMaker(Runnable newWake) {
     wake = newWake;
   }
 
   /**
-   * The open segment has grown.
+   * Called when the open segment has grown.
    *
-   * @param writtenBytes length of its used part
-   * @param newBytes the part of it that is new
+   * @param writtenBytes the used length of the segment
+   * @param newBytes the number of bytes just added
    */
   public void wrote(SegmentHeader open, int writtenBytes, int newBytes) throws IOException {
     Runnable maker = wake;
@@ -123,18 +118,16 @@ public final class NextSegment {
     try {
       fill(bytes);
     } catch (DiskFullException full) {
-      // The new segment is not needed yet; the rest of the open one has room for the entries on
-      // their way.
+      // The new segment is not needed yet, and the open one has space for the entries in flight.
       segment = null;
       hasNoRoom = true;
     }
   }
 
   /**
-   * Completes the segment up to its header.
+   * Completes the segment except for its header.
    *
-   * @throws DiskFullException if there is no room; nothing has changed then, and the caller may try
-   *     again
+   * @throws DiskFullException if the disk is full; nothing is changed, and the call may be retried
    */
   public void finish(long id) throws IOException {
     isTakenOver = true;
@@ -158,17 +151,17 @@ public final class NextSegment {
     hasNoRoom = false;
   }
 
-  /** Whether the disk had no room for the segment. */
+  /** Returns whether preallocation failed because the disk was full. */
   public boolean hasNoRoom() {
     return hasNoRoom;
   }
 
-  /** Returns the complete segment, after {@link #finish}, and forgets it. */
+  /** Removes and returns the completed segment. Must be called after {@link #finish}. */
   public synchronized NewSegment take(long id) throws IOException {
     refuseIfFailed();
     NewSegment taken = segment;
     if (taken == null || !taken.full() || taken.id() != id) {
-      throw new IllegalStateException("segment " + id + " cannot be begun yet");
+      throw new IllegalStateException("segment " + id + " is not ready");
     }
     segment = null;
     whole = false;
@@ -176,7 +169,7 @@ public final class NextSegment {
     return taken;
   }
 
-  /** Closes the file; the next start removes it. */
+  /** Closes the file, which is deleted at the next start. */
   public synchronized void close() throws IOException {
     wantedId = 0;
     if (segment != null) {
@@ -198,7 +191,7 @@ public final class NextSegment {
     return making;
   }
 
-  /** After a failed sync the content of the file is unknown. */
+  /** The file's contents are unknown after a failed sync. */
   private void refuseIfFailed() throws FailedLogException {
     IOException first = failure;
     if (first != null) {

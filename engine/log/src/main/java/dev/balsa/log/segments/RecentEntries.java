@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest entries of the log in memory, up to a number of bytes: those that are not applied yet,
- * and a few more. Guarded by its user.
+ * A size-limited cache of the latest log entries: all unapplied entries that fit, plus a few
+ * applied ones. Requires external synchronization.
  */
 final class RecentEntries {
-  /** Applied entries may use one part in this many of the memory. */
+  /** Applied entries may use the cache size divided by this value. */
   private static final int KEPT_PART = 32;
 
   private final long bytesMax;
@@ -24,19 +24,17 @@ final class RecentEntries {
     this.bytesMax = bytesMax;
   }
 
-  /** The limit of the memory, in bytes. */
   long bytesMax() {
     return bytesMax;
   }
 
-  /** Whether an entry is in memory. */
   boolean holds(long index) {
     return index >= firstIndex && index < firstIndex + count;
   }
 
   /**
-   * Adds an entry. If its index is not above the last one, truncates the log there first. Removes
-   * the oldest entries if necessary.
+   * Adds an entry, first truncating any entries at or after its index, and evicts the oldest
+   * entries if necessary.
    */
   void add(Entry entry) {
     if (!holds(entry.index() - 1)) {
@@ -55,7 +53,7 @@ final class RecentEntries {
     evict();
   }
 
-  /** The entries up to an index were applied. */
+  /** Marks the entries up to the index as applied. */
   void applied(long index) {
     appliedIndex = index;
     evict();
@@ -80,12 +78,13 @@ final class RecentEntries {
     count--;
   }
 
-  /** Removes all entries. */
   void reset() {
     clear(firstIndex);
   }
 
-  /** The entries of a range, as many as fit, but at least one. The first must be in memory. */
+  /**
+   * Returns as many entries in the range as fit, but at least one. The first entry must be cached.
+   */
   List<Entry> from(long index, long toIndex, long bytesWanted) {
     List<Entry> entries = new ArrayList<>();
     long left = bytesWanted;
@@ -101,7 +100,6 @@ final class RecentEntries {
     return entries;
   }
 
-  /** All entries in memory. */
   List<Entry> all() {
     return count == 0 ? List.of() : from(firstIndex, Long.MAX_VALUE, Long.MAX_VALUE);
   }
@@ -125,7 +123,7 @@ final class RecentEntries {
   private Entry at(long index) {
     Entry entry = ring[slot(index)];
     if (entry == null) {
-      throw new IllegalStateException("entry " + index + " is not among the newest");
+      throw new IllegalStateException("entry " + index + " is not cached");
     }
     return entry;
   }

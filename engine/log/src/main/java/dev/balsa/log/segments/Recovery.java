@@ -17,17 +17,16 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a log at a start, and makes its end durable again. For one thread. */
+/** Reads a log at startup and makes its tail durable again. Not thread-safe. */
 public final class Recovery {
   /*
-   * Rule D6. After a failed or missing sync the operating system may show bytes that are not on
-   * the disk. A segment was synced before the next one began, so only the last one is in doubt.
-   * Its valid part is copied into a new file, which replaces it when the file and its name are
-   * durable. A crash before that leaves the old file under its name, and the next start deletes
-   * the new one. The end mark of the segment before is written again for the same reason: it is
-   * the only record there that may not be durable. The sync of the new name makes all names
-   * durable, also that of the newest snapshot. On a full disk the copy uses the reserve, and the
-   * replaced file becomes free.
+   * Rule D6. After a failed or skipped sync, the operating system may return bytes that are not on
+   * disk. Each segment is synced before the next one starts, so only the last is in doubt. Its
+   * valid part is copied to a new file, which durably replaces it. A crash before that leaves the
+   * old file in place, and the next start deletes the new one. The end mark of the previous segment
+   * is rewritten for the same reason: it is the only record there that may not be durable. Syncing
+   * the rename makes all names durable, including that of the latest snapshot. On a full disk, the
+   * copy uses the reserve, and the space of the replaced file is freed.
    */
   private static final int CHUNK_BYTES = 2000 * Sectors.CONTENT_BYTES;
 
@@ -39,7 +38,7 @@ public final class Recovery {
   private @Nullable SnapshotMeta snapshot;
   private long firstSegmentId;
 
-  /** The result of a recovery, for the running log. */
+  /** The recovered state from which the log resumes. */
   public record Outcome(
       Replay replay,
       @Nullable SnapshotMeta snapshot,
@@ -48,7 +47,9 @@ public final class Recovery {
       SegmentWriter writer,
       ReserveSegment reserve,
       SpareSegments spares) {
-    /** The state for the core. If a snapshot is newer than the log, the log begins after it. */
+    /**
+     * Returns the state for the core. If the snapshot is ahead of the log, the log starts after it.
+     */
     public Recovered recovered() {
       if (snapshot == null || replay.terms().holds(snapshot.logStart())) {
         return new Recovered(
@@ -60,7 +61,7 @@ public final class Recovery {
             replay.configurations(),
             replay.recentEntries().all());
       }
-      // The snapshot has an entry of this term, so the member knows the term. It has not voted in
+      // The snapshot contains an entry of this term, so adopt the term. The member has not voted in
       // it.
       HardState hardState =
           snapshot.term() > replay.hardState().term()
@@ -81,9 +82,9 @@ public final class Recovery {
   }
 
   /**
-   * Why a log cannot be used with some snapshots, or null if it can.
+   * Returns why a log cannot be used with the given snapshots, or null if it can.
    *
-   * @param segments number of its segments
+   * @param segments the number of segments in the log
    */
   public static @Nullable DamagedLogException complaint(
       int segments, LogId start, Snapshots.Found snapshots) {
@@ -96,10 +97,10 @@ public final class Recovery {
   }
 
   /**
-   * Recovers the log on a disk, or creates the first segment of a new one.
+   * Recovers the log on a disk, or creates the first segment of a new log.
    *
-   * @throws DamagedLogException if durable data has changed; nothing is changed then
-   * @throws DiskFullException if there is no room for a segment; nothing is lost then
+   * @throws DamagedLogException if durable data is corrupt; nothing is modified
+   * @throws DiskFullException if there is no space for a segment; no data is lost
    */
   public static Outcome run(Disk disk, LogSettings settings) throws IOException {
     List<String> names = disk.list();
@@ -192,7 +193,7 @@ public final class Recovery {
     }
   }
 
-  /** The offset after the last complete batch. */
+  /** Returns the offset just past the last complete batch. */
   private static int end(LogWalk.Segment segment) {
     return switch (segment.end()) {
       case SegmentScan.End.Open open -> open.offset();
@@ -202,7 +203,7 @@ public final class Recovery {
     };
   }
 
-  /** The valid records of a torn batch as a batch of their own, or null if there are none. */
+  /** Returns a frame for the valid records of a torn batch, or null if there are none. */
   private static @Nullable BatchFrame rest(LogWalk.Segment last) {
     if (!(last.end() instanceof SegmentScan.End.Torn torn)
         || torn.recordsEnd() <= torn.offset() + BatchFrame.HEAD_BYTES) {

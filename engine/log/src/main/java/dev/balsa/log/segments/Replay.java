@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a log after the records that were read so far. For one thread. */
+/** The log state built up by replaying records. Not thread-safe. */
 public final class Replay implements SegmentScan.Visitor {
   /*
-   * If earlier segments were deleted, the log begins with a gap: "start" is the start of the log,
-   * and the terms are known only from a later index on. A later record with a new start closes the
-   * gap. Until then an entry may truncate the log within the gap; the term before that entry is
-   * unknown, and the lowest possible one is assumed.
+   * If earlier segments were deleted, replay begins with a gap: "start" is the start of the log,
+   * but terms are known only from a later index. A later start record closes the gap. Until then,
+   * an entry may truncate the log within the gap; the preceding term is unknown, so the lowest
+   * possible term is assumed.
    */
   private final Terms terms = new Terms();
   private final EntryIndex index = new EntryIndex();
@@ -30,42 +30,40 @@ public final class Replay implements SegmentScan.Visitor {
     recentEntries = new RecentEntries(tailBytesMax);
   }
 
-  /** Term and vote. */
+  /** Returns the term and vote. */
   public HardState hardState() {
     return hardState;
   }
 
-  /** The start of the log. */
+  /** Returns the start of the log. */
   public LogId start() {
     return start;
   }
 
-  /** Whether entries after the start of the log are missing. */
+  /** Returns whether entries after the start of the log are missing. */
   boolean hasHole() {
     return start.index() < terms.start().index();
   }
 
-  /** The terms of all entries. */
+  /** Returns the terms of all entries. */
   public Terms terms() {
     return terms;
   }
 
-  /** The places of the entries. */
   EntryIndex index() {
     return index;
   }
 
-  /** The newest entries. */
   RecentEntries recentEntries() {
     return recentEntries;
   }
 
-  /** The configurations in entries, ascending. */
+  /** Returns the configuration entries in ascending order. */
   List<ConfigurationAt> configurations() {
     return List.copyOf(configurations);
   }
 
-  /** Begins with a segment whose predecessors were deleted; its header has their result. */
+  /** Initializes the state from the header of a segment whose predecessors were deleted. */
   void adopt(SegmentHeader header) {
     hardState = header.hardState();
     start = header.start();
@@ -75,17 +73,17 @@ public final class Replay implements SegmentScan.Visitor {
   }
 
   /**
-   * Begins a segment.
+   * Starts a segment.
    *
-   * @param newKeepsEntries whether to keep its entries in memory; those of old segments would be
-   *     displaced again
+   * @param newKeepsEntries whether to cache its entries; false for old segments, whose entries
+   * would be evicted anyway
    */
   void begin(long segmentId, boolean newKeepsEntries) {
     index.begin(segmentId);
     keepsEntries = newKeepsEntries;
   }
 
-  /** Why a segment with this header cannot follow, or null if it can. */
+  /** Returns why a segment with this header cannot come next, or null if it can. */
   @Nullable String complaint(SegmentHeader header) {
     if (header.firstIndex() != terms.lastIndex() + 1) {
       return "it begins with entry " + header.firstIndex() + " after entry " + terms.lastIndex();
@@ -93,7 +91,7 @@ public final class Replay implements SegmentScan.Visitor {
     if (header.lastTerm() != terms.lastTerm()
         || !header.hardState().equals(hardState)
         || !header.start().equals(start)) {
-      return "its header does not agree with the segments before it about terms, vote and start";
+      return "the term, vote, or log start in its header does not match the preceding segments";
     }
     return null;
   }
@@ -104,13 +102,13 @@ public final class Replay implements SegmentScan.Visitor {
       case LogRecord.HARD_STATE -> accept(record.hardState());
       case LogRecord.START -> acceptStart(record);
       case LogRecord.ENTRY -> acceptEntry(record, file);
-      default -> "a record has kind " + record.kind() + ", which this version does not know";
+      default -> "a record has kind " + record.kind() + ", which this version does not support";
     };
   }
 
   /**
-   * Why this version cannot read an entry, or null if it can. An unreadable entry must not be
-   * skipped.
+   * Returns why this version cannot read an entry, or null if it can. An unreadable entry must not
+   * be skipped.
    */
   public static @Nullable String unreadable(LogRecord record, ByteBuffer file) {
     for (EntryKind kind : EntryKind.values()) {
@@ -118,7 +116,7 @@ public final class Replay implements SegmentScan.Visitor {
         return kind == EntryKind.CONFIGURATION ? unreadableConfiguration(record, file) : null;
       }
     }
-    return "an entry has kind " + record.entryKind() + ", which this version does not know";
+    return "an entry has kind " + record.entryKind() + ", which this version does not support";
   }
 
   private static @Nullable String unreadableConfiguration(LogRecord record, ByteBuffer file) {
@@ -130,7 +128,7 @@ public final class Replay implements SegmentScan.Visitor {
     }
   }
 
-  /** Returns whether a record with a valid checksum is of a kind or version that is unknown. */
+  /** Returns whether a record with a valid checksum has an unknown kind or version. */
   static boolean isUnsupported(LogRecord record, ByteBuffer file) {
     if (record.kind() != LogRecord.ENTRY) {
       return record.kind() > LogRecord.START;
@@ -141,7 +139,7 @@ public final class Replay implements SegmentScan.Visitor {
     return unreadable(record, file) != null;
   }
 
-  /** Whether this version can read a record with a new start. */
+  /** Returns whether this version can read a start record. */
   public static boolean knowsStart(LogRecord record) {
     boolean knowsHow =
         record.entryKind() == LogRecord.KEEPS || record.entryKind() == LogRecord.RESETS;
@@ -157,8 +155,8 @@ public final class Replay implements SegmentScan.Visitor {
   }
 
   /**
-   * Why term and vote cannot change like this, or null if they can: the term never decreases, and a
-   * vote does not change within a term (§5.2).
+   * Returns why a hard state transition is invalid, or null if it is valid. The term never
+   * decreases, and a vote never changes within a term (§5.2).
    */
   static @Nullable String complaint(HardState before, HardState next) {
     if (next.term() < before.term()) {
@@ -176,22 +174,25 @@ public final class Replay implements SegmentScan.Visitor {
     return null;
   }
 
-  /** Why the start cannot move like this, or null if it can: it only increases. */
+  /**
+   * Returns why a move of the log start is invalid, or null if it is valid. The start only
+   * advances.
+   */
   static @Nullable String complaint(LogId before, LogId next, long currentTerm) {
     if (next.index() <= before.index() || next.term() < before.term()) {
-      return "the start of the log goes from " + before + " to " + next;
+      return "the start of the log moves from " + before + " to " + next;
     }
     return next.term() > currentTerm ? newerThan(currentTerm, next.index(), next.term()) : null;
   }
 
-  /** The error text for an entry with a term above the current one. */
+  /** Returns the error message for an entry whose term exceeds the current term. */
   static String newerThan(long currentTerm, long index, long term) {
-    return "entry " + index + " has term " + term + ", and the current term is " + currentTerm;
+    return "entry " + index + " has term " + term + ", but the current term is " + currentTerm;
   }
 
   private @Nullable String acceptStart(LogRecord record) {
     if (!knowsStart(record)) {
-      return "a start of the log cannot be read by this version";
+      return "this version cannot read a log start record";
     }
     LogId next = record.start();
     boolean resets = record.entryKind() == LogRecord.RESETS;
@@ -201,9 +202,9 @@ public final class Replay implements SegmentScan.Visitor {
     }
     boolean known = next.index() > terms.start().index();
     if (known && resets == terms.holds(next)) {
-      return "the start of the log says of entry "
+      return "the log start record marks entry "
           + next.index()
-          + (resets ? " that it is not there, and it is" : " that it is there, and it is not");
+          + (resets ? " as absent, but it is present" : " as present, but it is absent");
     }
     start = next;
     configurations.removeIf(each -> resets || each.index() <= next.index());

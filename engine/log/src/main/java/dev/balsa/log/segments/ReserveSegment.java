@@ -9,14 +9,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A spare file as long as a segment. A start must copy the last segment (rule D6); on a full disk
- * it writes the copy into this file. For one thread.
+ * A segment-sized file that reserves disk space. Recovery must copy the last segment (rule D6), and
+ * uses this file if the disk is full. Not thread-safe.
  */
 final class ReserveSegment {
   /*
-   * The file that the copy replaces frees as many blocks as the reserve had, so a start on a full
-   * disk ends with a reserve again. The reserve is filled and synced, because some file systems
-   * allocate blocks only when they write them back.
+   * Replacing the copied segment frees as many blocks as the reserve had, so the reserve can be
+   * recreated even on a full disk. The reserve is filled and synced because some file systems
+   * allocate blocks only on writeback.
    */
   static final String NAME = "reserve";
   static final String NEW = "reserve.new";
@@ -33,7 +33,7 @@ final class ReserveSegment {
     this.whole = whole;
   }
 
-  /** Looks for the reserve among some files. */
+  /** Finds the reserve in a list of file names. */
   static ReserveSegment find(Disk disk, List<String> names, LogSettings settings)
       throws IOException {
     if (names.contains(NEW)) {
@@ -51,15 +51,15 @@ final class ReserveSegment {
     return new ReserveSegment(disk, settings, whole);
   }
 
-  /** Whether the reserve exists. */
+  /** Returns whether the reserve exists. */
   public boolean isWhole() {
     return whole;
   }
 
   /**
-   * Creates the reserve if it does not exist, from an old segment if possible.
+   * Creates the reserve if it does not exist, recycling an old segment if possible.
    *
-   * @throws DiskFullException if there is no room; the unfinished file is deleted then
+   * @throws DiskFullException if the disk is full; the partial file is deleted
    */
   public void make(SpareSegments spares) throws IOException {
     if (whole || spares.giveTo(NAME)) {
@@ -90,7 +90,7 @@ final class ReserveSegment {
     }
   }
 
-  /** Renames the reserve, for another use of its blocks. */
+  /** Renames the reserve so that its blocks can be reused. */
   void giveTo(String name) throws IOException {
     disk.rename(NAME, name);
     whole = false;

@@ -16,22 +16,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads durable data again, in small steps, to find rot while other members still have a good copy:
- * the sealed segments and the newest snapshot. For one thread, in parallel to those that use the
- * log.
+ * Incrementally rereads the sealed segments and the latest snapshot to detect corruption while
+ * other members still have a good copy. Not thread-safe, but may run concurrently with other uses
+ * of the log.
  */
 public final class Scrub implements AutoCloseable {
   /*
-   * Sealed segments and complete snapshots are never written again, so no lock is needed to read
-   * them. The open segment is left out: it is being written, and its data is recent. A round reads
-   * the segments in their order, then the snapshot.
-   *
-   * A segment is checked while it is read, one buffer at a time. If something is wrong, the whole
-   * segment is read into memory and checked as at a start. That check decides, and finds the
-   * position of the damage.
+   * Sealed segments and complete snapshots are immutable, so they are read without locking. The
+   * open segment is skipped because it is still being written and its data is recent. A round reads
+   * the segments in order, then the snapshot. Each segment is verified as it is read, one buffer at
+   * a time. If that fails, the whole segment is loaded and verified as at startup. That second
+   * check is authoritative and locates the corruption.
    */
 
-  /** Size of the buffer, and the most that one step reads, in bytes. */
+  /** The buffer size, which is also the maximum number of bytes read per step. */
   public static final int BUFFER_BYTES = 64 << 10;
 
   private final Disk disk;
@@ -46,7 +44,7 @@ public final class Scrub implements AutoCloseable {
   private @Nullable SnapshotReader snapshot;
   private @Nullable InputStream content;
 
-  /** The present or next segment; 0 between two rounds. */
+  /** The current or next segment; 0 between rounds. */
   private long segmentId;
 
   private long lastIndex;
@@ -58,21 +56,21 @@ public final class Scrub implements AutoCloseable {
     this.snapshots = snapshots;
   }
 
-  /** Whether the next step begins a new round. */
+  /** Returns whether the next step starts a new round. */
   public boolean isBetweenRounds() {
     return segmentId == 0;
   }
 
   /**
-   * Reads the next bytes, and checks each part that is complete.
+   * Reads the next bytes and verifies each completed part.
    *
-   * @param bytesMax bytes to read, at least 1 and at most {@link #BUFFER_BYTES}, which also
-   *     replaces larger values
-   * @return number of bytes read; 0 at the end of a round
-   * @throws DamagedLogException if data that the log needs has changed
-   * @throws DamagedSnapshotException if the snapshot has changed, and the log still has all of its
-   *     entries
-   * @throws IOException if the disk cannot be read
+   * @param bytesMax the maximum number of bytes to read; at least 1, and capped at {@link
+   * #BUFFER_BYTES}
+   * @return the number of bytes read; 0 at the end of a round
+   * @throws DamagedLogException if data that the log requires is corrupt
+   * @throws DamagedSnapshotException if the snapshot is corrupt but the log still has all of its
+   * entries
+   * @throws IOException if an I/O error occurs
    */
   public int step(int bytesMax) throws IOException {
     if (snapshot == null && segment == null && !openSegment() && !openSnapshot()) {
@@ -131,7 +129,7 @@ public final class Scrub implements AutoCloseable {
     if (header.id() != segmentId
         || header.owner() != settings.owner()
         || header.group() != settings.group()) {
-      throw damaged(0, "the file holds another segment", header.firstIndex());
+      throw damaged(0, "the file contains a different segment", header.firstIndex());
     }
     lastIndex = header.firstIndex() - 1;
     SegmentScan.End end =
@@ -144,7 +142,7 @@ public final class Scrub implements AutoCloseable {
       case SegmentScan.End.Sealed sealed -> {
         if (sealed.nextId() != segmentId + 1) {
           throw damaged(
-              sealed.offset(), "its end mark names segment " + sealed.nextId(), lastIndex + 1);
+              sealed.offset(), "the end mark refers to segment " + sealed.nextId(), lastIndex + 1);
         }
       }
       case SegmentScan.End.Damaged damage ->
@@ -201,7 +199,7 @@ public final class Scrub implements AutoCloseable {
     return total;
   }
 
-  /** Decides, as at a start, whether the log needs the damaged snapshot. */
+  /** Determines, as at startup, whether the log requires the corrupt snapshot. */
   private IOException needed(DamagedSnapshotException damage) {
     DamagedLogException complaint =
         new Snapshots.Found(null, 0, List.of(damage)).complaint(durable.start());
@@ -209,9 +207,9 @@ public final class Scrub implements AutoCloseable {
   }
 
   /**
-   * Closes the present file.
+   * Closes the file being read.
    *
-   * @throws IOException if the operating system reports an error
+   * @throws IOException if an I/O error occurs
    */
   @Override
   public void close() throws IOException {

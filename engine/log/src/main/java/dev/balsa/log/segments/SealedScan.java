@@ -6,14 +6,14 @@ import dev.balsa.log.disk.Checksum;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a sealed segment piece by piece, with constant memory. For one thread. */
+/** Verifies a sealed segment incrementally in constant memory. Not thread-safe. */
 final class SealedScan {
   /*
-   * This is a state machine for the bytes of a segment without the sectors' stamps. Each part (a
-   * header, the head of a batch or of a record, a payload, the rest of a sector) determines the
-   * length of the next. Payloads go into the checksum and are not kept. The result is only whether
-   * everything up to the end mark is valid. SegmentScan finds the kind and the place of an error,
-   * but needs the whole file.
+   * A state machine over the segment's bytes, excluding sector stamps. Each part (segment header,
+   * batch or record header, payload, sector padding) determines the length of the next. Payloads
+   * are checksummed but not retained. The only result is whether everything up to the end mark is
+   * valid. SegmentScan reports the kind and location of an error, but needs the whole file in
+   * memory.
    */
 
   private enum Part {
@@ -46,11 +46,11 @@ final class SealedScan {
   private long nextId;
 
   /**
-   * Begins with the first byte of a file.
+   * Creates a scan that starts at the first byte of a file.
    *
-   * @param settings owner and group that the segment must have
-   * @param id the number that it must have
-   * @param fileBytes length of the file
+   * @param settings the required owner and group
+   * @param id the required segment number
+   * @param fileBytes the size of the file
    */
   public SealedScan(LogSettings settings, long id, long fileBytes) {
     this.settings = settings;
@@ -60,7 +60,7 @@ final class SealedScan {
     this.checksum = new Checksum(settings.owner(), id);
   }
 
-  /** Checks the next bytes of the file: all that remain in the buffer. */
+  /** Verifies the buffer's remaining bytes as the next part of the file. */
   public void add(ByteBuffer piece) {
     while (wanted > 0 && piece.hasRemaining()) {
       int inSector = (int) (position % Sectors.SECTOR_BYTES);
@@ -91,7 +91,9 @@ final class SealedScan {
     position += length;
   }
 
-  /** Whether the segment is valid and complete, and its end mark names the next one. */
+  /**
+   * Returns whether the segment is valid and complete, and its end mark refers to the next segment.
+   */
   public boolean isSound() {
     return now == Part.REST && nextId == id + 1;
   }
@@ -112,7 +114,7 @@ final class SealedScan {
       case RECORD -> record();
       case PAYLOAD -> payload();
       case GAP -> end();
-      case REST, WRONG -> throw new IllegalStateException("nothing is expected any more");
+      case REST, WRONG -> throw new IllegalStateException("the scan has already finished");
     }
   }
 
@@ -145,7 +147,7 @@ final class SealedScan {
     next();
   }
 
-  /** A record follows, or the end of the batch; after the end mark only the latter. */
+  /** Expects another record or the end of the batch. No record may follow the end mark. */
   private void next() {
     int left = recordsEnd - offset;
     if (left == 0 && offset == frameEnd) {

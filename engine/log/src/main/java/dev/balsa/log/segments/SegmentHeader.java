@@ -8,20 +8,20 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first sector of a segment. It contains the state of the log at that point, to check it
- * against the segment before.
+ * The first sector of a segment. It records the log state at that point, which is verified against
+ * the previous segment.
  *
- * @param id number of the segment, from 1 without gaps
- * @param owner the data directory in which it was written
- * @param segmentBytes length of the file
+ * @param id the segment number; consecutive, starting at 1
+ * @param owner the ID of the data directory that wrote the segment
+ * @param segmentBytes the size of the file
  * @param group the Raft group
- * @param firstIndex one more than the last index when the segment began
- * @param lastTerm the term of that last entry, 0 if there was none
- * @param hardState term and vote at that time
- * @param sequence number of the first batch in the segment
- * @param chain checksum of the last record before the segment
- * @param start the start of the log at that time; it proves that earlier segments may be deleted,
- *     if the log was empty
+ * @param firstIndex the log's last index plus one when the segment was started
+ * @param lastTerm the term of the last entry at that time, or 0 if there was none
+ * @param hardState the term and vote at that time
+ * @param sequence the sequence number of the segment's first batch
+ * @param chain the checksum of the last record before the segment
+ * @param start the start of the log at that time; if the log was empty, it shows that earlier
+ * segments are obsolete
  */
 public record SegmentHeader(
     long id,
@@ -35,11 +35,11 @@ public record SegmentHeader(
     int chain,
     LogId start) {
   /*
-   * Layout, big-endian: 0 "BALSALOG", 8 checksum of all that follows in the sector, 12 version, 16
-   * id, 24 owner, 32 segmentBytes, 36 group, 40 firstIndex, 48 lastTerm, 56 term, 64 vote, 72
-   * sequence, 80 chain, 84 start index, 92 start term, 100 zeros, and the stamp. The checksum does
-   * not include the owner, so that a message can name a foreign file. It counts the stamp as
-   * zeros, as in versions 1 and 2, so that a message can name these, too.
+   * Layout, big-endian: 0 "BALSALOG", 8 checksum of the rest of the sector, 12 version, 16 id, 24
+   * owner, 32 segmentBytes, 36 group, 40 firstIndex, 48 lastTerm, 56 term, 64 vote, 72 sequence, 80
+   * chain, 84 start index, 92 start term, 100 zeros, then the stamp. The checksum is not seeded
+   * with the owner, so that errors can identify a file from another directory. It treats the stamp
+   * as zeros, as versions 1 and 2 did, so that errors can identify those versions too.
    */
   public static final int BYTES = Sectors.CONTENT_BYTES;
 
@@ -53,28 +53,28 @@ public record SegmentHeader(
   private static final String NEW = ".new";
   private static final String SPARE = ".spare";
 
-  /** The name of the file of a segment. */
+  /** Returns the file name of a segment. */
   public static String fileName(long id) {
     String digits = Long.toString(id);
     return "0".repeat(Math.max(0, 10 - digits.length())) + digits + SUFFIX;
   }
 
-  /** The temporary name of a segment's file until it is complete. */
+  /** Returns the temporary file name of an incomplete segment. */
   public static String newFileName(long id) {
     return fileName(id) + NEW;
   }
 
-  /** The name of an old segment's file that is kept as a spare. */
+  /** Returns the file name of an old segment that is kept as a spare. */
   static String spareName(long id) {
     return fileName(id) + SPARE;
   }
 
-  /** The number in the name of a spare, or 0 for any other name. */
+  /** Returns the segment number in a spare file's name, or 0 for any other name. */
   public static long idOfSpare(String fileName) {
     return idBefore(SPARE, fileName);
   }
 
-  /** The number in the name of a segment's file, or 0 for any other name. */
+  /** Returns the segment number in a segment file's name, or 0 for any other name. */
   public static long idOf(String fileName) {
     int digits = fileName.length() - SUFFIX.length();
     if (digits < 10 || digits > 18 || !fileName.endsWith(SUFFIX)) {
@@ -91,12 +91,12 @@ public record SegmentHeader(
     return fileName(id).equals(fileName) ? id : 0;
   }
 
-  /** Whether this is the temporary name of an incomplete segment. */
+  /** Returns whether the name is that of an incomplete segment. */
   public static boolean isNew(String fileName) {
     return idOfNew(fileName) > 0;
   }
 
-  /** The number in the temporary name of a segment, or 0 for any other name. */
+  /** Returns the segment number in a temporary file name, or 0 for any other name. */
   public static long idOfNew(String fileName) {
     return idBefore(NEW, fileName);
   }
@@ -124,10 +124,10 @@ public record SegmentHeader(
   }
 
   /**
-   * Why a file does not begin with a readable header, or null if it does.
+   * Returns why a file does not start with a readable header, or null if it does.
    *
-   * @param file its start
-   * @param fileBytes its length
+   * @param file the first bytes of the file
+   * @param fileBytes the size of the file
    */
   public static @Nullable String complaint(ByteBuffer file, long fileBytes) {
     if (file.limit() < BYTES) {
@@ -138,10 +138,10 @@ public record SegmentHeader(
     }
     int version = file.getInt(12);
     if (version != VERSION) {
-      return "the segment has format version " + version + ", and this program reads " + VERSION;
+      return "the segment has format version " + version + ", but this release reads version " + VERSION;
     }
     if (!startFits(file)) {
-      return "the header's start of the log does not fit its first entry";
+      return "the log start in the header is inconsistent with the first entry";
     }
     if (file.getInt(32) != fileBytes) {
       return "the file has " + fileBytes + " bytes instead of " + file.getInt(32);
@@ -149,7 +149,7 @@ public record SegmentHeader(
     return null;
   }
 
-  /** Reads the header of a file for which {@link #complaint} returns null. */
+  /** Decodes a header for which {@link #complaint} returned null. */
   public static SegmentHeader decode(ByteBuffer file) {
     return new SegmentHeader(
         file.getLong(16),

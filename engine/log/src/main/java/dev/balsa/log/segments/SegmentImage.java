@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The whole content of a segment's file in memory, without the sectors' stamps. */
+/** The in-memory contents of a segment file, with the sector stamps stored separately. */
 public final class SegmentImage {
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -15,14 +15,14 @@ public final class SegmentImage {
   private final ByteBuffer content;
   private final long[] stamps;
 
-  /** Takes over a buffer with the whole file. */
+  /** Creates an image that takes ownership of a buffer containing the whole file. */
   public SegmentImage(ByteBuffer file) {
     this.fileBytes = file.limit();
     this.stamps = Sectors.takeStamps(file);
     this.content = file;
   }
 
-  /** Reads the file of a segment. */
+  /** Reads the file of the given segment. */
   public static SegmentImage of(Disk disk, long id) throws IOException {
     try (Disk.File file = disk.open(SegmentHeader.fileName(id))) {
       return of(file);
@@ -31,7 +31,7 @@ public final class SegmentImage {
 
   /** Reads an open file. */
   public static SegmentImage of(Disk.File file) throws IOException {
-    // A longer file is not a segment; the length will not match its header.
+    // A larger file cannot be a segment, and fails the size check of the header.
     long size = Math.min(file.sizeBytes(), LogSettings.SEGMENT_BYTES_MAX + 1L);
     ByteBuffer bytes = ByteBuffer.allocate((int) size);
     while (bytes.hasRemaining()) {
@@ -46,28 +46,27 @@ public final class SegmentImage {
     return new SegmentImage(bytes.flip());
   }
 
-  /** The length of the file. */
   long fileBytes() {
     return fileBytes;
   }
 
-  /** The content without the stamps. */
+mps. */
   public ByteBuffer content() {
     return content;
   }
 
-  /** Why the file does not begin with a readable header, or null if it does. */
+  /** Returns why the file does not start with a readable header, or null if it does. */
   public @Nullable String complaint() {
     return SegmentHeader.complaint(content, fileBytes);
   }
 
-  /** Whether the sector at an offset was never written for this segment. */
+  /** Returns whether the sector at the offset was never written for this segment. */
   public boolean isUnreached(Sectors sectors, int offset) {
     int sector = offset / Sectors.CONTENT_BYTES;
     return sectors.isUnreached(stamps[sector], sector);
   }
 
-  /** Whether any sector from an offset up to another one was never written for this segment. */
+  /** Returns whether any sector in the range was never written for this segment. */
   boolean hasUnreached(Sectors sectors, int from, int to) {
     for (int at = from; at < to; at += Sectors.CONTENT_BYTES) {
       if (isUnreached(sectors, at)) {
@@ -77,7 +76,7 @@ public final class SegmentImage {
     return false;
   }
 
-  /** Whether any sector from an offset on was written for this segment. */
+  /** Returns whether any sector at or after the offset was written for this segment. */
   boolean hasReached(Sectors sectors, int from) {
     for (int sector = from / Sectors.CONTENT_BYTES; sector < stamps.length; sector++) {
       if (sectors.isReached(stamps[sector], sector)) {

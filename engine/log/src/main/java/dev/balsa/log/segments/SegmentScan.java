@@ -6,42 +6,41 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of one segment and decides how it ends: open, torn, sealed or damaged. For one
- * thread.
+ * Reads the records of one segment and classifies its end as open, torn, sealed, or corrupt. Not
+ * thread-safe.
  */
 public final class SegmentScan {
   /*
-   * Rule D2. A sector with a valid stamp of a lower segment was never written for this one. A
-   * write that a crash interrupts leaves some of its sectors unchanged; and if only the process
-   * died, the sector in which the write stopped has its old stamp.
-   *
-   * An invalid batch is torn if it has such a sector and no later batch says that it was synced.
-   * Then it is cut off. Any other error is rot, and the log is refused. The checksums decide
-   * first; the stamps only explain a wrong checksum. Limit: a synced batch at the very end of the
-   * log looks torn if the disk lost one of its sectors and shows the old content.
+   * Rule D2. A sector with a valid stamp of a lower segment was never written for this one. A write
+   * interrupted by a crash leaves some of its sectors unchanged; if only the process crashed, the
+   * sector in which the write stopped keeps its old stamp. An invalid batch is torn, and is
+   * truncated, if it has such a sector and no later batch records it as synced. Any other error is
+   * corruption, and the log is rejected. Checksums are checked first; stamps only classify a
+   * mismatch. Limitation: a synced batch at the very end of the log appears torn if the disk lost
+   * one of its sectors and returns the old content.
    */
 
   /** Receives the records in order. */
   public interface Visitor {
-    /** Returns why a record cannot follow the ones before, or null if it can. */
+    /** Returns why a record cannot follow the preceding ones, or null if it can. */
     @Nullable String accept(LogRecord record, ByteBuffer file);
   }
 
   /** The end of a segment. */
   public sealed interface End {
-    /** There are no writes after this offset. */
+    /** Nothing was written after this offset. */
     record Open(int offset) implements End {}
 
     /**
-     * The batch at this offset was only partly written; its records up to {@code recordsEnd} are
+     * The batch at this offset was partially written; its records up to {@code recordsEnd} are
      * valid.
      */
     record Torn(int offset, int recordsEnd) implements End {}
 
-    /** The segment with this number follows; the end mark is the batch at this offset. */
+    /** The batch at this offset is the end mark, and segment {@code nextId} follows. */
     record Sealed(int offset, long nextId) implements End {}
 
-    /** Durable data has changed here. */
+    /** Durable data is corrupt at this offset. */
     record Damaged(int offset, String why) implements End {}
   }
 
@@ -66,12 +65,12 @@ public final class SegmentScan {
     this.sequence = header.sequence();
   }
 
-  /** The checksum of the last valid record. */
+  /** Returns the checksum of the last valid record. */
   int chain() {
     return chain;
   }
 
-  /** The number of the batch after the last complete one. */
+  /** Returns the sequence number that follows the last complete batch. */
   long sequence() {
     return sequence;
   }
@@ -85,7 +84,7 @@ public final class SegmentScan {
         return withoutFrame(offset);
       }
       if (frame.sequence() != sequence || frame.previous() != chain) {
-        return new End.Damaged(offset, "a batch does not continue the one before it");
+        return new End.Damaged(offset, "a batch does not continue the previous batch");
       }
       End end = batch(frame, visitor);
       if (end != null) {
@@ -98,8 +97,8 @@ public final class SegmentScan {
   }
 
   /**
-   * The next batch with a valid head at or after an offset, to continue after damage; null if there
-   * is none.
+   * Returns the first batch with a valid header at or after the offset, or null if there is none.
+   * Used to skip corruption.
    */
   public @Nullable BatchFrame next(int offset) {
     for (int sector = offset; sector < file.limit(); sector += Sectors.CONTENT_BYTES) {
@@ -111,7 +110,7 @@ public final class SegmentScan {
     return null;
   }
 
-  /** Continues after damage, at a batch that {@link #next} found. */
+  /** Resumes after corruption at a batch returned by {@link #next}. */
   public End resume(BatchFrame frame, Visitor visitor) {
     chain = frame.previous();
     sequence = frame.sequence();
@@ -125,7 +124,7 @@ public final class SegmentScan {
       boolean any = image.hasReached(sectors, offset);
       return unlessSynced(offset, any ? new End.Torn(offset, offset) : new End.Open(offset));
     }
-    return new End.Damaged(offset, "the head of a batch does not match its checksum");
+    return new End.Damaged(offset, "a batch header does not match its checksum");
   }
 
   private @Nullable End batch(BatchFrame frame, Visitor visitor) {
@@ -136,7 +135,7 @@ public final class SegmentScan {
         return tornOr(frame, recordsEnd, "a record does not match its checksum");
       }
       if (record.previous() != chain) {
-        return new End.Damaged(recordsEnd, "a record does not continue the one before it");
+        return new End.Damaged(recordsEnd, "a record does not continue the previous record");
       }
       if (record.group() != header.group()) {
         return new End.Damaged(
@@ -167,7 +166,7 @@ public final class SegmentScan {
         later = next(later.offset() + Sectors.CONTENT_BYTES)) {
       if (later.syncedBytes() > offset) {
         return new End.Damaged(
-            offset, "nothing whole is here, but a later batch says that this part was synced");
+            offset, "the batch is incomplete, but a later batch records it as synced");
       }
     }
     return end;

@@ -7,7 +7,7 @@ import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes to the open segment, and begins the next one. For one thread. */
+/** Writes to the open segment and rolls over to the next one. Not thread-safe. */
 final class SegmentWriter {
   private final NextSegment next;
   private Disk.File file;
@@ -17,7 +17,7 @@ final class SegmentWriter {
   private int writtenBytes;
   private int syncedBytes;
 
-  /** Continues an open segment whose content up to an offset is durable. */
+  /** Creates a writer for an open segment that is durable up to {@code syncedBytes}. */
   SegmentWriter(NextSegment next, Disk.File file, SegmentHeader header, int syncedBytes) {
     this.next = next;
     this.file = file;
@@ -44,32 +44,29 @@ final class SegmentWriter {
   }
 
   /**
-   * Prepares the next segment up to its header.
+   * Prepares the next segment except for its header.
    *
-   * @throws DiskFullException if there is no room; nothing has changed then, and the caller may try
-   *     again
+   * @throws DiskFullException if the disk is full; nothing is changed, and the call may be retried
    */
   public void prepare() throws IOException {
     next.finish(header.id() + 1);
   }
 
-  /** Whether the disk had no room for the next segment. */
+  /** Returns whether the next segment could not be allocated because the disk was full. */
   public boolean lacksNext() {
     return next.hasNoRoom();
   }
 
-  /** The next segment. */
   public NextSegment next() {
     return next;
   }
 
-  /** The number of the open segment. */
   public long segmentId() {
     return header.id();
   }
 
   /**
-   * Seals the open segment, which must be durable, and begins the next one, which must be prepared.
+   * Seals the open segment, which must be durable, and starts the next one, which must be prepared.
    */
   public void roll(SegmentHeader newHeader) throws IOException {
     if (writtenBytes != syncedBytes) {
@@ -87,8 +84,8 @@ final class SegmentWriter {
   }
 
   /**
-   * Writes the end mark of a segment after the next one is durable, so that a start notices if the
-   * next one is missing.
+   * Writes a segment's end mark once the next segment is durable, so that recovery can detect its
+   * loss.
    */
   static void seal(Disk.File file, SegmentHeader header, int offset, SegmentHeader next)
       throws IOException {
@@ -101,8 +98,7 @@ final class SegmentWriter {
     file.sync();
   }
 
-  /** Closes the files without making anything durable. */
-  public void close() throws IOException {
+id close() throws IOException {
     file.close();
     next.close();
   }

@@ -17,33 +17,30 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable log of one server: its entries, term and vote (Figure 2, State: persistent state on
+ * The durable log of one member: its entries, term, and vote (Figure 2, State: persistent state on
  * all servers).
  *
- * <p>One thread may append and sync; any thread may read meanwhile. Appended entries are durable,
- * and readable, after {@link #sync}. These are two steps so that many appends share one sync.
+ * <p>One thread may append and sync while any number of threads read. Appended entries become
+ * durable and readable after {@link #sync}. The two steps are separate so that many appends can
+ * share one sync.
  *
  * <p>One idea: the order of writes and syncs that keeps the log recoverable.
  */
 public final class SegmentedLog implements AutoCloseable {
   /*
-   * Term, vote and entries are records of one stream, which only grows. An entry whose index is
-   * not above the last one truncates the log there. So truncating the log and appending to it is
-   * one write, of which a crash leaves a prefix (rule 3 of the architecture); there is no state in
-   * between. The stream is stored in segments, and in a segment as batches, one or a few for each
-   * sync. BatchFrame and LogRecord have the format, SegmentScan tells a torn end from rot, and
-   * Recovery has the steps of a start.
-   *
-   * A start of the log is a record too: from then on the log begins later, because a snapshot
-   * replaces the entries before. Segments with only such entries are deleted after the start is
-   * durable, the lowest first and each durably, so that the files always contain the end of the
-   * stream without gaps.
-   *
-   * Writes that do not fit on a full disk wait in memory and are tried again, with the same bytes
-   * at the same position; they were not acknowledged. While there is still room in the open
-   * segment, isFull() already reports that there is none for the next one.
+   * The term, vote, and entries are records in one append-only stream. An entry record truncates
+   * any existing entries at or after its index. Truncating and appending is therefore a single
+   * write, of which a crash leaves a prefix (rule 3 of the architecture); there is no intermediate
+   * state. The stream is stored in segments, each holding one or a few batches per sync. BatchFrame
+   * and LogRecord define the format, SegmentScan distinguishes torn writes from corruption, and
+   * Recovery implements startup. Compaction is also a record: it moves the start of the log past
+   * the entries that a snapshot covers. Obsolete segments are deleted once that record is durable,
+   * in ascending order and with a sync after each, so the files always hold a gapless suffix of the
+   * stream. Writes that fail on a full disk are unacknowledged; they stay in memory and are retried
+   * with the same bytes at the same position. isFull() reports that the next segment cannot be
+   * allocated while the open one still has space.
    */
-  /** Segments that one sync deletes at most, so that no write waits long for it. */
+  /** Maximum number of segments deleted per sync, which limits write latency. */
   static final int DELETES_PER_SYNC = 8;
 
   private final Disk disk;
@@ -79,16 +76,16 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log on a disk, or creates an empty one; removes a torn end. The newest complete
-   * snapshot is used. If the log does not have the snapshot's last entry, because of a crash
-   * between the two writes, the log begins after it. {@link DataDirectory#openLog} also notices a
-   * deleted log.
+   * Opens the log on a disk, or creates an empty one, and removes any torn write at its end. The
+   * latest complete snapshot is used. If a crash left the log without the snapshot's last entry,
+   * the log starts after the snapshot. Use {@link DataDirectory#openLog} to also detect a deleted
+   * log.
    *
-   * @throws dev.balsa.log.DamagedLogException if durable data has changed, or if no snapshot
-   *     replaces the entries before the start of the log; nothing is changed then
-   * @throws DiskFullException if there is no room for a segment, and no reserve either; nothing is
-   *     lost then. The reserve exists after the first start, so that the log opens on a full disk
-   * @throws IOException if the disk fails
+   * @throws dev.balsa.log.DamagedLogException if durable data is corrupt, or no snapshot covers the
+   * entries before the start of the log; nothing is modified
+   * @throws DiskFullException if there is neither space for a segment nor a reserve; no data is
+   * lost. The reserve is created at the first start so that the log can be opened on a full disk
+   * @throws IOException if an I/O error occurs
    */
   public static SegmentedLog open(Disk disk, LogSettings settings) throws IOException {
     Recovery.Outcome outcome = Recovery.run(disk, settings);
@@ -110,7 +107,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /** Makes the start and the term durable that come from a snapshot newer than the log. */
+  /** Persists the start and term taken from a snapshot that is ahead of the log. */
   private void follow(HardState found, LogId foundStart) throws IOException {
     if (!recovered.start().equals(foundStart)) {
       HardState raised = recovered.hardState().equals(found) ? null : recovered.hardState();
@@ -119,45 +116,43 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /** The snapshots that belong to this log. */
+  /** Returns the snapshots of this log. */
   public Snapshots snapshots() {
     return snapshots;
   }
 
-  /** A scrub of this log, to find rot early. Close it before the log. */
+  /** Creates a scrub that checks this log for corruption. It must be closed before the log. */
   public Scrub scrub() {
     return new Scrub(disk, settings, durable, snapshots);
   }
 
-  /** The segment after the open one, for the thread that prepares it. */
+  /** Returns the next segment, for use by the preallocation thread. */
   public NextSegment nextSegment() {
     return writer.next();
   }
 
-  /** The state that the disk had when the log was opened. */
+  /** Returns the state that was recovered when the log was opened. */
   public Recovered recovered() {
     return recovered;
   }
 
-  /** As {@link #append(HardState, LogId, List)}, with the same start of the log. */
+  /** Like {@link #append(HardState, LogId, List)}, but leaves the start of the log unchanged. */
   public void append(@Nullable HardState hardState, List<Entry> entries) throws IOException {
     append(hardState, null, entries);
   }
 
   /**
-   * Appends term and vote, a new start, and entries, in this order. They stay in memory until
-   * {@link #sync}.
+   * Appends the hard state, the new start, and the entries, in that order. They are buffered in
+   * memory until {@link #sync}.
    *
-   * @param hardState term and vote, or null if unchanged. The term never decreases, and a vote
-   *     never changes within a term
-   * @param start the new start of the log, or null if unchanged. It only increases, and a durable
-   *     snapshot up to it or beyond must exist. If the log has this entry, later entries stay;
-   *     otherwise the log is empty afterwards. Unneeded segments are deleted when the start is
-   *     durable
-   * @param entries contiguous; if the first index is not above the last one of the log, the log is
-   *     truncated there first
-   * @throws IllegalArgumentException if these values cannot follow, or a payload is longer than
-   *     {@link LogSettings#recordBytesMax}; nothing is appended then
+   * @param hardState the term and vote, or null if unchanged. The term must not decrease, and a
+   * vote must not change within a term
+   * @param start the new start of the log, or null if unchanged. It must advance and be covered by
+   * a durable snapshot. If the log contains this entry, later entries are retained; otherwise the
+   * log is emptied. Obsolete segments are deleted once the start is durable
+   * @param entries contiguous entries; existing entries at or after the first index are truncated
+   * @throws IllegalArgumentException if the arguments are inconsistent with the log, or a payload
+   * exceeds {@link LogSettings#recordBytesMax}; nothing is appended
    * @throws FailedLogException if an earlier write failed
    */
   public void append(@Nullable HardState hardState, @Nullable LogId start, List<Entry> entries)
@@ -170,14 +165,13 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Makes everything appended durable. Then deletes segments before the start of the log, at most
-   * {@value #DELETES_PER_SYNC} in one call.
+   * Makes all appended data durable, then deletes up to {@value #DELETES_PER_SYNC} obsolete
+   * segments.
    *
-   * @throws DiskFullException if there is no room for a new segment, or, on some file systems, for
-   *     a write into an allocated one. The unwritten data stays in memory; call again when there is
-   *     room
-   * @throws IOException if the disk fails: it is unknown which data is durable until the log is
-   *     opened again, and every later call throws (rule D5)
+   * @throws DiskFullException if there is no space for a new segment or, on some file systems, for
+   * a write to an allocated one. The unwritten data stays in memory, and the call may be retried
+   * @throws IOException if an I/O error occurs. It is then unknown which data is durable until the
+   * log is reopened, and all later calls fail (rule D5)
    */
   public void sync() throws IOException {
     refuseIfFailed();
@@ -195,32 +189,32 @@ public final class SegmentedLog implements AutoCloseable {
     deleteUnneeded(DELETES_PER_SYNC);
   }
 
-  /** Returns the highest term that is known to survive a crash. May be called from any thread. */
+  /** Returns the highest term that is known to be durable. Thread-safe. */
   public long durableTerm() {
     return durableTerm;
   }
 
   /**
-   * Whether the disk has no room for the next segment or for the reserve. {@link #roomBytes} can
-   * still be appended. For the thread that appends.
+   * Returns whether the disk lacks space for the next segment or the reserve. Up to {@link
+   * #roomBytes} bytes can still be appended. Must be called on the appending thread.
    */
   public boolean isFull() {
     return writer.lacksNext() || !reserve.isWhole();
   }
 
   /**
-   * Bytes that can be appended before the next segment is needed, with all headers. For the thread
-   * that appends.
+   * Returns the number of bytes, including headers, that can be appended before the next segment is
+   * needed. Must be called on the appending thread.
    */
   public int roomBytes() {
     return appendBuffer.roomBytes();
   }
 
   /**
-   * Tries again to create the next segment and the reserve.
+   * Retries allocating the next segment and the reserve.
    *
    * @return whether the log is no longer full
-   * @throws IOException if the disk fails, as in {@link #sync}
+   * @throws IOException if an I/O error occurs; see {@link #sync}
    */
   public boolean makeRoom() throws IOException {
     refuseIfFailed();
@@ -240,80 +234,84 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /** As {@link #read(long, long, int)}, up to the last entry. */
+  /** Like {@link #read(long, long, int)}, but reads up to the last entry. */
   public List<Entry> read(long fromIndex, int bytesMax) throws IOException {
     return read(fromIndex, Long.MAX_VALUE, bytesMax);
   }
 
   /**
-   * Reads durable entries. Safe from any thread.
+   * Reads durable entries. Thread-safe.
    *
-   * @param fromIndex from 1
+   * @param fromIndex the first index to read, at least 1
    * @param toIndex the last index to read, at least {@code fromIndex}
-   * @param bytesMax limit for the sum of {@link Entry#sizeBytes()}, except that the first entry
-   *     always comes; there may be fewer entries, for example at the end of a segment
-   * @return empty if the log does not have this entry, or has deleted it
-   * @throws dev.balsa.log.DamagedLogException if the bytes on the disk have changed
+   * @param bytesMax the limit on the total {@link Entry#sizeBytes()}; the first entry is always
+   * returned. Fewer entries may be returned, for example at the end of a segment
+   * @return the entries, or an empty list if the first entry does not exist or was compacted
+   * @throws dev.balsa.log.DamagedLogException if the data on disk is corrupt
    * @throws FailedLogException if an earlier write failed
-   * @throws IOException if the disk cannot be read
+   * @throws IOException if an I/O error occurs
    */
   public List<Entry> read(long fromIndex, long toIndex, int bytesMax) throws IOException {
     if (fromIndex < 1) {
-      throw new IllegalArgumentException("the first entry is 1, not " + fromIndex);
+      throw new IllegalArgumentException("fromIndex must be at least 1, but is " + fromIndex);
     }
     if (toIndex < fromIndex) {
       throw new IllegalArgumentException(
-          "entry " + toIndex + " does not come after entry " + fromIndex);
+          "toIndex " + toIndex + " is less than fromIndex " + fromIndex);
     }
     refuseIfFailed();
     return durable.read(disk, settings.owner(), fromIndex, toIndex, bytesMax);
   }
 
   /**
-   * The entries up to an index were applied, so they need not stay in memory. Safe from any thread.
+   * Marks the entries up to the index as applied, so that they can be evicted from memory.
+   * Thread-safe.
    *
-   * @param upToIndex never lower than in the last call
+   * @param upToIndex the applied index, which must not decrease
    */
   public void applied(long upToIndex) {
     durable.applied(upToIndex);
   }
 
   /**
-   * The index up to which the log can be deleted after a snapshot, so that enough entries are left
-   * for followers slightly behind. Safe from any thread.
+   * Returns the index up to which the log can be compacted after a snapshot while retaining entries
+   * for lagging followers. Thread-safe.
    *
-   * @param upToIndex last index of the snapshot
-   * @param bytesKept bytes of the log's files to leave before {@code upToIndex}; up to one entry
-   *     for each segment more may be left
-   * @return an index up to {@code upToIndex}; if the log has no more than these bytes, its present
-   *     start, or {@code upToIndex} if that is lower
+   * @param upToIndex the last index of the snapshot
+   * @param bytesKept the number of file bytes to retain before {@code upToIndex}; up to one extra
+   * entry per segment may be retained
+   * @return an index no greater than {@code upToIndex}; if the log is no larger than {@code
+   * bytesKept}, the lower of its current start and {@code upToIndex}
    */
   public long discardableIndex(long upToIndex, long bytesKept) {
     return durable.discardableIndex(upToIndex, bytesKept);
   }
 
   /**
-   * Index of the last appended entry, durable or not; that of the start if there is none. For the
-   * thread that appends.
+   * Returns the index of the last appended entry, durable or not, or the start index if the log is
+   * empty. Must be called on the appending thread.
    */
   public long lastIndex() {
     return appendBuffer.lastIndex();
   }
 
-  /** The start of the durable log. Safe from any thread. */
+  /** Returns the start of the durable log. Thread-safe. */
   public LogId start() {
     return durable.start();
   }
 
-  /** Index of the last durable entry, that of the start if there is none. Safe from any thread. */
+  /**
+   * Returns the index of the last durable entry, or the start index if the log is empty.
+   * Thread-safe.
+   */
   public long durableIndex() {
     return durable.lastIndex();
   }
 
   /**
-   * Closes the files. Appended data without a sync is lost.
+   * Closes the files, discarding unsynced data.
    *
-   * @throws IOException if the operating system reports an error
+   * @throws IOException if an I/O error occurs
    */
   @Override
   public void close() throws IOException {
@@ -373,7 +371,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /** A write that did not fit was not acknowledged, so it may be repeated. */
+  /** A write that failed on a full disk was not acknowledged, so it may be retried. */
   private void write(Batch batch) throws IOException {
     try {
       writer.write(batch);

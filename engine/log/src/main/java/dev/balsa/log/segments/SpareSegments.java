@@ -9,17 +9,19 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The files of old segments, kept for new ones: their blocks are already allocated. Safe for use by
- * many threads.
+ * A pool of old segment files, recycled because their blocks are already allocated. Thread-safe.
  */
 final class SpareSegments implements Snapshots.SpareSpace {
   /*
    * A segment becomes a spare under the same conditions under which it could be deleted (decision
-   * 0008), and its new name is durable before the next segment follows. When a spare is reused,
-   * its temporary name is durable before the first write to it. So after a crash each file is
-   * either an unchanged old segment, or has a name that no start reads.
+   * 0008), and each rename is durable before the next. When a spare is reused, its temporary name
+   * is durable before the first write. After a crash, each file is therefore either an unmodified
+   * old segment or has a name that recovery ignores.
    */
-  /** Segments that are freed at once and needed again soon; more would waste space. */
+  /**
+   * Enough to cover the segments freed by one compaction and needed again soon; more would waste
+   * space.
+   */
   static final int COUNT_MAX = 4;
 
   private final Disk disk;
@@ -31,7 +33,7 @@ final class SpareSegments implements Snapshots.SpareSpace {
     this.segmentBytes = segmentBytes;
   }
 
-  /** Finds the spares among some files. */
+  /** Finds the spares in a list of file names. */
   public static SpareSegments find(Disk disk, List<String> names, LogSettings settings) {
     SpareSegments spares = new SpareSegments(disk, settings.segmentBytes());
     for (String name : names) {
@@ -43,9 +45,9 @@ final class SpareSegments implements Snapshots.SpareSpace {
   }
 
   /**
-   * Deletes spares that cannot be from this log.
+   * Deletes spares that cannot belong to this log.
    *
-   * @param firstSegmentId the log's first segment; its spares have lower numbers
+   * @param firstSegmentId the log's first segment; valid spares have lower numbers
    */
   void sweep(long firstSegmentId) throws IOException {
     for (long id : List.copyOf(ids)) {
@@ -56,7 +58,7 @@ final class SpareSegments implements Snapshots.SpareSpace {
     }
   }
 
-  /** Keeps the file of an unneeded segment as a spare, or deletes it. Durable at the return. */
+  /** Durably turns an obsolete segment into a spare, or deletes it if the pool is full. */
   public synchronized void retire(long id) throws IOException {
     if (ids.size() < COUNT_MAX) {
       disk.rename(SegmentHeader.fileName(id), SegmentHeader.spareName(id));
@@ -67,7 +69,7 @@ final class SpareSegments implements Snapshots.SpareSpace {
     disk.sync();
   }
 
-  /** Deletes all spares, because their room is needed. */
+  /** Deletes all spares to free disk space. */
   @Override
   public synchronized void release() throws IOException {
     while (!ids.isEmpty()) {
@@ -76,10 +78,10 @@ final class SpareSegments implements Snapshots.SpareSpace {
   }
 
   /**
-   * Renames a spare for another use, durably.
+   * Durably renames a spare for reuse.
    *
-   * @param name the new name, which must not be that of a segment
-   * @return whether there was one
+   * @param name the new name, which must not be a segment name
+   * @return whether a spare was available
    */
   public synchronized boolean giveTo(String name) throws IOException {
     while (!ids.isEmpty()) {

@@ -6,7 +6,7 @@ import dev.balsa.core.TermRuns;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The terms of all entries of a log, as runs of equal terms. For one thread. */
+/** The terms of all log entries, run-length encoded. Not thread-safe. */
 public final class Terms {
   Terms() {}
 
@@ -14,37 +14,37 @@ public final class Terms {
   private LogId start = LogId.ORIGIN;
   private long lastIndex;
 
-  /** The start of the log: the last entry before the first one. */
+  /** Returns the start of the log, which is the entry that precedes the first one. */
   LogId start() {
     return start;
   }
 
-  /** Index of the last entry, that of the start if there is none. */
+  /** Returns the last index, or the start index if the log is empty. */
   public long lastIndex() {
     return lastIndex;
   }
 
-  /** Term of the last entry, that of the start if there is none. */
+  /** Returns the last term, or the start term if the log is empty. */
   long lastTerm() {
     return termAt(lastIndex);
   }
 
-  /** The term of an entry of the log, or of its start. */
+  /** Returns the term at an index in the log or at its start. */
   long termAt(long index) {
     return index == start.index() ? start.term() : runs.termOf(index);
   }
 
-  /** Whether the log has this entry, or begins after it. */
+  /** Returns whether the log contains the entry or starts immediately after it. */
   boolean holds(LogId entry) {
     return entry.index() >= start.index()
         && entry.index() <= lastIndex
         && termAt(entry.index()) == entry.term();
   }
 
-  /** Why an entry cannot follow, or null if it can. */
+  /** Returns why an entry cannot be appended, or null if it can. */
   @Nullable String complaint(long index, long term) {
     if (index <= start.index()) {
-      return "entry " + index + " lies before the start of the log, " + start.index();
+      return "entry " + index + " precedes the start of the log at " + start.index();
     }
     if (index > lastIndex + 1) {
       return "entry " + index + " follows entry " + lastIndex;
@@ -56,14 +56,14 @@ public final class Terms {
     return null;
   }
 
-  /** Adds an entry. If its index is not above the last one, truncates the log there first. */
+  /** Adds an entry, first truncating any existing entries at or after its index. */
   void add(long index, long term) {
     runs.truncate(index);
     runs.append(index, term);
     lastIndex = index;
   }
 
-  /** Moves the start of the log to an entry that it has. */
+  /** Moves the start of the log to an existing entry. */
   void discard(LogId newStart) {
     if (newStart.index() == lastIndex) {
       runs.truncate(0);
@@ -80,7 +80,6 @@ public final class Terms {
     lastIndex = newStart.index();
   }
 
-  /** A copy of the runs. */
   List<TermRun> runs() {
     return runs.runs();
   }

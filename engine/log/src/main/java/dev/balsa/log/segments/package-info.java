@@ -1,4 +1,4 @@
-/** The files of the log: records in batches, batches in segments. */
+/** The log's file format: records grouped into batches, and batches into segments. */
 @NullMarked
 package dev.balsa.log.segments;
 

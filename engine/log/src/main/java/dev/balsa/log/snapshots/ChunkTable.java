@@ -4,11 +4,11 @@ import dev.balsa.log.disk.Checksum;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The lengths and fingerprints of those chunks of a snapshot that {@link ContentChunker} cut. */
+/** The lengths and fingerprints of the snapshot chunks produced by {@link ContentChunker}. */
 public final class ChunkTable {
   /*
-   * Format, big-endian, for each chunk: 0 length of its content, 4 fingerprint. Then a checksum
-   * over all of them. A table without chunks has no bytes.
+   * Layout per chunk, big-endian: 0 content length, 4 fingerprint. A checksum over all entries
+   * follows. An empty table is encoded as zero bytes.
    */
   static final int ENTRY_BYTES = Integer.BYTES + Fingerprint.BYTES;
 
@@ -25,14 +25,13 @@ public final class ChunkTable {
     this.entries = entries;
   }
 
-  /** The length of an encoded table, in bytes. */
+  /** Returns the encoded size of a table with the given number of chunks. */
   public static long bytes(int chunks) {
     return chunks == 0 ? 0 : (long) chunks * ENTRY_BYTES + CHECKSUM_BYTES;
   }
 
   /**
-   * Decodes a table, or returns null if the bytes have changed. The buffer must not change
-   * afterwards.
+   * Decodes a table, or returns null if it is corrupt. The buffer must not be modified afterward.
    */
   static @Nullable ChunkTable decode(ByteBuffer bytes, Checksum checksum) {
     int end = bytes.limit() - CHECKSUM_BYTES;
@@ -45,7 +44,6 @@ public final class ChunkTable {
     return new ChunkTable(bytes.duplicate().position(end));
   }
 
-  /** Encodes the table. */
   ByteBuffer encode(Checksum checksum) {
     int end = entries.position();
     ByteBuffer bytes = ByteBuffer.allocate((int) bytes(size()));
@@ -56,7 +54,6 @@ public final class ChunkTable {
     return bytes.flip();
   }
 
-  /** Adds a chunk at the end. */
   void add(int contentBytes, byte[] fingerprint) {
     if (entries.remaining() < ENTRY_BYTES) {
       entries = ByteBuffer.allocate(2 * entries.capacity()).put(entries.flip());
@@ -64,30 +61,27 @@ public final class ChunkTable {
     entries.putInt(contentBytes).put(fingerprint);
   }
 
-  /** The number of chunks. */
   int size() {
     return entries.position() / ENTRY_BYTES;
   }
 
-  /** The length of a chunk's content. */
   int contentBytes(int number) {
     return entries.getInt(number * ENTRY_BYTES);
   }
 
-  /** Whether a chunk has this fingerprint. */
   boolean has(int number, byte[] fingerprint) {
     int at = number * ENTRY_BYTES + Integer.BYTES;
     return entries.slice(at, Fingerprint.BYTES).equals(ByteBuffer.wrap(fingerprint));
   }
 
-  /** Whether a chunk has the same length and fingerprint as one of another table. */
+  /** Returns whether a chunk has the same length and fingerprint as a chunk in another table. */
   boolean same(int number, ChunkTable other, int otherNumber) {
     return entries
         .slice(number * ENTRY_BYTES, ENTRY_BYTES)
         .equals(other.entries.slice(otherNumber * ENTRY_BYTES, ENTRY_BYTES));
   }
 
-  /** A hash of a chunk's fingerprint. */
+  /** Returns a hash of a chunk's fingerprint. */
   int hash(int number) {
     return entries.getInt(number * ENTRY_BYTES + Integer.BYTES);
   }

@@ -1,23 +1,23 @@
 package dev.balsa.log.snapshots;
 
 /**
- * Cuts content into chunks at places that depend on the bytes just before them. So an insertion or
- * a deletion changes only the chunks near it. For one thread.
+ * Splits content into chunks at content-defined boundaries, so that an insertion or deletion
+ * affects only nearby chunks. Not thread-safe.
  */
 final class ContentChunker {
   /*
-   * The cuts come from a rolling hash over the last 64 bytes: each shift moves the contribution of
-   * a byte up by one bit, and out after 64. A chunk ends where the upper bits of the hash are
-   * zero. The hash continues from chunk to chunk, so that only these 64 bytes decide. The minimum
-   * and the maximum length also depend on the cut before, but two different sequences of cuts soon
-   * agree again. Bytes that cannot influence a relevant hash are skipped.
+   * Boundaries come from a rolling hash over the last 64 bytes: each shift moves a byte's
+   * contribution up one bit, and drops it after 64 shifts. A chunk ends where the upper bits of the
+   * hash are zero. The hash carries over between chunks, so it depends only on those 64 bytes. The
+   * minimum and maximum lengths also depend on the previous boundary, but different boundary
+   * sequences quickly converge. Bytes that cannot affect a relevant hash are skipped.
    */
   private static final long[] GEAR = gear();
 
-  /** The longest chunk is this many times as long as the shortest. */
+  /** Ratio of the maximum to the minimum chunk length. */
   private static final int MOST_BY_LEAST = 16;
 
-  /** The longest chunk is about this many times as long as the average part above the minimum. */
+  /** Approximate ratio of the maximum chunk length to the average length beyond the minimum. */
   private static final int MOST_BY_EXPECTED = 8;
 
   private final int least;
@@ -28,10 +28,9 @@ final class ContentChunker {
   private boolean cut;
 
   /**
-   * Begins with the first byte.
+   * Creates a chunker.
    *
-   * @param most length of the longest chunk, in bytes, from 16; the average is about an eighth of
-   *     it
+   * @param most the maximum chunk length in bytes, at least 16; the average is about 1/8 of it
    */
   ContentChunker(int most) {
     this.least = most / MOST_BY_LEAST;
@@ -41,9 +40,9 @@ final class ContentChunker {
   }
 
   /**
-   * Reads bytes up to the next cut.
+   * Consumes bytes up to the next chunk boundary.
    *
-   * @return how many were read: all, or those up to the end of a chunk
+   * @return the number of bytes consumed
    */
   int take(byte[] bytes, int from, int to) {
     int at = from;
@@ -64,12 +63,12 @@ final class ContentChunker {
     return at - from;
   }
 
-  /** Whether a chunk ends after the last byte that was read. */
+  /** Returns whether the last consumed byte ended a chunk. */
   boolean isCut() {
     return cut;
   }
 
-  /** Random numbers. Others would cut at other places, so these never change. */
+  /** Generates the gear table. It must never change, or chunk boundaries would move. */
   private static long[] gear() {
     long[] gear = new long[256];
     long state = 0x42616c7361L;

@@ -6,8 +6,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * Identifies the content of a chunk by the first half of its SHA-256. A checksum of 32 bits can
- * find rot, but too many different chunks have the same one. For one thread.
+ * Identifies a chunk by the first half of its SHA-256 hash. A 32-bit checksum detects corruption,
+ * but collides too often to identify content. Not thread-safe.
  */
 final class Fingerprint {
   static final int BYTES = 16;
@@ -18,11 +18,11 @@ final class Fingerprint {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 
-  /** The fingerprint of the rest of a buffer, which is not changed. */
+  /** Returns the fingerprint of the buffer's remaining bytes, leaving the buffer unchanged. */
   byte[] of(ByteBuffer content) {
     digest.update(content.duplicate());
     return Arrays.copyOf(digest.digest(), BYTES);

@@ -8,15 +8,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of a snapshot on this disk, complete or not, found by the fingerprints of another
- * snapshot. For one thread.
+ * Looks up chunks by fingerprint in a local snapshot, which may be incomplete. Not thread-safe.
  */
 final class LocalChunkSource implements Closeable {
   /*
-   * These chunks are only an optimisation: one that cannot be read, or does not match its
-   * fingerprint, counts as missing, and the sender sends it. The file stays on the disk until this
-   * is closed. "slots" is a hash table with open addressing; it contains the numbers of the
-   * chunks, from 1, and 0 for an empty slot.
+   * Local chunks are only an optimization: a chunk that is unreadable or does not match its
+   * fingerprint is treated as missing and is transferred. The file stays on disk until this source
+   * is closed. "slots" is an open-addressing hash table of 1-based chunk numbers, with 0 for an
+   * empty slot.
    */
   private static final System.Logger LOGGER = AsyncLogger.of(LocalChunkSource.class);
 
@@ -40,7 +39,7 @@ final class LocalChunkSource implements Closeable {
     }
   }
 
-  /** The chunks of the newest snapshot, or null if there is no readable one. */
+  /** Returns a source for the latest snapshot, or null if there is no readable snapshot. */
   static @Nullable LocalChunkSource of(Snapshots snapshots) {
     if (snapshots.newest() == null) {
       return null;
@@ -51,15 +50,15 @@ final class LocalChunkSource implements Closeable {
     } catch (IOException unusable) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "no chunk is taken from the newest snapshot here: " + unusable.getMessage());
+          "cannot reuse chunks of the latest local snapshot: " + unusable.getMessage());
       return null;
     }
   }
 
   /**
-   * The chunks of an unfinished snapshot.
+   * Returns a source for an incomplete snapshot.
    *
-   * @param receiver the receiver of that snapshot; it is closed with this
+   * @param receiver the receiver of that snapshot, which is closed with the source
    */
   static @Nullable LocalChunkSource of(SnapshotDraft draft, SnapshotReceiver receiver)
       throws IOException {
@@ -71,7 +70,10 @@ final class LocalChunkSource implements Closeable {
     }
   }
 
-  /** The checked content of a chunk from another table, or null if it is not here. */
+  /**
+   * Returns the verified content of a chunk in another table, or null if it is not available
+   * locally.
+   */
   @Nullable ByteBuffer content(ChunkTable wanted, int number) {
     int slot = wanted.hash(number) & (slots.length - 1);
     while (slots[slot] != 0 && !table.same(slots[slot] - 1, wanted, number)) {
@@ -86,7 +88,7 @@ final class LocalChunkSource implements Closeable {
     } catch (IOException unreadable) {
       LOGGER.log(
           System.Logger.Level.DEBUG,
-          () -> "a chunk cannot be taken from here: " + unreadable.getMessage());
+          () -> "cannot reuse a local chunk: " + unreadable.getMessage());
       return null;
     }
   }

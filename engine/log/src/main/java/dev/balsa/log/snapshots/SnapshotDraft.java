@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An unfinished snapshot file. Until it is complete, durable and read back it has a temporary name,
- * so that a crash leaves either no new snapshot or a complete one. For one thread.
+ * A snapshot file under construction. It has a temporary name until it is complete, durable, and
+ * verified, so a crash leaves either a complete snapshot or none. Not thread-safe.
  */
 public final class SnapshotDraft {
   private final Snapshots snapshots;
@@ -25,7 +25,7 @@ public final class SnapshotDraft {
   /**
    * Creates the file.
    *
-   * @throws DiskFullException if there is no room
+   * @throws DiskFullException if the disk is full
    */
   public SnapshotDraft(
       Snapshots snapshots, Disk disk, LogSettings settings, String name, SnapshotMeta meta)
@@ -45,7 +45,7 @@ public final class SnapshotDraft {
   /**
    * Writes bytes at a position.
    *
-   * @throws DiskFullException if there is no room; the file is then closed and deleted
+   * @throws DiskFullException if the disk is full; the file is closed and deleted
    */
   void write(long position, ByteBuffer bytes) throws IOException {
     long end = position + bytes.remaining();
@@ -58,27 +58,26 @@ public final class SnapshotDraft {
     writtenBytes = Math.max(writtenBytes, end);
   }
 
-  /** Makes the written bytes durable. */
   void sync() throws IOException {
     refuseIfClosed();
     file.sync();
   }
 
   /**
-   * Reads the file, which must have its header, table and end.
+   * Opens a scan of the file, whose header, table, and trailer must have been written.
    *
-   * @throws DamagedSnapshotException if these have changed
+   * @throws DamagedSnapshotException if any of them is corrupt
    */
   SnapshotScan scan() throws IOException {
     return SnapshotScan.of(name, file, settings);
   }
 
-  /** Makes the file durable, checks it completely and gives it its final name. */
+  /** Syncs and verifies the file, then renames it to its final name. */
   void commit() throws IOException {
     file.sync();
     SnapshotScan scan = scan();
     if (!scan.header().meta().equals(meta)) {
-      throw new DamagedSnapshotException(name, 0, "it is not of " + meta);
+      throw new DamagedSnapshotException(name, 0, "its metadata does not match " + meta);
     }
     scan.checkAll();
     closed = true;
@@ -95,22 +94,22 @@ public final class SnapshotDraft {
     }
   }
 
-  /** Fails if the snapshot was committed or given up. */
+  /** Throws if the snapshot was committed or aborted. */
   void refuseIfClosed() throws IOException {
     if (closed) {
-      throw new IOException(SnapshotHeader.fileName(meta) + " was committed or given up before");
+      throw new IOException(SnapshotHeader.fileName(meta) + " was already committed or aborted");
     }
   }
 
   private DiskFullException noRoom(DiskFullException full) throws IOException {
     snapshots.makeRoom();
     return new DiskFullException(
-        "No room for "
+        "No space for "
             + SnapshotHeader.fileName(meta)
-            + ": the disk took "
+            + ": only "
             + writtenBytes
-            + " bytes of it. Free some space; nothing that was durable is lost, and another"
-            + " snapshot is taken later.",
+            + " bytes could be written. Free some disk space; no durable data was lost, "
+                + "and the snapshot will be retried.",
         full);
   }
 }

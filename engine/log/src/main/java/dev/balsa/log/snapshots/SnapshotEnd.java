@@ -6,23 +6,22 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last bytes of a snapshot file.
+ * The trailer of a snapshot file.
  *
- * @param contentBytes length of the whole content
- * @param chunks number of chunks
- * @param wholeChecksum CRC32C of the whole content
- * @param tableChunks number of chunks in the table before these bytes
+ * @param contentBytes the total content length
+ * @param chunks the number of chunks
+ * @param wholeChecksum the CRC32C of the entire content
+ * @param tableChunks the number of chunks in the table that precedes the trailer
  */
 public record SnapshotEnd(long contentBytes, long chunks, int wholeChecksum, int tableChunks) {
   /*
-   * Big-endian: 0 checksum of all that follows in it, 4 magic, 8 contentBytes, 16 chunks, 24
-   * wholeChecksum, 28 tableChunks, which is zero in format version 2.
+   * Layout, big-endian: 0 checksum of the rest, 4 magic, 8 contentBytes, 16 chunks, 24
+   * wholeChecksum, 28 tableChunks (zero in format version 2).
    */
   public static final int BYTES = 32;
 
   private static final int MAGIC = 0x454e4421;
 
-  /** Encodes the end. */
   ByteBuffer encode(Checksum checksum) {
     ByteBuffer end = ByteBuffer.allocate(BYTES);
     end.putInt(4, MAGIC).putLong(8, contentBytes).putLong(16, chunks);
@@ -30,7 +29,7 @@ public record SnapshotEnd(long contentBytes, long chunks, int wholeChecksum, int
     return end.putInt(0, checksum.of(end, Integer.BYTES, BYTES));
   }
 
-  /** Decodes the end, or returns null if the bytes are not valid. */
+  /** Decodes the trailer, or returns null if it is invalid. */
   static @Nullable SnapshotEnd decode(ByteBuffer end, Checksum checksum) {
     boolean written =
         end.limit() == BYTES

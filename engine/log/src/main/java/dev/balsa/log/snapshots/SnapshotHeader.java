@@ -10,20 +10,19 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first sectors of a snapshot file; usually there is only one.
+ * The header of a snapshot file, usually a single sector.
  *
- * @param owner the data directory of the file; a receiver puts its own number here
+ * @param owner the ID of the file's data directory; a receiver substitutes its own
  * @param group the Raft group
- * @param chunkBytes length of the longest chunk, with its head
- * @param meta the snapshot's last entry, and the configuration there
+ * @param chunkBytes the maximum chunk size, including the chunk header
+ * @param meta the snapshot's last entry and the configuration at that entry
  */
 public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta meta) {
   /*
-   * A file consists of this header, the chunks, a table of them and an end (see SnapshotScan).
-   * Header, big-endian: 0 "BALSASNP", 8 checksum of all that follows in it, 12 version, 16 owner,
-   * 24 group, 28 chunkBytes, 32 index, 40 term, 48 length of the configuration, 52 configuration
-   * (see ConfigurationCodec), then zeros to the end of a sector. The checksum includes all of
-   * that.
+   * A file consists of this header, the chunks, a chunk table, and a trailer (see SnapshotScan).
+   * Layout, big-endian: 0 "BALSASNP", 8 checksum of the rest of the header, 12 version, 16 owner,
+   * 24 group, 28 chunkBytes, 32 index, 40 term, 48 configuration length, 52 configuration (see
+   * ConfigurationCodec), then zero padding to a sector boundary. The checksum covers the padding.
    */
   public static final int BYTES_MIN = Sectors.SECTOR_BYTES;
 
@@ -33,7 +32,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
   /** The format version that this release writes. */
   public static final int VERSION = 3;
 
-  /** In this version all chunks but the last have the same length, and there is no table. */
+  /** The older format version, which has fixed-size chunks and no chunk table. */
   public static final int VERSION_WITHOUT_TABLE = 2;
 
   /** The offset of the configuration in the header. */
@@ -43,41 +42,40 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
   private static final String SUFFIX = ".snap";
   private static final String NEW = ".new";
 
-  /** The name of the file of a snapshot: its index and its term. */
+  /** Returns the file name of the snapshot with the given index and term. */
   public static String fileName(long index, long term) {
     return String.format("%s%016x-%016x%s", PREFIX, index, term, SUFFIX);
   }
 
-  /** The name of the file of a snapshot. */
+  /** Returns the file name of a snapshot. */
   public static String fileName(SnapshotMeta meta) {
     return fileName(meta.index(), meta.term());
   }
 
   /**
-   * The temporary name of a snapshot's file.
+   * Returns a temporary file name for a snapshot.
    *
-   * @param ordinal distinguishes several unfinished files of one snapshot
+   * @param ordinal distinguishes multiple incomplete files of the same snapshot
    */
   public static String newFileName(SnapshotMeta meta, long ordinal) {
     return fileName(meta) + "." + ordinal + NEW;
   }
 
-  /**
-   * Whether this is the name of a complete snapshot. In alphabetical order these names ascend by
-   * index.
-   */
+  /** Returns whether the name is that of a complete snapshot. Such names sort by index. */
   public static boolean isSnapshot(String fileName) {
     return fileName.startsWith(PREFIX)
         && fileName.endsWith(SUFFIX)
         && fileName.length() == fileName(1, 1).length();
   }
 
-  /** Whether this is the temporary name of an unfinished snapshot. */
+  /** Returns whether the name is that of an incomplete snapshot. */
   public static boolean isNew(String fileName) {
     return fileName.startsWith(PREFIX) && fileName.endsWith(NEW);
   }
 
-  /** The length of a header, from its first sector; one sector if this version cannot read it. */
+  /**
+   * Returns the header length given its first sector, or one sector if this version cannot read it.
+   */
   static int bytes(ByteBuffer sector) {
     int configurationBytes = sector.limit() < BYTES_MIN ? 0 : sector.getInt(48);
     boolean plausible =
@@ -92,7 +90,6 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
     return version == VERSION || version == VERSION_WITHOUT_TABLE;
   }
 
-  /** Encodes the header. */
   ByteBuffer encode() {
     Bytes configuration = ConfigurationCodec.encode(meta.configuration());
     int bytes = Sectors.roundUp(CONFIGURATION + configuration.length());
@@ -105,7 +102,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
     return sectors.putInt(8, new Checksum(0, 0).of(sectors, 12, bytes));
   }
 
-  /** Why some sectors are not a readable header, or null if they are. */
+  /** Returns why the sectors are not a readable header, or null if they are. */
   static @Nullable String complaint(ByteBuffer sectors) {
     int bytes = bytes(sectors);
     if (sectors.limit() < bytes) {
@@ -118,7 +115,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
     if (!isReadable(sectors.getInt(12))) {
       return "it has format version "
           + sectors.getInt(12)
-          + ", and this program reads "
+          + ", but this release reads versions "
           + VERSION_WITHOUT_TABLE
           + " and "
           + VERSION;
@@ -126,21 +123,21 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
     int chunkBytes = sectors.getInt(28);
     if (chunkBytes < LogSettings.SNAPSHOT_CHUNK_BYTES_LEAST
         || chunkBytes > LogSettings.SNAPSHOT_CHUNK_BYTES_MOST) {
-      return "the header holds numbers that no program writes";
+      return "the header has an invalid chunk size";
     }
     try {
       decode(sectors);
       return null;
     } catch (IllegalArgumentException e) {
-      return "the header holds what no program writes: " + e.getMessage();
+      return "the header is invalid: " + e.getMessage();
     }
   }
 
-  /** Decodes a header for which {@link #complaint} returns null. */
+  /** Decodes a header for which {@link #complaint} returned null. */
   static SnapshotHeader decode(ByteBuffer sectors) {
     int length = sectors.getInt(48);
     if (length < 1 || length > sectors.limit() - CONFIGURATION) {
-      throw new IllegalArgumentException("a configuration of " + length + " bytes");
+      throw new IllegalArgumentException("invalid configuration length: " + length + " bytes");
     }
     byte[] configuration = new byte[length];
     sectors.get(CONFIGURATION, configuration);
@@ -152,7 +149,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
     return new SnapshotHeader(sectors.getLong(16), sectors.getInt(24), sectors.getInt(28), meta);
   }
 
-  /** The same header for another data directory. */
+  /** Returns a copy with the given owner. */
   SnapshotHeader withOwner(long newOwner) {
     return new SnapshotHeader(newOwner, group, chunkBytes, meta);
   }

@@ -3,13 +3,13 @@ package dev.balsa.log.snapshots;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The places of all parts of a snapshot file, and the order in which they are sent. */
+/** The positions of the parts of a snapshot file, and the order in which they are transferred. */
 public final class SnapshotLayout {
   /*
-   * In the file: header, chunks, table of the first chunks, end. The chunks after those in the
-   * table have a fixed length, except the last one; in format version 2 all chunks have. On the
-   * network: header, end, table, chunks, so that the receiver first learns the parts of the file.
-   * A "place" is a position in this order, a "position" one in the file.
+   * File order: header, chunks, table, trailer. Chunks not covered by the table have a fixed size,
+   * except for the last; in format version 2 there is no table. Transfer order: header, trailer,
+   * table, chunks, so that the receiver learns the layout first. A "place" is an offset in transfer
+   * order, and a "position" is an offset in the file.
    */
   private final int headerBytes;
   private final int chunkBytes;
@@ -31,7 +31,7 @@ public final class SnapshotLayout {
     }
   }
 
-  /** The layout of a file with these parts, or null if they do not match. */
+  /** Returns the layout of a file with the given parts, or null if they are inconsistent. */
   static @Nullable SnapshotLayout of(
       int headerBytes, int chunkBytes, SnapshotEnd end, ChunkTable table, long sizeBytes) {
     for (int i = 0; i < table.size(); i++) {
@@ -49,22 +49,24 @@ public final class SnapshotLayout {
     return fits ? layout : null;
   }
 
-  /** Lengths and fingerprints of the first chunks. */
+  /** Returns the lengths and fingerprints of the leading chunks. */
   ChunkTable table() {
     return table;
   }
 
-  /** The length of the file. */
   long sizeBytes() {
     return sizeBytes;
   }
 
-  /** The number of chunks. */
+  /** Returns the number of chunks. */
   public long chunks() {
     return table.size() + (chunksEnd() - starts[table.size()] + chunkBytes - 1) / chunkBytes;
   }
 
-  /** The position of a chunk; for the number after the last one, the end of the chunks. */
+  /**
+   * Returns the position of a chunk, or the end of the last chunk if {@code number} is the chunk
+   * count.
+   */
   public long startOf(long number) {
     int cut = table.size();
     return number <= cut
@@ -72,7 +74,7 @@ public final class SnapshotLayout {
         : Math.min(starts[cut] + (number - cut) * chunkBytes, chunksEnd());
   }
 
-  /** The number of the chunk at a position of the file. */
+  /** Returns the number of the chunk at a file position. */
   long numberAt(long position) {
     int cut = table.size();
     if (position >= starts[cut]) {
@@ -82,22 +84,22 @@ public final class SnapshotLayout {
     return found >= 0 ? found : -found - 2;
   }
 
-  /** Bytes that are sent before the first chunk. */
+  /** Returns the number of bytes transferred before the first chunk. */
   long outlineBytes() {
     return headerBytes + tailBytes;
   }
 
-  /** The position in the file for a place among the chunks. */
+  /** Converts a transfer offset within the chunks to a file position. */
   long positionOf(long place) {
     return place - tailBytes;
   }
 
-  /** The place for a position of the file among the chunks. */
+  /** Converts a file position within the chunks to a transfer offset. */
   long placeOf(long position) {
     return position + tailBytes;
   }
 
-  /** The position of the table, after the chunks. */
+  /** Returns the position of the table, which follows the chunks. */
   long chunksEnd() {
     return sizeBytes - tailBytes;
   }

@@ -8,13 +8,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a snapshot file that the sender sends before the chunks: header, end and table. For
- * one thread.
+ * The parts of a snapshot file that are transferred before the chunks: header, trailer, and table.
+ * Not thread-safe.
  */
 final class SnapshotOutline {
   /*
-   * Each part contains the length of the next one: "bytes" has the parts so far, and room for the
-   * rest of the present one. A part is used only after its checksum was verified.
+   * Each part determines the length of the next. "bytes" holds the parts received so far, with
+   * capacity for the rest of the current one. A part is used only after its checksum is verified.
    */
   private final SnapshotMeta meta;
   private final long sizeBytes;
@@ -29,9 +29,9 @@ final class SnapshotOutline {
   /**
    * Creates an empty outline.
    *
-   * @param meta last entry and configuration that the snapshot must have
-   * @param sizeBytes length that the file must have
-   * @param group group that the file must have
+   * @param meta the expected last entry and configuration
+   * @param sizeBytes the expected file size
+   * @param group the expected group
    */
   SnapshotOutline(SnapshotMeta meta, long sizeBytes, int group) {
     this.meta = meta;
@@ -40,27 +40,25 @@ final class SnapshotOutline {
     this.checksum = new Checksum(meta.index(), meta.term());
   }
 
-  /** Whether the outline is complete. */
   boolean isWhole() {
     return layout != null;
   }
 
-  /** Bytes received so far. */
   int length() {
     return bytes.position();
   }
 
-  /** The layout of the file; only for a complete outline. */
+  /** Returns the layout of the file. The outline must be complete. */
   SnapshotLayout layout() {
     return Objects.requireNonNull(layout);
   }
 
-  /** The header; only for a complete outline. */
+  /** Returns the header. The outline must be complete. */
   SnapshotHeader header() {
     return Objects.requireNonNull(header);
   }
 
-  /** The last bytes of the file, from the table on; only for a complete outline. */
+  /** Returns the table and the trailer, in file order. The outline must be complete. */
   ByteBuffer tail() {
     ByteBuffer tail = ByteBuffer.allocate(bytes.limit() - headerBytes);
     tail.put(part(headerBytes + SnapshotEnd.BYTES, bytes.limit()));
@@ -68,9 +66,9 @@ final class SnapshotOutline {
   }
 
   /**
-   * Reads bytes until the outline is complete, and leaves the rest.
+   * Consumes bytes until the outline is complete, leaving the rest in the buffer.
    *
-   * @throws DamagedSnapshotException if they are not the outline of this snapshot
+   * @throws DamagedSnapshotException if they are not a valid outline of this snapshot
    */
   void take(ByteBuffer from) throws DamagedSnapshotException {
     while (layout == null && from.hasRemaining()) {
@@ -98,7 +96,7 @@ final class SnapshotOutline {
       long whole =
           read == null ? Long.MAX_VALUE : bytes.limit() + ChunkTable.bytes(read.tableChunks());
       if (read == null || whole > sizeBytes) {
-        throw damaged("its end is not what was written");
+        throw damaged("the trailer is invalid");
       }
       end = read;
       if (read.tableChunks() == 0) {
@@ -118,7 +116,7 @@ final class SnapshotOutline {
     }
     SnapshotHeader read = SnapshotHeader.decode(bytes);
     if (!read.meta().equals(meta)) {
-      throw damaged("it is of " + read.meta() + " and not of " + meta);
+      throw damaged("its metadata is " + read.meta() + ", expected " + meta);
     }
     if (read.group() != group) {
       throw damaged("it belongs to group " + read.group() + ", not " + group);
@@ -130,11 +128,11 @@ final class SnapshotOutline {
     ByteBuffer part = part(headerBytes + SnapshotEnd.BYTES, bytes.limit());
     ChunkTable table = ChunkTable.decode(part, checksum);
     if (table == null) {
-      throw damaged("the table of its chunks does not match its checksum");
+      throw damaged("the chunk table does not match its checksum");
     }
     layout = SnapshotLayout.of(headerBytes, header().chunkBytes(), read, table, sizeBytes);
     if (layout == null) {
-      throw damaged("its parts do not make a file of " + sizeBytes + " bytes");
+      throw damaged("its parts do not add up to " + sizeBytes + " bytes");
     }
   }
 

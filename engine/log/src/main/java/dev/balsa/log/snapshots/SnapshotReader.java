@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * Reads a durable snapshot, whose file stays until this is closed. Returns only verified data. For
- * one thread at a time.
+ * Reads a durable snapshot and returns only verified data. The file is retained until the reader is
+ * closed. Not thread-safe.
  */
 public final class SnapshotReader implements Closeable {
   private final Snapshots snapshots;
@@ -26,37 +26,36 @@ public final class SnapshotReader implements Closeable {
     this.file = file;
   }
 
-  /** The snapshot's last entry, and the configuration there. */
+  /** Returns the snapshot's last entry and the configuration at that entry. */
   public SnapshotMeta meta() {
     return scan.header().meta();
   }
 
-  /** The length of the file. */
+  /** Returns the size of the file. */
   public long sizeBytes() {
     return scan.sizeBytes();
   }
 
   /**
-   * Length of the outline, the bytes that are sent first. With them a {@link SnapshotReceiver}
-   * knows which chunks it lacks.
+   * Returns the length of the outline, which is transferred first and lets a {@link
+   * SnapshotReceiver} determine the missing chunks.
    */
   public long outlineBytes() {
     return scan.layout().outlineBytes();
   }
 
   /**
-   * Reads bytes of the file for a {@link SnapshotReceiver} on another member, in the order in which
-   * they are sent.
+   * Reads the file in transfer order, for a {@link SnapshotReceiver} on another member.
    *
-   * @param position position in this order, in bytes
-   * @return number of bytes read: a full buffer, or fewer at the end; 0 after it
+   * @param position the byte offset in transfer order
+   * @return the number of bytes read, which fills the buffer except at the end; 0 past the end
    * @throws IllegalArgumentException if the position is negative
-   * @throws DamagedSnapshotException if a chunk with these bytes has changed
-   * @throws IOException if the disk fails
+   * @throws DamagedSnapshotException if a chunk in the range is corrupt
+   * @throws IOException if an I/O error occurs
    */
   public int read(long position, ByteBuffer into) throws IOException {
     if (position < 0) {
-      throw new IllegalArgumentException("no byte has position " + position);
+      throw new IllegalArgumentException("negative position: " + position);
     }
     int total = 0;
     while (into.hasRemaining() && position + total < scan.sizeBytes()) {
@@ -68,29 +67,29 @@ public final class SnapshotReader implements Closeable {
     return total;
   }
 
-  /** The scan of the file, to copy chunks of it. */
+  /** Returns the underlying scan, for copying chunks. */
   public SnapshotScan scan() {
     return scan;
   }
 
   /**
-   * The content of the snapshot, from its start. Reading throws {@link DamagedSnapshotException} at
-   * a damaged chunk, and at the end if the checksum of the whole content is wrong. So use the
-   * content only after the stream has ended without an exception.
+   * Returns a stream of the snapshot's content. The stream throws {@link DamagedSnapshotException}
+   * at a corrupt chunk, or at the end if the overall checksum does not match, so the content must
+   * not be trusted until the end of the stream is reached.
    */
   public InputStream content() {
     return content(scan);
   }
 
-  /** As {@link #content()}, of a file that belongs to no open log. */
+  /** Like {@link #content()}, but for a file that does not belong to an open log. */
   public static InputStream content(SnapshotScan scan) {
     return new Content(scan);
   }
 
   /**
-   * Closes the snapshot. If a newer one has replaced it, its file is deleted. Idempotent.
+   * Closes the reader, and deletes the file if a newer snapshot has replaced it. Idempotent.
    *
-   * @throws IOException if the disk fails
+   * @throws IOException if an I/O error occurs
    */
   @Override
   public void close() throws IOException {

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Receives a snapshot from another member, in the order of {@link SnapshotReader#read}. Chunks that
- * this member already has, in its newest snapshot or in an unfinished one, are copied. The snapshot
- * is valid after {@link #commit}; closing it before deletes the file. An interrupted sender may
- * continue with the {@link #wanted} ranges, as long as this process runs. For one thread.
+ * exist locally, in the latest snapshot or an incomplete one, are copied instead of transferred.
+ * The snapshot takes effect on {@link #commit}; closing the receiver earlier deletes the file. An
+ * interrupted transfer can resume with the {@link #wanted} ranges until this process exits. Not
+ * thread-safe.
  */
 public final class SnapshotReceiver implements Closeable {
   /*
-   * First the outline arrives, in memory. Then all chunks that are on this disk are copied, each
-   * checked against its fingerprint. After that it is certain which chunks are missing, and the
-   * sender sends them in order. So a chunk never turns out to be missing later, when the sender
-   * may not have the snapshot any more. In the end the whole file is read back and checked, as if
-   * all of it had been sent.
+   * The outline is received into memory first. All locally available chunks are then copied and
+   * verified against their fingerprints. This fixes the set of missing chunks, which the sender
+   * transfers in order, so no chunk is found missing later, when the sender may no longer have the
+   * snapshot. Finally, the whole file is read back and verified.
    */
 
-  /** The search for a missing chunk counts as much as copying this many bytes. */
+  /** The cost of a chunk lookup, expressed in copied bytes. */
   private static final int LOOK_BYTES = 32;
 
   private final SnapshotDraft draft;
@@ -48,11 +48,11 @@ public final class SnapshotReceiver implements Closeable {
   private long receivedBytes;
 
   /**
-   * Begins.
+   * Creates a receiver.
    *
-   * @param reused the snapshots of this member, to copy chunks from the newest one, or null
-   * @param before an unfinished snapshot that this one replaces, to copy its chunks as well, or
-   *     null
+   * @param reused the local snapshots, whose latest one supplies chunks, or null
+   * @param before an incomplete snapshot that this one replaces and that also supplies chunks, or
+   * null
    */
   public SnapshotReceiver(
       SnapshotDraft draft,
@@ -70,45 +70,45 @@ public final class SnapshotReceiver implements Closeable {
     this.outline = new SnapshotOutline(meta, sizeBytes, settings.group());
   }
 
-  /** The snapshot's last entry, and the configuration there. */
+  /** Returns the snapshot's last entry and the configuration at that entry. */
   public SnapshotMeta meta() {
     return meta;
   }
 
-  /** The length of the complete file. */
+  /** Returns the size of the complete file. */
   public long sizeBytes() {
     return sizeBytes;
   }
 
-  /** The position of the next bytes, in the order in which they are sent. */
+  /** Returns the offset of the next expected byte, in transfer order. */
   public long position() {
     return position;
   }
 
-  /** Bytes that are present, sent or copied. */
+  /** Returns the number of bytes received or copied so far. */
   public long presentBytes() {
     return receivedBytes + reusedBytes;
   }
 
-  /** Bytes that were copied from this disk. */
+  /** Returns the number of bytes copied from local snapshots. */
   public long reusedBytes() {
     return reusedBytes;
   }
 
-  /** Whether {@link #takeOwn} has more to copy; no bytes can be written until then. */
+  /** Returns whether {@link #takeOwn} has more to copy. No bytes can be written while it does. */
   public boolean isTaking() {
     return !own.isEmpty();
   }
 
-  /** Whether the file is complete. */
+  /** Returns whether the file is complete. */
   public boolean isComplete() {
     return position == sizeBytes && !isTaking();
   }
 
   /**
-   * The missing ranges, in order; empty while they are not known.
+   * Returns the missing ranges in order, or an empty list if they are not known yet.
    *
-   * @param most number of ranges to return at most, from 1
+   * @param most the maximum number of ranges, at least 1
    */
   public List<ByteRange> wanted(int most) {
     List<ByteRange> wanted = new ArrayList<>();
@@ -122,16 +122,15 @@ public final class SnapshotReceiver implements Closeable {
   }
 
   /**
-   * Writes the bytes of a buffer that are still missing.
+   * Writes those bytes of the buffer that are still missing.
    *
-   * @param at position of the buffer's first byte, in the order in which the file is sent; must be
-   *     {@link #position}
-   * @throws IllegalArgumentException if it is not, or the bytes go beyond the end of the file
-   * @throws IllegalStateException if {@link #isTaking}
-   * @throws DamagedSnapshotException if they are the beginning of another snapshot
-   * @throws DiskFullException if there is no room; the snapshot is then given up and its file
-   *     deleted
-   * @throws IOException if the disk fails, or the receiver was closed
+   * @param at the transfer offset of the buffer's first byte; must equal {@link #position}
+   * @throws IllegalArgumentException if the offset is wrong or the bytes extend past the end of the
+   * file
+   * @throws IllegalStateException if {@link #isTaking} is true
+   * @throws DamagedSnapshotException if the bytes are the start of a different snapshot
+   * @throws DiskFullException if the disk is full; the snapshot is aborted and its file deleted
+   * @throws IOException if an I/O error occurs or the receiver is closed
    */
   public void write(long at, ByteBuffer bytes) throws IOException {
     draft.refuseIfClosed();
@@ -140,14 +139,14 @@ public final class SnapshotReceiver implements Closeable {
           bytes.remaining()
               + " bytes at "
               + at
-              + " do not follow "
+              + " do not fit at the expected position "
               + position
-              + " of "
+              + " in a snapshot of "
               + sizeBytes
-              + " bytes of a snapshot");
+              + " bytes");
     }
     if (isTaking()) {
-      throw new IllegalStateException("what is missing of the snapshot is not known yet");
+      throw new IllegalStateException("the missing ranges of the snapshot are not known yet");
     }
     if (!outline.isWhole()) {
       takeOutline(bytes);
@@ -208,11 +207,11 @@ public final class SnapshotReceiver implements Closeable {
   }
 
   /**
-   * Copies further chunks from this disk.
+   * Copies more chunks from local snapshots.
    *
-   * @param bytesMax bytes after which it pauses
-   * @throws DiskFullException as {@link #write}
-   * @throws IOException if a write fails; a chunk that cannot be read is not copied
+   * @param bytesMax the number of bytes after which to return
+   * @throws DiskFullException see {@link #write}
+   * @throws IOException if a write fails; unreadable chunks are skipped
    */
   public void takeOwn(int bytesMax) throws IOException {
     draft.refuseIfClosed();
@@ -253,7 +252,7 @@ public final class SnapshotReceiver implements Closeable {
     reusedBytes += length;
   }
 
-  /** The end of the missing range that begins at a place. */
+  /** Returns the end of the missing range that starts at a transfer offset. */
   private long endOfGap(long place) {
     if (!outline.isWhole()) {
       return sizeBytes;
@@ -264,7 +263,7 @@ public final class SnapshotReceiver implements Closeable {
     return next < 0 ? sizeBytes : layout.placeOf(layout.startOf(next));
   }
 
-  /** The first place from this one on with missing bytes. */
+  /** Returns the first missing transfer offset at or after the given one. */
   private long afterTaken(long place) {
     if (!outline.isWhole() || place == sizeBytes) {
       return place;
@@ -276,24 +275,24 @@ public final class SnapshotReceiver implements Closeable {
   }
 
   /**
-   * Checks the whole file, makes it durable, and replaces older snapshots with it. If a newer one
-   * exists by now, this one is deleted instead.
+   * Verifies and syncs the file, and replaces older snapshots with it. If a newer snapshot exists,
+   * this one is deleted instead.
    *
    * @throws IllegalStateException if bytes are missing
-   * @throws DamagedSnapshotException if the file is damaged; it must then be sent again from the
-   *     start
-   * @throws IOException if the disk fails; the snapshot may be valid or not after the next start
+   * @throws DamagedSnapshotException if the file is corrupt; the transfer must be restarted
+   * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
+   * restart
    */
   public void commit() throws IOException {
     draft.refuseIfClosed();
     if (!isComplete()) {
       throw new IllegalStateException(
-          "only " + presentBytes() + " of " + sizeBytes + " bytes of the snapshot are there");
+          "only " + presentBytes() + " of " + sizeBytes + " bytes of the snapshot are present");
     }
     draft.commit();
   }
 
-  /** Deletes the file, unless it was committed. Idempotent. */
+  /** Deletes the file unless it was committed. Idempotent. */
   @Override
   public void close() throws IOException {
     closeOwn();

@@ -10,15 +10,16 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a snapshot file, and verifies everything before it returns it. For one thread. */
+/** Reads a snapshot file, verifying all data before returning it. Not thread-safe. */
 public final class SnapshotScan {
   /*
-   * After the header come the chunks, a table with the lengths and fingerprints of the first of
-   * them (ChunkTable), and an end (SnapshotEnd). ContentChunker cuts the chunks in the table; the
-   * others have header.chunkBytes(), the last one less. Chunk, big-endian: 0 checksum of all that
-   * follows in it, 4 length of the content, 8 number of the chunk from 0, 16 content. The
-   * checksums begin with index and term, so that a chunk of another snapshot, or at the wrong
-   * place, does not match. They do not include the owner, so that a snapshot is sent unchanged.
+   * The header is followed by the chunks, a table with the lengths and fingerprints of the leading
+   * chunks (ChunkTable), and a trailer. ContentChunker determines the boundaries of the chunks in
+   * the table; the others have header.chunkBytes() bytes, except for the last. Chunk layout,
+   * big-endian: 0 checksum of the rest, 4 content length, 8 zero-based chunk number, 16 content.
+   * Checksums are seeded with the index and term, so that a misplaced chunk or one from another
+   * snapshot fails verification. They exclude the owner, so that chunks can be transferred
+   * unchanged.
    */
   public static final int CHUNK_HEAD_BYTES = 16;
 
@@ -34,7 +35,7 @@ public final class SnapshotScan {
   private final ByteBuffer chunk;
   private long chunkNumber = -1;
 
-  /** Reads table and end. */
+  /** Reads the table and the trailer. */
   private SnapshotScan(String name, Disk.File file, ByteBuffer first, SnapshotHeader header)
       throws IOException {
     this.name = name;
@@ -48,17 +49,17 @@ public final class SnapshotScan {
     SnapshotEnd parsed = SnapshotEnd.decode(end, checksum);
     long tableAt = parsed == null ? -1 : endAt - ChunkTable.bytes(parsed.tableChunks());
     if (parsed == null || tableAt < first.limit()) {
-      throw damaged(endAt, "the end of the file is not there");
+      throw damaged(endAt, "the trailer is missing or invalid");
     }
     this.table = read(file, tableAt, (int) (endAt - tableAt));
     ChunkTable chunks = ChunkTable.decode(table, checksum);
     if (chunks == null) {
-      throw damaged(tableAt, "the table of the chunks does not match its checksum");
+      throw damaged(tableAt, "the chunk table does not match its checksum");
     }
     SnapshotLayout fitting =
         SnapshotLayout.of(first.limit(), header.chunkBytes(), parsed, chunks, sizeBytes);
     if (fitting == null) {
-      throw damaged(endAt, "the end of the file is not there");
+      throw damaged(endAt, "the trailer is missing or invalid");
     }
     this.layout = fitting;
     this.wholeChecksum = parsed.wholeChecksum();
@@ -70,8 +71,8 @@ public final class SnapshotScan {
   /**
    * Reads everything except the chunks.
    *
-   * @param settings owner and group that the snapshot must have, or null to accept any
-   * @throws DamagedSnapshotException if a part is damaged, or belongs to another owner or group
+   * @param settings the required owner and group, or null to accept any
+   * @throws DamagedSnapshotException if a part is corrupt, or the owner or group does not match
    */
   public static SnapshotScan of(String name, Disk.File file, @Nullable LogSettings settings)
       throws IOException {
@@ -88,7 +89,7 @@ public final class SnapshotScan {
     if (settings != null && header.owner() != settings.owner()) {
       complaint =
           String.format(
-              "it was written by data directory %016x, and this is %016x",
+              "it was written by data directory %016x, but this is %016x",
               header.owner(), settings.owner());
     } else if (settings != null && header.group() != settings.group()) {
       complaint = "it belongs to group " + header.group() + ", not " + settings.group();
@@ -99,30 +100,29 @@ public final class SnapshotScan {
     return new SnapshotScan(name, file, first, header);
   }
 
-  /** The header. */
+  /** Returns the header. */
   public SnapshotHeader header() {
     return header;
   }
 
-  /** The layout of the file. */
+  /** Returns the layout of the file. */
   public SnapshotLayout layout() {
     return layout;
   }
 
-  /** The length of the file. */
+  /** Returns the size of the file. */
   public long sizeBytes() {
     return layout.sizeBytes();
   }
 
-  /** The number of chunks. */
   long chunks() {
     return layout.chunks();
   }
 
   /**
-   * Checks the whole file.
+   * Verifies the whole file.
    *
-   * @throws DamagedSnapshotException at the first damaged place
+   * @throws DamagedSnapshotException at the first corruption
    */
   public void checkAll() throws IOException {
     CRC32C whole = new CRC32C();
@@ -133,9 +133,9 @@ public final class SnapshotScan {
   }
 
   /**
-   * Checks a checksum over the whole content.
+   * Verifies the checksum of the entire content.
    *
-   * @throws DamagedSnapshotException if it differs from the one in the end
+   * @throws DamagedSnapshotException if it differs from the one in the trailer
    */
   void checkWhole(CRC32C whole) throws DamagedSnapshotException {
     if ((int) whole.getValue() != wholeChecksum) {
@@ -144,9 +144,9 @@ public final class SnapshotScan {
   }
 
   /**
-   * The content of a chunk; valid until the next call.
+   * Returns the content of a chunk. The buffer is valid until the next call.
    *
-   * @throws DamagedSnapshotException if it has changed
+   * @throws DamagedSnapshotException if the chunk is corrupt
    */
   ByteBuffer content(long number) throws IOException {
     ByteBuffer whole = chunk(number).duplicate();
@@ -154,11 +154,11 @@ public final class SnapshotScan {
   }
 
   /**
-   * The verified bytes of the file from a place on, up to the end of that part or chunk; valid
+   * Returns the verified bytes from an offset to the end of its part or chunk. The buffer is valid
    * until the next call.
    *
-   * @param place in the order in which the bytes are sent (see SnapshotLayout), before the end
-   * @throws DamagedSnapshotException if they have changed
+   * @param place an offset in transfer order (see SnapshotLayout), less than the file size
+   * @throws DamagedSnapshotException if the bytes are corrupt
    */
   ByteBuffer rawFrom(long place) throws IOException {
     if (place >= layout.outlineBytes()) {
@@ -176,7 +176,7 @@ public final class SnapshotScan {
     return table.duplicate().position(at);
   }
 
-  /** Encodes the head of a chunk; its content is in the buffer after it, up to the limit. */
+  /** Encodes the header of a chunk whose content follows it in the buffer, up to the limit. */
   public static void encodeChunkHead(ByteBuffer chunk, long number, Checksum checksum) {
     chunk.putInt(4, chunk.limit() - CHUNK_HEAD_BYTES).putLong(8, number);
     chunk.putInt(0, checksum.of(chunk, Integer.BYTES, chunk.limit()));

@@ -11,8 +11,9 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a snapshot of this member's own state. It is valid after {@link #commit}; closing it
- * before deletes the file. For one thread, which need not be the one that appends to the log.
+ * Writes a snapshot of the local state. The snapshot takes effect on {@link #commit}; closing the
+ * writer earlier deletes the file. Not thread-safe, but may be used concurrently with appends to
+ * the log.
  */
 public final class SnapshotWriter extends OutputStream {
   private final SnapshotDraft draft;
@@ -42,12 +43,12 @@ public final class SnapshotWriter extends OutputStream {
     draft.write(0, first);
   }
 
-  /** The snapshot's last entry, and the configuration there. */
+  /** Returns the snapshot's last entry and the configuration at that entry. */
   public SnapshotMeta meta() {
     return meta;
   }
 
-  /** Bytes of content written so far. */
+  /** Returns the number of content bytes written so far. */
   public long contentBytes() {
     return contentBytes;
   }
@@ -60,9 +61,8 @@ public final class SnapshotWriter extends OutputStream {
   /**
    * Writes the next bytes of the content.
    *
-   * @throws DiskFullException if there is no room; the snapshot is then given up and its file
-   *     deleted
-   * @throws IOException if the disk fails, or the writer was closed
+   * @throws DiskFullException if the disk is full; the snapshot is aborted and its file deleted
+   * @throws IOException if an I/O error occurs or the writer is closed
    */
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
@@ -85,23 +85,23 @@ public final class SnapshotWriter extends OutputStream {
   }
 
   /**
-   * Makes the bytes durable that were written so far. So {@link #commit} has little left to sync,
-   * and the syncs of the log never wait long.
+   * Syncs the bytes written so far. Periodic calls keep the sync in {@link #commit} small, so that
+   * it does not delay log syncs.
    *
-   * @throws IOException if the disk fails
+   * @throws IOException if an I/O error occurs
    */
   public void sync() throws IOException {
     draft.sync();
   }
 
   /**
-   * Makes the snapshot durable, reads it back, and replaces older ones with it. If a newer one
-   * exists by now, this one is deleted instead.
+   * Syncs and verifies the snapshot, and replaces older snapshots with it. If a newer snapshot
+   * exists, this one is deleted instead.
    *
-   * @throws DiskFullException as {@link #write(byte[], int, int)}
-   * @throws DamagedSnapshotException if the disk returns other bytes; the snapshot is not valid
-   *     then
-   * @throws IOException if the disk fails; the snapshot may be valid or not after the next start
+   * @throws DiskFullException see {@link #write(byte[], int, int)}
+   * @throws DamagedSnapshotException if verification fails; the snapshot does not take effect
+   * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
+   * restart
    */
   public void commit() throws IOException {
     draft.refuseIfClosed();
@@ -118,7 +118,7 @@ public final class SnapshotWriter extends OutputStream {
     draft.commit();
   }
 
-  /** Deletes the file, unless it was committed. Idempotent. */
+  /** Deletes the file unless it was committed. Idempotent. */
   @Override
   public void close() throws IOException {
     draft.close();

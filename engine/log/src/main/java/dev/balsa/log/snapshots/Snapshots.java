@@ -18,21 +18,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of one server, in files beside its log. Safe for use by many threads, each with its
- * own writers, receivers and readers.
+ * The snapshots of one member, stored alongside its log. Thread-safe; the writers, receivers, and
+ * readers that it creates are not.
  */
 public final class Snapshots {
   /*
-   * Only the newest snapshot is valid. A new one replaces it after its bytes are durable, were
-   * read back, and its name is durable. Then the old file is deleted, or stays until its last
-   * reader is closed. A valid file is never written again. "committing" is held during disk
-   * operations, "lock" never.
+   * Only the latest snapshot is valid. A new one replaces it once its bytes are durable and
+   * verified and its name is durable. The old file is then deleted as soon as its last reader is
+   * closed. A committed file is never modified. "committing" is held during disk I/O; "lock" never
+   * is.
    */
   private final Disk disk;
   private final LogSettings settings;
   private final SpareSpace spares;
 
-  /** Length of the shortest snapshot, in bytes. */
+  /** Minimum size of a snapshot file, in bytes. */
   public static final long SIZE_BYTES_MIN = SnapshotHeader.BYTES_MIN + SnapshotEnd.BYTES;
 
   private final Object committing = new Object();
@@ -43,13 +43,13 @@ public final class Snapshots {
   private long drafts;
   private volatile long recentBytes;
 
-  /** Disk space that the log holds in advance, and gives up when a snapshot needs it. */
+  /** Disk space that the log has preallocated and can release for a snapshot. */
   public interface SpareSpace {
     /** Deletes the spare files. */
     void release() throws IOException;
   }
 
-  /** Creates the snapshots of a log that has been recovered. */
+  /** Creates the snapshot store of a recovered log. */
   public Snapshots(
       Disk disk, LogSettings settings, SpareSpace spares, @Nullable SnapshotMeta newest) {
     this.disk = disk;
@@ -58,7 +58,7 @@ public final class Snapshots {
     this.newest = newest;
   }
 
-  /** The newest durable snapshot, null if there is none. */
+  /** Returns the latest durable snapshot, or null if there is none. */
   public @Nullable SnapshotMeta newest() {
     synchronized (lock) {
       return newest;
@@ -66,33 +66,33 @@ public final class Snapshots {
   }
 
   /**
-   * The size of the snapshot that was last installed or opened, 0 before that: an estimate of the
-   * next one.
+   * Returns the size of the most recently installed or opened snapshot, or 0 if there is none. This
+   * is an estimate of the next snapshot's size.
    */
   public long recentBytes() {
     return recentBytes;
   }
 
   /**
-   * The free space for snapshots and log, as {@link Disk#freeBytes}.
+   * Returns the free disk space; see {@link Disk#freeBytes}.
    *
-   * @throws IOException if it is not known
+   * @throws IOException if it cannot be determined
    */
   public long freeBytes() throws IOException {
     return disk.freeBytes();
   }
 
-  /** Deletes the spare segments, because a snapshot had no room. */
+  /** Deletes the spare segments to free space for a snapshot. */
   public void makeRoom() throws IOException {
     spares.release();
   }
 
   /**
-   * Begins to write a snapshot of this member's own state.
+   * Starts writing a snapshot of the local state.
    *
-   * @param meta the last entry in it, which must be committed, and the configuration there
-   * @throws dev.balsa.log.DiskFullException if there is no room
-   * @throws IOException if the disk fails
+   * @param meta the last entry, which must be committed, and the configuration at that entry
+   * @throws dev.balsa.log.DiskFullException if the disk is full
+   * @throws IOException if an I/O error occurs
    */
   public SnapshotWriter create(SnapshotMeta meta) throws IOException {
     SnapshotHeader header =
@@ -101,42 +101,42 @@ public final class Snapshots {
   }
 
   /**
-   * Begins to receive a snapshot from another member.
+   * Starts receiving a snapshot from another member.
    *
-   * @param sizeBytes length of the file there, as {@link SnapshotReader#sizeBytes} returns it
-   * @throws IllegalArgumentException if it is below {@link #SIZE_BYTES_MIN}
-   * @throws dev.balsa.log.DiskFullException if there is no room
-   * @throws IOException if the disk fails
+   * @param sizeBytes the sender's {@link SnapshotReader#sizeBytes}
+   * @throws IllegalArgumentException if the size is less than {@link #SIZE_BYTES_MIN}
+   * @throws dev.balsa.log.DiskFullException if the disk is full
+   * @throws IOException if an I/O error occurs
    */
   public SnapshotReceiver receive(SnapshotMeta meta, long sizeBytes) throws IOException {
     return receive(meta, sizeBytes, true, null);
   }
 
   /**
-   * As {@link #receive(SnapshotMeta, long)}, with a choice of the reused chunks.
+   * Like {@link #receive(SnapshotMeta, long)}, but with control over chunk reuse.
    *
-   * @param reuses whether to copy chunks from the newest snapshot of this member
-   * @param before an unfinished snapshot whose chunks are copied as well; it is closed after that,
-   *     or with the new one
+   * @param reuses whether to copy chunks from the latest local snapshot
+   * @param before an incomplete snapshot whose chunks are also copied; it is closed after copying
+   * or with the new receiver
    */
   public SnapshotReceiver receive(
       SnapshotMeta meta, long sizeBytes, boolean reuses, @Nullable SnapshotReceiver before)
       throws IOException {
     if (sizeBytes < SIZE_BYTES_MIN) {
-      throw new IllegalArgumentException("no snapshot has " + sizeBytes + " bytes");
+      throw new IllegalArgumentException("invalid snapshot size: " + sizeBytes + " bytes");
     }
     return new SnapshotReceiver(
         draft(meta), meta, sizeBytes, settings, reuses ? this : null, before);
   }
 
   /**
-   * Opens a snapshot for reading. Close the reader soon, so that the file can be deleted when a
-   * newer one exists.
+   * Opens a snapshot for reading. The reader should be closed promptly, because it prevents the
+   * deletion of a replaced snapshot.
    *
    * @param meta a result of {@link #newest}
    * @throws NoSuchFileException if a newer snapshot has replaced it
-   * @throws DamagedSnapshotException if the first or last bytes have changed
-   * @throws IOException if the disk fails
+   * @throws DamagedSnapshotException if its header, table, or trailer is corrupt
+   * @throws IOException if an I/O error occurs
    */
   public SnapshotReader open(SnapshotMeta meta) throws IOException {
     String name = SnapshotHeader.fileName(meta);
@@ -164,9 +164,9 @@ public final class Snapshots {
   }
 
   /**
-   * Opens the newest snapshot, as {@link #open} does.
+   * Opens the latest snapshot; see {@link #open}.
    *
-   * @throws NoSuchFileException if there is none
+   * @throws NoSuchFileException if there is no snapshot
    */
   public SnapshotReader openNewest() throws IOException {
     while (true) {
@@ -184,7 +184,9 @@ public final class Snapshots {
     }
   }
 
-  /** Renames a checked and durable file to its valid name, unless a newer snapshot exists. */
+  /**
+   * Renames a verified, durable file to its final name, or deletes it if a newer snapshot exists.
+   */
   public void install(String draftName, SnapshotMeta meta, long sizeBytes) throws IOException {
     synchronized (committing) {
       SnapshotMeta before = newest();
@@ -201,7 +203,9 @@ public final class Snapshots {
     }
   }
 
-  /** A reader was closed. Deletes the file if it was replaced and has no other readers. */
+  /**
+   * Called when a reader is closed. Deletes the file if it was replaced and has no other readers.
+   */
   public void release(SnapshotMeta meta) throws IOException {
     synchronized (lock) {
       if (readers.merge(meta, -1, Integer::sum) > 0) {
@@ -215,7 +219,7 @@ public final class Snapshots {
     disk.delete(SnapshotHeader.fileName(meta));
   }
 
-  /** Deletes unfinished and old snapshots. Called before any is in use. */
+  /** Deletes incomplete and obsolete snapshots. Must be called before any snapshot is in use. */
   public void sweep() throws IOException {
     SnapshotMeta kept = newest();
     for (String name : new ArrayList<>(disk.list())) {
@@ -226,7 +230,7 @@ public final class Snapshots {
     }
   }
 
-  /** Makes a snapshot the newest. Returns whether the file before it can be deleted now. */
+  /** Makes a snapshot the latest, and returns whether the previous file can be deleted now. */
   private boolean replace(SnapshotMeta meta) {
     synchronized (lock) {
       SnapshotMeta before = newest;
@@ -254,13 +258,13 @@ public final class Snapshots {
   /**
    * The result of a search for snapshots.
    *
-   * @param newest the newest complete one, null if there is none
-   * @param sizeBytes length of its file
-   * @param unusable newer ones that are damaged
+   * @param newest the latest complete snapshot, or null if there is none
+   * @param sizeBytes the size of its file
+   * @param unusable the errors of newer, corrupt snapshots
    */
   public record Found(
       @Nullable SnapshotMeta newest, long sizeBytes, List<DamagedSnapshotException> unusable) {
-    /** The file name of any of them, null if there is none. */
+    /** Returns the file name of any snapshot found, or null if there is none. */
     public @Nullable String anyName() {
       if (newest != null) {
         return SnapshotHeader.fileName(newest);
@@ -269,8 +273,8 @@ public final class Snapshots {
     }
 
     /**
-     * Why a log with this start cannot be used with these snapshots, or null if it can: a snapshot
-     * must replace the entries before the start.
+     * Returns why a log with the given start cannot be used with these snapshots, or null if it
+     * can. A snapshot must cover the entries before the start.
      */
     public @Nullable DamagedLogException complaint(LogId start) {
       boolean covered =
@@ -283,11 +287,11 @@ public final class Snapshots {
         return null;
       }
       String needs =
-          "the log begins after entry "
+          "the log starts after entry "
               + start.index()
               + " of term "
               + start.term()
-              + ", so a snapshot of that entry or a later one is needed, and ";
+              + ", so it requires a snapshot of that entry or a later one, but ";
       return unusable.isEmpty()
           ? new DamagedLogException(
               SnapshotHeader.fileName(start.index(), start.term()), 0, 1, needs + "there is none")
@@ -295,14 +299,14 @@ public final class Snapshots {
               unusable.getFirst().file(),
               unusable.getFirst().offset(),
               1,
-              needs + "this one is damaged: " + unusable.getFirst().why());
+              needs + "this one is corrupt: " + unusable.getFirst().why());
     }
   }
 
   /**
-   * Reads the snapshots among some files and finds the newest complete one. Changes nothing.
+   * Finds the latest complete snapshot among the given files, without modifying any.
    *
-   * @param settings owner and group that the snapshots must have, or null to accept any
+   * @param settings the required owner and group, or null to accept any
    */
   public static Found find(Disk disk, List<String> names, @Nullable LogSettings settings)
       throws IOException {
@@ -313,7 +317,7 @@ public final class Snapshots {
         SnapshotScan scan = SnapshotScan.of(name, file, settings);
         SnapshotMeta meta = scan.header().meta();
         if (!SnapshotHeader.fileName(meta).equals(name)) {
-          throw new DamagedSnapshotException(name, 0, "the file holds " + meta);
+          throw new DamagedSnapshotException(name, 0, "the file contains " + meta);
         }
         scan.checkAll();
         return new Found(meta, scan.sizeBytes(), unusable);

@@ -1,4 +1,4 @@
-/** Snapshots on disk, and their chunks (§7). */
+/** Snapshot files and their chunks (§7). */
 @NullMarked
 package dev.balsa.log.snapshots;
 

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Stands last in the pipeline of a listening socket and hears why no connection could be accepted,
- * as when no file is free. Netty tries again after a second; this tells of it once a minute, where
- * Netty would write a line each time, on the thread that serves the connections.
+ * Reports accept failures, such as file descriptor exhaustion, from the end of a listening socket's
+ * pipeline. Netty retries every second and would log each failure on the event loop; this handler
+ * reports at most one per minute.
  */
 public final class AcceptErrors extends ChannelInboundHandlerAdapter {
   private static final long SAY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -16,7 +16,7 @@ public final class AcceptErrors extends ChannelInboundHandlerAdapter {
   private final Consumer<Throwable> told;
   private long saidNanos = System.nanoTime() - SAY_NANOS;
 
-  /** Tells {@code told}, which must not block. */
+  /** Creates a handler that reports to the given callback, which must not block. */
   public AcceptErrors(Consumer<Throwable> told) {
     this.told = told;
   }

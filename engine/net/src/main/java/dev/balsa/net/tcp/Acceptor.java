@@ -30,9 +30,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listening side: strangers, of which there are at most {@code handshakesMax}, and of one
- * address {@code handshakesPerAddressMax}, and one connection for each member. Used by the event
- * loop, except where it says otherwise.
+ * Accepts inbound connections and tracks one per member, plus at most {@code handshakesMax} pending
+ * handshakes ({@code handshakesPerAddressMax} per address). Confined to the event loop unless noted
+ * otherwise.
  */
 final class Acceptor {
   private final NetContext net;
@@ -43,18 +43,17 @@ final class Acceptor {
 
   private volatile PeerCalls.Handler calls =
       (caller, request) ->
-          CompletableFuture.failedFuture(new IOException("this member answers no calls"));
+          CompletableFuture.failedFuture(new IOException("this member does not accept calls"));
 
-  /** Counts the traffic from a member in its {@code counters}. */
   Acceptor(NetContext net, LongFunction<LinkCounters> counters) {
     this.net = net;
     this.counters = counters;
   }
 
   /**
-   * Listens. By any thread but the event loop.
+   * Starts listening. Must not be called on the event loop.
    *
-   * @return the address, with the port that the system chose if it was 0
+   * @return the bound address, including the actual port
    */
   public InetSocketAddress listen(InetSocketAddress address) throws BindException {
     ServerBootstrap bootstrap =
@@ -80,7 +79,7 @@ final class Acceptor {
         .channel()
         .pipeline()
         .addLast(
-            new AcceptErrors(cause -> net.failed("connections cannot be accepted now", cause)));
+            new AcceptErrors(cause -> net.failed("cannot accept connections", cause)));
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
@@ -88,7 +87,7 @@ final class Acceptor {
     return calls;
   }
 
-  /** Sets the handler of calls. By any thread. */
+  /** Sets the call handler. Thread-safe. */
   public void calls(PeerCalls.Handler handler) {
     calls = handler;
   }
@@ -113,15 +112,15 @@ final class Acceptor {
     String where = address.getAddress().getHostAddress() + ":" + address.getPort();
     if (cause.contains("in use")) {
       return new BindException(
-          "another process listens on "
+          "another process is listening on "
               + where
-              + "; stop it, or give this member another address (ss -ltnp names the process)");
+              + "; stop it (ss -ltnp shows the process) or use a different address");
     }
     if (cause.contains("ssign")) {
       return new BindException(
           "cannot listen on "
               + where
-              + ": it is no address of this machine; give one that is (ip address lists them)");
+              + ": not a local address; use one that 'ip address' lists");
     }
     return new BindException("cannot listen on " + where + ": " + cause);
   }
@@ -134,12 +133,14 @@ final class Acceptor {
       refuseOldest(
           strangers.stream().filter(each -> Objects.equals(address(each), address)).toList(),
           limits.handshakes().handshakesPerAddressMax(),
-          "connections of one address");
+          "connections from one address");
     }
     refuseOldest(strangers, limits.handshakes().handshakesMax(), "connections");
   }
 
-  /** An honest handshake takes a round trip, so the oldest is the least likely to be one. */
+  /**
+   * A legitimate handshake takes one round trip, so the oldest pending one is the most suspect.
+   */
   private void refuseOldest(Collection<Inbound> waiting, int most, String what) {
     if (waiting.size() > most) {
       Inbound oldest = waiting.iterator().next();
@@ -148,7 +149,7 @@ final class Acceptor {
           0,
           new RefusalFrame(
               RefusalReason.TOO_MANY,
-              "more than " + most + " " + what + " wait for their handshake"));
+              "more than " + most + " " + what + " have a pending handshake"));
     }
   }
 
@@ -158,12 +159,12 @@ final class Acceptor {
         : null;
   }
 
-  /** Puts a connection in the place of the member's former one, if there is one. */
+  /** Registers a member's connection, replacing any previous one. */
   LinkCounters established(Inbound inbound, Identity member) {
     strangers.remove(inbound);
     Inbound former = members.put(member.memberId(), inbound);
     if (former != null) {
-      former.lose("member " + MemberId.text(member.memberId()) + " has connected anew");
+      former.lose("member " + MemberId.text(member.memberId()) + " has reconnected");
     }
     return counters.apply(member.memberId());
   }
@@ -176,7 +177,7 @@ final class Acceptor {
     }
   }
 
-  /** The connection that a member has here already. */
+  /** Returns the state of a member's existing connection. */
   Former former(Identity later, long nowNanos) {
     Inbound inbound = members.get(later.memberId());
     Identity former = inbound == null ? null : inbound.member();
@@ -185,7 +186,7 @@ final class Acceptor {
         : new Former(former.bootCounter(), inbound.sign(question(later), nowNanos));
   }
 
-  /** Asks the process at the other end of that connection for a sign of life, once. */
+  /** Probes the member's existing connection for liveness, once per incarnation. */
   void askFormer(Identity later, long nowNanos) {
     Inbound inbound = members.get(later.memberId());
     if (inbound != null) {
@@ -197,7 +198,7 @@ final class Acceptor {
     return later.lifeAt(later.bootCounter()) | 1;
   }
 
-  /** The member has restarted: a connection of its earlier incarnation is dead. */
+  /** Closes the connection of a restarted member's previous incarnation. */
   void restarted(Identity member) {
     Inbound inbound = members.get(member.memberId());
     Identity former = inbound == null ? null : inbound.member();
@@ -207,7 +208,7 @@ final class Acceptor {
     }
   }
 
-  /** Whether a member has a connection to this one. By any thread. */
+  /** Returns whether there is an inbound connection from a member. Thread-safe. */
   public boolean hasConnectionFrom(long member) {
     return members.containsKey(member);
   }
@@ -224,7 +225,7 @@ final class Acceptor {
     }
   }
 
-  /** The member is no peer any more. */
+  /** Closes the connection of a member that is no longer a peer. */
   void removed(long member, String why) {
     Inbound inbound = members.remove(member);
     if (inbound != null) {
@@ -232,13 +233,13 @@ final class Acceptor {
     }
   }
 
-  /** The transport closes. */
+  /** Stops listening and closes all inbound connections. */
   public void stop() {
     listening.forEach(Channel::close);
     List<Inbound> all = new ArrayList<>(strangers);
     all.addAll(members.values());
     for (Inbound inbound : all) {
-      inbound.lose("this member stops");
+      inbound.lose("this member is shutting down");
     }
   }
 }

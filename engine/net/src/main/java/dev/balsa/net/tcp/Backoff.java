@@ -3,7 +3,7 @@ package dev.balsa.net.tcp;
 import dev.balsa.net.NetLimits;
 import java.util.random.RandomGenerator;
 
-/** The pauses before a member is dialled again. */
+/** Computes reconnect delays. */
 final class Backoff {
   private final NetLimits limits;
   private final RandomGenerator random;
@@ -14,16 +14,16 @@ final class Backoff {
     this.random = random;
   }
 
-  /** There is reason to believe that the next attempt will succeed. */
+  /** Resets the delay to its minimum. */
   public void reset() {
     failures = 0;
   }
 
   /**
-   * The wait after a failure: doubled each time up to a limit, of which up to the half is left out
-   * at random, so that members that lost each other at one moment do not dial at one moment.
+   * Returns the delay after a failure. It doubles up to a limit and is reduced by up to 50% of
+   * random jitter, so that members do not redial simultaneously.
    *
-   * @param refused whether the other side was reached and the handshake failed
+   * @param refused whether the peer was reached but the handshake was rejected
    */
   public long nextMillis(boolean refused) {
     long doubled = (long) limits.retries().reconnectMillisMin() << Math.min(failures, 20);

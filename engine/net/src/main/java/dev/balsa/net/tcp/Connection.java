@@ -29,40 +29,42 @@ import java.util.zip.CRC32C;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** One TCP connection as frames. Its {@link Owner} knows the peer and the meaning of the frames. */
+/** A framed TCP connection. Its {@link Owner} tracks the peer and interprets the frames. */
 final class Connection extends ByteToMessageDecoder {
-  /** Decides about a connection. Called by the event loop. */
+  /** Handles the events of a connection. Called on the event loop. */
   interface Owner {
-    /** The connection is made. */
+    /** Called when the connection is open. */
     void opened(Connection connection);
 
     /**
-     * A frame with a good checksum arrived.
+     * Called for each frame with a valid checksum.
      *
-     * @throws WireFormatException if it has no place here; the connection ends
+     * @throws WireFormatException if the frame is unexpected, which closes the connection
      */
     void frame(Connection connection, Frame frame) throws WireFormatException;
 
     /**
-     * The received bytes are no frame, or one that is not expected. The connection ends after the
-     * returned refusal.
+     * Called for a malformed or unexpected frame. The returned rejection is sent, and the
+     * connection is closed.
      */
     RefusalFrame malformed(Connection connection, WireFormatException cause);
 
-    /** Bytes can be written again after {@link #isWritable} was false. */
+    /** Called when {@link #isWritable} becomes true. */
     default void writable(Connection connection) {}
 
-    /** The connection is gone. Called once. */
+    /** Called once when the connection is closed. */
     void closed(Connection connection, String reason);
 
-    /** The two sides do not trust each other's TLS. The connection ends; its text is for people. */
+    /**
+     * Called with a human-readable reason when TLS fails, just before the connection is closed.
+     */
     void untrusted(Connection connection, String text);
 
-    /** Code of this process failed; the connection ends. */
+    /** Called on an internal error, just before the connection is closed. */
     void failed(String text, Throwable cause);
   }
 
-  /** Time for sending a refusal. */
+  /** Timeout for sending a rejection. */
   private static final int REFUSAL_MILLIS = 200;
 
   private final Owner owner;
@@ -82,7 +84,6 @@ final class Connection extends ByteToMessageDecoder {
   private long writtenBytes;
   private long acceptedBytes;
 
-  /** A connection of the owner of a data directory. */
   Connection(Owner owner, @Nullable Certificates certificates, long groupId, long directoryId) {
     this.owner = owner;
     this.certificates = certificates;
@@ -91,7 +92,10 @@ final class Connection extends ByteToMessageDecoder {
     this.heardNanos = System.nanoTime();
   }
 
-  /** The handshake has ended: longer frames are accepted, and traffic is counted for the member. */
+  /**
+   * Completes the handshake: raises the frame size limit and starts counting traffic for the
+   * member.
+   */
   void establish(int newBodyBytesMax, LinkCounters newCounters) {
     bodyBytesMax = newBodyBytesMax;
     counters = newCounters;
@@ -137,14 +141,13 @@ final class Connection extends ByteToMessageDecoder {
     super.channelInactive(ctx);
     if (!closedTold) {
       closedTold = true;
-      owner.closed(this, reason == null ? "the other side closed the connection" : reason);
+      owner.closed(this, reason == null ? "connection closed by peer" : reason);
     }
   }
 
   @Override
   @SuppressWarnings(
-      "deprecation") // The method is deprecated in one of the interfaces only, and there is no
-  // other.
+      "deprecation") // Deprecated in only one of the interfaces, and there is no replacement.
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     String untrusted = untrusted(cause);
     if (untrusted != null) {
@@ -152,7 +155,7 @@ final class Connection extends ByteToMessageDecoder {
     } else if (cause instanceof IOException) {
       close(WireFormatException.text(cause));
     } else {
-      owner.failed("a connection with " + remote() + " ends", cause);
+      owner.failed("closing the connection to " + remote() + " after an internal error", cause);
       close("internal error: " + cause);
     }
   }
@@ -179,7 +182,7 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** The names in the other side's certificate, or null without TLS. */
+  /** Returns the names in the peer's certificate, or null without TLS. */
   @Nullable Set<String> certifiedNames() {
     SslHandler tls = channel().pipeline().get(SslHandler.class);
     if (tls == null) {
@@ -193,7 +196,7 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** The other side's address, or null before the connection is made. */
+  /** Returns the remote address, or null if the connection is not open yet. */
   @Nullable SocketAddress remote() {
     return remote;
   }
@@ -201,12 +204,12 @@ final class Connection extends ByteToMessageDecoder {
   private Channel channel() {
     ChannelHandlerContext ctx = context;
     if (ctx == null) {
-      throw new IllegalStateException("the connection is not made yet");
+      throw new IllegalStateException("the connection is not open yet");
     }
     return ctx.channel();
   }
 
-  /** Whether more should be written now. */
+  /** Returns whether the connection can accept more data. */
   boolean isWritable() {
     return reason == null && channel().isWritable();
   }
@@ -223,14 +226,14 @@ final class Connection extends ByteToMessageDecoder {
     return groupId;
   }
 
-  /** Writes a small frame at once. */
+  /** Writes and flushes a small frame. */
   void send(FrameType type, Consumer<ByteBuf> body) {
     if (reason == null) {
       sendNow(type, groupId, body);
     }
   }
 
-  /** Says that a group is not served here, unless the other side takes nothing now. */
+  /** Notifies the peer that a group is not served, unless the connection is not writable. */
   void sendNoGroup(long group) {
     if (isWritable()) {
       sendNow(FrameType.NO_GROUP, group, nothing -> {});
@@ -248,9 +251,10 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /**
-   * Writes frames that are ready; {@link #flush} sends them. A failure ends the connection.
+   * Writes encoded frames without flushing them; see {@link #flush}. A failure closes the
+   * connection.
    *
-   * @param count the number of frames that start in the buffer; 0 for the rest of a frame
+   * @param count the number of frames that start in the buffer; 0 for the remainder of a frame
    */
   void write(ByteBuf frames, int count) {
     counters.out(count, frames.readableBytes());
@@ -262,9 +266,7 @@ final class Connection extends ByteToMessageDecoder {
     channel().flush();
   }
 
-  /**
-   * Tells the other side why, then ends the connection. Nothing that arrives is looked at any more.
-   */
+  /** Sends a rejection and closes the connection. Further input is discarded. */
   void closeAfter(RefusalFrame refusal) {
     if (reason == null) {
       reason = refusal.text();
@@ -279,7 +281,7 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** Ends the connection. Nothing that arrives is looked at any more. */
+  /** Closes the connection. Further input is discarded. */
   void close(String why) {
     if (reason == null) {
       reason = why;
@@ -290,19 +292,19 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** Whether this side has decided to end it. */
+  /** Returns whether this side has started closing the connection. */
   boolean isClosing() {
     return reason != null;
   }
 
-  /** Counts as a sign of life, for when this process itself has slept. */
+  /** Resets the idle timer after this process was paused. */
   void forgive() {
     heard = true;
   }
 
   /**
-   * Time without a sign of life, in nanoseconds. While bytes wait, it also counts as one that the
-   * network takes some of them: an answer may be stuck behind them for long.
+   * Returns the idle time in nanoseconds. While output is backed up, write progress also counts as
+   * activity, because a ping may be queued behind that output for a long time.
    */
   long silentNanos(long nowNanos) {
     ChannelOutboundBuffer pending = channel().unsafe().outboundBuffer();

@@ -16,9 +16,9 @@ import java.net.UnknownHostException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes outbound TCP connections. Used by the event loop only. */
+/** Opens outbound TCP connections. Confined to the event loop. */
 final class Connector {
-  /** Bytes that the kernel may hold unsent: more would be ahead of a heartbeat on a slow link. */
+  /** Limits unsent bytes in the kernel, which would delay heartbeats on a slow link. */
   private static final long UNSENT_BYTES = 128 << 10;
 
   private final NetContext net;
@@ -28,9 +28,9 @@ final class Connector {
   }
 
   /**
-   * Connects to an address, which is looked up now if it is unresolved.
+   * Connects to an address, resolving it first if necessary.
    *
-   * @param failed told why there is no connection
+   * @param failed called with the reason if the attempt fails
    */
   void dial(InetSocketAddress address, Connection connection, Consumer<String> failed) {
     if (address.isUnresolved()) {
@@ -40,7 +40,7 @@ final class Connector {
     }
   }
 
-  /** Looks at the certificates first, if there are to be any. */
+  /** Reloads the certificates, if TLS is enabled, and then connects. */
   private void secure(InetSocketAddress to, Connection connection, Consumer<String> failed) {
     Certificates certificates = net.certificates();
     if (certificates == null) {
@@ -91,9 +91,7 @@ final class Connector {
         });
   }
 
-  /**
-   * Looks the name up on a thread of its own: an answer can take seconds, and heartbeats cannot.
-   */
+  /** Resolves the name on a separate thread, because a slow lookup must not delay heartbeats. */
   private void resolve(InetSocketAddress name, Connection connection, Consumer<String> failed) {
     Thread thread =
         new Thread(
@@ -103,7 +101,7 @@ final class Connector {
                 InetSocketAddress address = new InetSocketAddress(host, name.getPort());
                 net.execute(() -> secure(address, connection, failed));
               } catch (UnknownHostException e) {
-                String text = "the host name " + name.getHostString() + " is unknown";
+                String text = "unknown host " + name.getHostString();
                 net.execute(() -> failed.accept(text));
               }
             },

@@ -4,8 +4,8 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a member is dialled: where it should be and, in turn with that, where it may be as well.
- * Changed by the event loop, read by any thread.
+ * Alternates between a member's primary address and an optional fallback. Modified on the event
+ * loop; may be read by any thread.
  */
 final class DialAddress {
   private InetSocketAddress named;
@@ -18,12 +18,12 @@ final class DialAddress {
     this.current = named;
   }
 
-  /** The one to dial now. */
+  /** Returns the address to dial next. */
   InetSocketAddress current() {
     return current;
   }
 
-  /** Takes over new addresses; answers whether the member should be elsewhere than before. */
+  /** Updates the addresses and returns whether the primary address changed. */
   boolean move(InetSocketAddress newNamed, @Nullable InetSocketAddress newOther) {
     other = newOther;
     if (newNamed.equals(named)) {
@@ -34,7 +34,7 @@ final class DialAddress {
     return true;
   }
 
-  /** The member did not answer there, so the other address is next. */
+  /** Switches to the other address after a failed attempt. */
   void failed() {
     InetSocketAddress next = other;
     current = next != null && current.equals(named) ? next : named;

@@ -17,10 +17,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * The one thread that does all the work of a transport, on epoll where it can be had and on NIO
- * elsewhere.
+ * The single event loop of a transport. Uses epoll where available and NIO otherwise.
  *
- * @param epoll which of the two
+ * @param epoll whether epoll is used
  */
 public record EventLoops(
     EventLoopGroup group,
@@ -29,18 +28,21 @@ public record EventLoops(
     Class<? extends ServerChannel> serverType,
     boolean epoll) {
   /*
-   * Written for Netty 4.1 and 4.2, because frameworks decide which of them a program gets. The
-   * groups below are in both; 4.2 calls them deprecated, and 4.1 lacks their successors. They are
-   * made by if and else: for "epoll ? a : b" the compiler looks for a common superclass, and writes
-   * one of 4.2 into the class file.
+   * Supports Netty 4.1 and 4.2, because frameworks determine which version an application gets. The
+   * group classes below exist in both: 4.2 deprecates them, and 4.1 lacks their replacements. They
+   * are created in separate branches because, for "epoll ? a : b", the compiler would write a
+   * common superclass from 4.2 into the class file.
    */
 
-  /** Whether epoll exists here and loads without a warning, which could block on a full console. */
+  /**
+   * Returns whether epoll is available and loads without a warning, which could block on a full
+   * console.
+   */
   public static boolean canUseEpoll() {
     return isNativeCodeWelcome() && Epoll.isAvailable();
   }
 
-  /** Starts no thread before the first use. */
+  /** Creates an event loop whose thread starts on first use. */
   public static EventLoops named(String name) {
     ThreadFactory threads = task -> thread(task, name);
     if (canUseEpoll()) {
@@ -50,14 +52,14 @@ public record EventLoops(
     }
   }
 
-  @SuppressWarnings("deprecation") // 4.1 has no other
+  @SuppressWarnings("deprecation") // Netty 4.1 has no replacement.
   private static EventLoops onEpoll(ThreadFactory threads) {
     EventLoopGroup group = new EpollEventLoopGroup(1, threads);
     return new EventLoops(
         group, group.next(), EpollSocketChannel.class, EpollServerSocketChannel.class, true);
   }
 
-  @SuppressWarnings("deprecation") // 4.1 has no other
+  @SuppressWarnings("deprecation") // Netty 4.1 has no replacement.
   private static EventLoops onNio(ThreadFactory threads) {
     EventLoopGroup group = new NioEventLoopGroup(1, threads);
     return new EventLoops(
@@ -71,8 +73,8 @@ public record EventLoops(
   }
 
   /**
-   * Whether loading native code is allowed without a warning on standard error, which a library
-   * must not cause. Java 21 has no such rule and no such method.
+   * Returns whether native code can be loaded without a warning on standard error, which a library
+   * must not cause. Java 21 has neither the restriction nor the method.
    */
   private static boolean isNativeCodeWelcome() {
     try {

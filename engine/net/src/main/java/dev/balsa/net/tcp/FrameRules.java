@@ -3,14 +3,14 @@ package dev.balsa.net.tcp;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.WireFormatException;
 
-/** Where frames have their place. */
+/** Checks that frames are valid in the current protocol state. */
 final class FrameRules {
   private FrameRules() {}
 
   /**
-   * Checks that a dialled member may send a frame.
+   * Checks a frame received on an outbound connection.
    *
-   * @throws WireFormatException if it is not expected
+   * @throws WireFormatException if the frame is unexpected
    */
   static void expect(boolean expected, Frame frame) throws WireFormatException {
     if (!expected) {
@@ -19,22 +19,23 @@ final class FrameRules {
               + frame.type()
               + " frame of "
               + frame.body().length
-              + " bytes; a dialled member only sends WELCOME, PING and PONG of 8 bytes, and"
-              + " REFUSED");
+              + " bytes is unexpected; a dialed member sends only WELCOME, REFUSED, and "
+                  + "8-byte PING and PONG");
     }
   }
 
   /**
-   * The word that a group is not served has its place between members that serve many.
+   * Checks a NO_GROUP frame, which is valid only between multi-group members.
    *
-   * @throws WireFormatException if this is not such a place
+   * @throws WireFormatException if the frame is unexpected or has a body
    */
   static void noGroup(NetContext net, Frame frame) throws WireFormatException {
     if (!net.groups().isMany() || frame.body().length != 0) {
       throw new WireFormatException(
           "a NO_GROUP frame of "
               + frame.body().length
-              + " bytes; it has none, and comes only where there are many groups");
+              + " bytes is unexpected; it must be empty and is valid only between "
+                  + "multi-group members");
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.balsa.net.tcp;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.turns.Quota;
 
-/** The bytes of one group that may wait for one member. Safe for use by many threads. */
+/** Limits the bytes that one group may queue for one member. Thread-safe. */
 public class GroupSendQuota {
   private final Quota urgentBytes;
   private final Quota bulkBytes;
@@ -13,13 +13,13 @@ public class GroupSendQuota {
     this.bulkBytes = new Quota(limits.sizes().bulkBytesMax() / 100 * percent);
   }
 
-  /** Finds room for a message; there always is for one. */
+  /** Reserves queue capacity for a message. Always succeeds if the queue is empty. */
   public boolean take(Outgoing message) {
     Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
     return waiting.take(message.weight()) || waiting.takeAlone(message.weight());
   }
 
-  /** Gives back the room of a message that does not wait any more. */
+  /** Releases the capacity of a dequeued message. */
   void release(Outgoing message) {
     (message.isUrgent() ? urgentBytes : bulkBytes).give(message.weight());
   }

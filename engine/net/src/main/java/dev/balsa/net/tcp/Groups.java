@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The Raft groups that a transport serves, with the receiver of each. By any thread. */
+/** The Raft groups that a transport serves, and their receivers. Thread-safe. */
 final class Groups {
   private final ConcurrentMap<Long, Transport.Receiver> receivers = new ConcurrentHashMap<>();
   private final boolean many;
@@ -17,48 +17,49 @@ final class Groups {
     this.most = most;
   }
 
-  /** Of a transport that serves one group and expects to hear of no other. */
+  /** Returns a registry for a single-group transport. */
   public static Groups one() {
     return new Groups(false, 1);
   }
 
-  /** For a transport with changing groups. */
+  /** Returns a registry for a multi-group transport. */
   public static Groups many(int most) {
     return new Groups(true, most);
   }
 
-  /** Whether a message for a group that is not served is nothing unheard-of. */
+  /**
+   * Returns whether this is a multi-group transport, which tolerates messages for unknown groups.
+   */
   boolean isMany() {
     return many;
   }
 
   /**
-   * Serves a group from now on.
+   * Registers a group.
    *
-   * @throws IllegalStateException if it is served already or there are too many
+   * @throws IllegalStateException if it is already registered or the limit is reached
    */
   public synchronized void add(long group, Transport.Receiver receiver) {
     if (receivers.containsKey(group)) {
-      throw new IllegalStateException("group " + group + " is served already");
+      throw new IllegalStateException("group " + group + " is already served");
     }
     if (receivers.size() >= most) {
       throw new IllegalStateException(
-          most + " groups are served, and groupsMax is " + most + "; end some, or raise it");
+          most + " groups are served, and groupsMax is " + most + "; close some groups or raise the limit");
     }
     receivers.put(group, receiver);
   }
 
-  /** Serves a group no longer; answers whether it did. */
+  /** Unregisters a group and returns whether it was registered. */
   public synchronized boolean remove(long group) {
     return receivers.remove(group) != null;
   }
 
-  /** The receiver of a group's messages, or null if the group is not served. */
+  /** Returns the receiver for a group, or null if the group is not served. */
   Transport.@Nullable Receiver of(long group) {
     return receivers.get(group);
   }
 
-  /** Does something with each receiver. */
   void forEach(Consumer<Transport.Receiver> action) {
     receivers.values().forEach(action);
   }

@@ -3,8 +3,8 @@ package dev.balsa.net.tcp;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** How host names become addresses: by the system, or as a test wants. By any thread. */
+/** Resolves host names; replaceable in tests. Must be thread-safe. */
 public interface HostResolver {
-  /** An address of the host, as of now. May block. */
+  /** Returns a current address of the host. May block. */
   InetAddress address(String host) throws UnknownHostException;
 }

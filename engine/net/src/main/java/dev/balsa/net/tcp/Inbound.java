@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that another process has dialled to this member: a stranger until its handshake is
- * done. Used by the event loop only.
+ * An inbound connection, which is unauthenticated until its handshake completes. Confined to the
+ * event loop.
  */
 final class Inbound implements Connection.Owner {
   private final NetContext net;
@@ -54,7 +54,7 @@ final class Inbound implements Connection.Owner {
     return connection;
   }
 
-  /** The member at the other end, or null before the end of the handshake. */
+  /** Returns the remote member, or null until the handshake completes. */
   @Nullable Identity member() {
     return member;
   }
@@ -111,7 +111,7 @@ final class Inbound implements Connection.Owner {
       }
       case PONG -> {
         if (asked == 0) {
-          throw new WireFormatException("a PONG frame, and nothing was asked");
+          throw new WireFormatException("unsolicited PONG frame");
         }
         sign |= Arrays.equals(frame.body(), question());
       }
@@ -121,14 +121,14 @@ final class Inbound implements Connection.Owner {
       }
       case HELLO, WELCOME, CALL, REPLY ->
           throw new WireFormatException(
-              "a " + frame.type() + " frame after the handshake of a dialler");
+              "a " + frame.type() + " frame after the handshake on an inbound connection");
     }
   }
 
-  /** The caller stays a stranger, so the limits on handshakes bound the calls, too. */
+  /** The connection remains pending, so the handshake limits also apply to calls. */
   private void call(Bytes body) throws WireFormatException {
     if (body.length() < Long.BYTES) {
-      throw new WireFormatException("a CALL of " + body.length() + " bytes names no caller");
+      throw new WireFormatException("a CALL of " + body.length() + " bytes is too short for a caller ID");
     }
     called = true;
     ByteReader in = new ByteReader("a call", body);
@@ -138,7 +138,7 @@ final class Inbound implements Connection.Owner {
       refuse(0, new RefusalFrame(RefusalReason.WRONG_CERTIFICATE, objection));
       return;
     }
-    timer.set(PeerCalls.ANSWER_MILLIS_MAX, () -> connection.close("the call has taken too long"));
+    timer.set(PeerCalls.ANSWER_MILLIS_MAX, () -> connection.close("the call timed out"));
     Bytes request = in.rest();
     if (request.equals(PeerCalls.BOOTSTRAP_ID)) {
       connection.send(FrameType.REPLY, out -> out.writeLong(net.bootstrapId()));
@@ -216,9 +216,9 @@ final class Inbound implements Connection.Owner {
   }
 
   /**
-   * Asks the process at the other end for a sign of life, unless it has been asked.
+   * Sends a liveness probe, unless one was already sent for this token.
    *
-   * @param later the start of the same member because of which it is asked
+   * @param later identifies the member's new incarnation that triggered the probe
    */
   void ask(long later, long nowNanos) {
     if (asked != later) {
@@ -229,7 +229,7 @@ final class Inbound implements Connection.Owner {
     }
   }
 
-  /** The answer since it was asked. */
+  /** Returns the result of the liveness probe. */
   Former.Sign sign(long later, long nowNanos) {
     long patienceNanos = TimeUnit.MILLISECONDS.toNanos(2L * net.limits().times().pingMillis());
     if (connection.isClosing()) {
@@ -248,7 +248,7 @@ final class Inbound implements Connection.Owner {
     return ByteBuffer.allocate(Long.BYTES).putLong(asked).array();
   }
 
-  /** Ends a connection whose handshake failed, and reports the reason on both sides. */
+  /** Closes a connection whose handshake failed, and reports the reason on both sides. */
   void refuse(long claimed, RefusalFrame refusal) {
     if (!connection.isClosing()) {
       net.refused(Direction.INBOUND, false, claimed, connection, refusal);
@@ -273,7 +273,7 @@ final class Inbound implements Connection.Owner {
     lose(reason);
   }
 
-  /** The connection does not count any more: another has taken its place, or it is gone. */
+  /** Reports the disconnect, once, and closes the connection. */
   void lose(String reason) {
     Identity other = member;
     if (other != null && !lost) {
@@ -299,12 +299,14 @@ final class Inbound implements Connection.Owner {
     net.failed(text, cause);
   }
 
-  /** Ends a silent connection: the dialler sends pings, so something must arrive. */
+  /**
+   * Closes the connection if it is idle. The dialer sends pings, so a live connection never is.
+   */
   void tick(long nowNanos) {
     if (!connection.isClosing()
         && connection.silentNanos(nowNanos)
             > TimeUnit.MILLISECONDS.toNanos(net.limits().times().idleMillis())) {
-      connection.close("nothing heard for " + net.limits().times().idleMillis() + " ms");
+      connection.close("no data received for " + net.limits().times().idleMillis() + " ms");
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.balsa.net.tcp;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at all connections in turn, to notice those that are dead. Used by the event loop only. */
+/** Periodically checks all connections for liveness. Confined to the event loop. */
 final class KeepAliveCheck {
   private final NetContext net;
   private final Map<Long, Peer> peers;
@@ -18,8 +18,8 @@ final class KeepAliveCheck {
 
   public void tick() {
     long now = System.nanoTime();
-    // After a long pause of this process the answers lie unread in the kernel: only a further tick
-    // can tell silence.
+    // After a long process pause, responses may be unread in the kernel, so defer idle detection to
+    // a later tick.
     if (now - lastNanos > TimeUnit.MILLISECONDS.toNanos(2L * net.limits().times().pingMillis())) {
       peers.values().forEach(Peer::forgive);
       acceptor.forgive();

@@ -4,8 +4,8 @@ import dev.balsa.node.timing.DurationHistogram;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The traffic of the connections with one member. Counted by the event loop, except the drops; read
- * by any thread.
+ * Traffic counters for one member. Updated on the event loop, except for drops; may be read by any
+ * thread.
  */
 final class LinkCounters {
   private final AtomicLong framesOut = new AtomicLong();
@@ -16,7 +16,7 @@ final class LinkCounters {
   private final DurationHistogram roundTrips = DurationHistogram.doubling(100_000, 16);
   private volatile long roundTripMicros = -1;
 
-  /** One writer, so the sum needs no locked instruction. */
+  /** There is a single writer, so no atomic add is needed. */
   private static void add(AtomicLong counter, long count) {
     counter.setOpaque(counter.getPlain() + count);
   }

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The shared objects of one transport. Used by the event loop, except where it says otherwise. */
+/** The shared state of one transport. Confined to the event loop unless noted otherwise. */
 final class NetContext {
   private static final System.Logger LOG = AsyncLogger.of(NetContext.class);
 
@@ -74,30 +74,30 @@ final class NetContext {
     return new Peer(this, member, new DialAddress(address, admission.otherAddress(member)));
   }
 
-  /** Ties the parts together. Called once, before anything is dialled or accepted. */
+  /** Sets the acceptor. Called once, before any connection is dialed or accepted. */
   public void wire(Acceptor theAcceptor) {
     acceptor = theAcceptor;
   }
 
-  /** The other members. Read by any thread, changed by the event loop. */
+  /** Returns the peers. The map is modified on the event loop and may be read by any thread. */
   public ConcurrentNavigableMap<Long, Peer> peers() {
     return peers;
   }
 
-  /** Returns the bootstrap id that this member has stored. */
+  /** Returns the bootstrap ID that this member has stored. */
   long bootstrapId() {
     return bootstrapId;
   }
 
-  /** The handshake of this member for another one. */
+  /** Returns the handshake frame to send to a member. */
   HelloFrame hello(long member) {
     return HelloFrame.of(admission.hello(member), limits());
   }
 
   /**
-   * Asks whether the dialler may connect, and carries out the verdict.
+   * Runs the admission check for an inbound handshake and applies the verdict.
    *
-   * @throws RefusedException if there must be no connection
+   * @throws RefusedException if the connection is rejected
    */
   Verdict.Admit admit(Hello theirs, Connection from) throws RefusedException {
     long now = System.nanoTime();
@@ -106,9 +106,9 @@ final class NetContext {
   }
 
   /**
-   * The same for a member that was dialled, and has answered.
+   * Runs the admission check for a dialed member's response and applies the verdict.
    *
-   * @throws RefusedException if there must be no connection
+   * @throws RefusedException if the connection is rejected
    */
   Verdict.Admit admitAnswer(long dialled, Hello theirs, Connection from) throws RefusedException {
     long now = System.nanoTime();
@@ -134,7 +134,7 @@ final class NetContext {
     switch (verdict) {
       case Verdict.Admit admit -> {
         joins(admit.asksToJoin(), theirs);
-        settle(member -> "another data directory came with its number");
+        settle(member -> "the member connected with a different data directory");
         return admit;
       }
       case Verdict.AskFormer ask -> {
@@ -150,7 +150,7 @@ final class NetContext {
     }
   }
 
-  /** Updates the records in the data directory if they have changed. */
+  /** Reports the known peers for storage if they have changed. */
   private void keep() {
     List<KnownPeer> now = admission.known();
     if (!now.equals(known)) {
@@ -159,7 +159,7 @@ final class NetContext {
     }
   }
 
-  /** A member that crashed with entries but without the id could join a different cluster. */
+  /** A member that crashed with entries but without the ID could join a different cluster. */
   private void storeBootstrapId() throws RefusedException {
     long joined = admission.bootstrapId();
     if (joined != bootstrapId) {
@@ -167,7 +167,7 @@ final class NetContext {
         listener.on(new NetEvent.Joined(joined));
       } catch (RuntimeException e) {
         throw new RefusedException(
-            RefusalReason.NOT_FORMED, "cannot store the id of the cluster: " + e.getMessage());
+            RefusalReason.NOT_FORMED, "cannot store the cluster ID: " + e.getMessage());
       }
       bootstrapId = joined;
     }
@@ -180,10 +180,9 @@ final class NetContext {
   }
 
   /**
-   * Dials those that may connect from now on, parts from those that may not any more, and looks for
-   * those that moved at their new address.
+   * Dials new peers, disconnects removed ones, and updates changed addresses.
    *
-   * @param why tells a member for which reason its connections end
+   * @param why supplies the reason for disconnecting a member
    */
   private void settle(LongFunction<String> why) {
     Map<Long, InetSocketAddress> wanted = admission.peers();
@@ -204,7 +203,7 @@ final class NetContext {
     });
   }
 
-  /** The members are others, or elsewhere, from now on. */
+  /** Applies a change of members or addresses. */
   public void settle() {
     keep();
     if (!closed) {
@@ -212,12 +211,12 @@ final class NetContext {
     }
   }
 
-  /** Parts from provisional peers that have gone, and tells of those that still ask to join. */
+  /** Removes disconnected provisional peers and reports pending join requests. */
   void tick(long nowNanos) {
     for (long member : peers.keySet()) {
       if (admission.isProvisional(member) && !hasConnectionFrom(member)) {
         admission.disconnected(member);
-        part(member, "it has no connection to this member any more");
+        part(member, "the provisional peer has disconnected");
       }
     }
     long againNanos = TimeUnit.MILLISECONDS.toNanos(limits().retries().refusedRetryMillis());
@@ -226,7 +225,7 @@ final class NetContext {
         .forEach(each -> tell(new NetEvent.JoinRequested(each)));
   }
 
-  /** Ends all connections with a member that is no peer any more. */
+  /** Closes all connections to a member that is no longer a peer. */
   private void part(long member, String why) {
     Peer peer = peers.remove(member);
     if (acceptor != null) {
@@ -237,22 +236,20 @@ final class NetContext {
     }
   }
 
-  /** Whether a member has a connection to this one. */
   boolean hasConnectionFrom(long member) {
     return acceptor != null && acceptor.hasConnectionFrom(member);
   }
 
-  /** The files for TLS, or null without it. */
+  /** Returns the TLS certificates, or null without TLS. */
   public @Nullable Certificates certificates() {
     return certificates;
   }
 
-  /** How host names become addresses. */
   HostResolver hostResolver() {
     return hostResolver;
   }
 
-  /** A member has shown that it runs. */
+  /** Called when a member has connected, which shows that it is running. */
   void memberRuns(long member) {
     Peer peer = peers.get(member);
     if (peer != null) {
@@ -260,7 +257,7 @@ final class NetContext {
     }
   }
 
-  /** A member has been seen with a higher boot counter than before. */
+  /** Called when a member connects with a higher boot counter than before. */
   void memberRestarted(Identity member) {
     Peer peer = peers.get(member.memberId());
     if (peer != null) {
@@ -271,17 +268,20 @@ final class NetContext {
     }
   }
 
-  /** Runs a task on the event loop, unless that has ended. By any thread. */
+  /** Runs a task on the event loop unless the loop has shut down. Thread-safe. */
   public void execute(Runnable task) {
     execute(task, () -> {});
   }
 
-  /** Runs a task on the event loop, or another one at once if that has ended. By any thread. */
+  /**
+   * Runs a task on the event loop, or runs the fallback inline if the loop has shut down.
+   * Thread-safe.
+   */
   public void execute(Runnable task, Runnable afterTheEnd) {
     try {
       loop().execute(task);
     } catch (RejectedExecutionException ended) {
-      // Only close() ends the loop.
+      // Only close() shuts down the loop.
       closed = true;
       afterTheEnd.run();
     }
@@ -303,17 +303,16 @@ final class NetContext {
     return loops.loop();
   }
 
-  /** From now on nothing is told to the receiver and nothing is dialled. By any thread. */
+  /** Stops dialing and stops notifying receivers. Thread-safe. */
   public void close() {
     closed = true;
   }
 
-  /** Whether the transport is closed. By any thread. */
+  /** Returns whether the transport is closed. Thread-safe. */
   boolean isClosed() {
     return closed;
   }
 
-  /** Which groups are served. */
   Groups groups() {
     return groups;
   }
@@ -323,17 +322,17 @@ final class NetContext {
       try {
         receiver.received(from, message);
       } catch (RuntimeException e) {
-        failed("the receiver of messages failed on one from member " + from, e);
+        failed("the receiver failed to handle a message from member " + from, e);
       }
     }
   }
 
-  /** All groups lost a member. */
+  /** Notifies all groups that a member has disconnected. */
   void disconnected(long member) {
     groups.forEach(receiver -> disconnected(receiver, member));
   }
 
-  /** One group lost a member, which does not serve it. */
+  /** Notifies a group of a disconnect because the member does not serve that group. */
   void noGroup(long group, long member) {
     Transport.Receiver receiver = groups.of(group);
     if (receiver != null) {
@@ -346,27 +345,27 @@ final class NetContext {
       try {
         receiver.disconnected(member);
       } catch (RuntimeException e) {
-        failed("the receiver of messages failed when member " + member + " was lost", e);
+        failed("the receiver failed to handle the disconnect of member " + member, e);
       }
     }
   }
 
-  /** Passes an event to the listener; its exceptions are logged. */
+  /** Passes an event to the listener and logs any exception. */
   void tell(NetEvent event) {
     try {
       listener.on(event);
     } catch (RuntimeException e) {
-      LOG.log(Level.ERROR, "the listener of the transport failed", e);
+      LOG.log(Level.ERROR, "the transport listener failed", e);
     }
   }
 
-  /** A connection of this member that is not made yet. */
+  /** Creates an unopened connection. */
   Connection connection(Connection.Owner owner) {
     return new Connection(
         owner, certificates, settings.groupId(), settings.identity().directoryId());
   }
 
-  /** The other side has refused this member; if it is one that is known, that may be the end. */
+  /** Handles a rejection by the remote side. A rejection by a known peer may fence this member. */
   void heardRefusal(RefusalFrame refusal) {
     FencedDirectory fencedDirectory = admission.refused(refusal.reason(), refusal.directoryId());
     if (fencedDirectory != null) {
@@ -374,7 +373,7 @@ final class NetContext {
     }
   }
 
-  /** Tells the listener of a handshake that failed. */
+  /** Reports a failed handshake to the listener. */
   void refused(
       NetEvent.Direction direction,
       boolean byPeer,

@@ -4,20 +4,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands messages of many threads to one, in batches. Safe for use by many threads; threads that
- * {@link #drain} at the same time get different messages, in no order between them.
+ * Passes messages from many threads to one, in batches. Thread-safe; concurrent calls to {@link
+ * #drain} return disjoint messages, with no ordering between the calls.
  */
 final class Outbox {
   /*
-   * A stack that is only ever emptied whole. The push that finds it empty knows that no wake-up is
-   * under way, so each batch costs one wake-up, however many messages join it until the event loop
-   * gets to it. Messages are their own links. There is no ABA problem: a push links to the head
-   * that it replaces, and a drain takes everything.
+   * An intrusive stack that is only ever emptied as a whole. Only a push onto an empty stack
+   * triggers a wakeup, so each batch costs one wakeup regardless of its size. There is no ABA
+   * problem: a push links to the head that it replaces, and a drain removes everything.
    */
 
   private final AtomicReference<@Nullable Outgoing> head = new AtomicReference<>();
 
-  /** Adds a message; true if the reader must be woken. */
+  /** Adds a message and returns whether the consumer must be woken. */
   public boolean push(Outgoing message) {
     while (true) {
       Outgoing before = head.get();
@@ -28,7 +27,10 @@ final class Outbox {
     }
   }
 
-  /** Takes all messages, linked by {@code next} in the order in which they were pushed, or null. */
+  /**
+   * Removes and returns all messages, linked by {@code next} in push order, or null if there are
+   * none.
+   */
   @Nullable Outgoing drain() {
     Outgoing newestFirst = head.getAndSet(null);
     Outgoing oldestFirst = null;
@@ -42,8 +44,8 @@ final class Outbox {
   }
 
   /**
-   * Gives each message to its peer. By the thread of the peers, or by any thread once they have
-   * closed for good, since then they only give back the room that was taken.
+   * Passes each message to its peer. Must be called on the event loop, unless the peers are closed,
+   * in which case they only release the reserved capacity.
    */
   public void deliver() {
     for (Outgoing next = drain(); next != null; ) {

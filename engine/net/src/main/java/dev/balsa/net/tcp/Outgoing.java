@@ -5,17 +5,17 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.transport.QueuedMessage;
 import org.jspecify.annotations.Nullable;
 
-/** A message on its way from {@link TcpTransport#send} to a frame. */
+/** A message queued by {@link TcpTransport#send} and not yet encoded. */
 final class Outgoing extends QueuedMessage {
   final Peer peer;
 
-  /** The queue limit of its group, or null if there is one group only. */
+  /** The queue limit of the message's group, or null on a single-group transport. */
   final @Nullable GroupSendQuota groupQuota;
 
   /** Length of the encoded message. */
   final int bytes;
 
-  /** Link of {@link Outbox}. */
+  /** The next message in the {@link Outbox}. */
   @Nullable Outgoing next;
 
   Outgoing(

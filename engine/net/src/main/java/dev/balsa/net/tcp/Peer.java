@@ -20,17 +20,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another member as this one sends to it: dials it, makes the handshake, keeps the connection
- * alive, dials again when it is lost. Used by the event loop, except where it says otherwise.
+ * The outbound connection to one member. Dials, performs the handshake, sends keepalives, and
+ * reconnects. Confined to the event loop unless noted otherwise.
  *
- * <p>One idea: the connection to one member, from the first dial to its end.
+ * <p>One idea: the lifecycle of the connection to one member.
  */
 public final class Peer implements Connection.Owner {
   /*
-   * Each side dials for what it sends, and only the dialler decides when to dial again. So there is
-   * no question which of two simultaneous connections survives, and no state that both sides would
-   * have to agree on. An inbound connection shows that the member runs: a waiting dial is made at
-   * once, so a restarted member is reached within milliseconds, also after long waits.
+   * Each side dials the connection on which it sends, and only the dialer decides when to
+   * reconnect. There is thus no tie-breaking between simultaneous connections and no shared state
+   * to agree on. An inbound connection shows that the member is running and triggers any pending
+   * dial immediately, so a restarted member is reached within milliseconds even after a long
+   * backoff.
    */
 
   private final NetContext net;
@@ -73,7 +74,7 @@ public final class Peer implements Connection.Owner {
     return counters;
   }
 
-  /** The state of the connection. By any thread. */
+  /** Returns the connection status. Thread-safe. */
   public PeerConnectionStatus link(boolean inbound) {
     return new PeerConnectionStatus(
         member,
@@ -93,22 +94,22 @@ public final class Peer implements Connection.Owner {
         counters.roundTrips());
   }
 
-  /** Whether messages can be sent. By any thread. */
+  /** Returns whether messages can be sent. Thread-safe. */
   public boolean isConnected() {
     return state == State.CONNECTED;
   }
 
-  /** The queue limits of this member. By any thread. */
+  /** Returns the queue limits for this member. Thread-safe. */
   public SendQuota quota() {
     return quota;
   }
 
-  /** Finds room for a message, or counts it as dropped. By any thread. */
+  /** Reserves queue capacity for a message, or counts it as dropped. Thread-safe. */
   public boolean take(Outgoing message) {
     return quota.take(message, state);
   }
 
-  /** Takes a message for which room was found. */
+  /** Enqueues a message for which capacity was reserved. */
   void add(Outgoing message) {
     State now = state;
     if (now != State.CONNECTED && now != State.CONNECTING) {
@@ -125,7 +126,7 @@ public final class Peer implements Connection.Owner {
     sender.add(message);
   }
 
-  /** Tells the member that a group is not served any more. */
+  /** Notifies the member that a group is no longer served. */
   public void leave(long group) {
     Connection current = connection;
     if (current != null && state == State.CONNECTED) {
@@ -133,7 +134,7 @@ public final class Peer implements Connection.Owner {
     }
   }
 
-  /** Sends waiting messages, as far as the connection accepts them. */
+  /** Sends queued messages while the connection is writable. */
   public void drain() {
     try {
       sender.drain();
@@ -147,7 +148,7 @@ public final class Peer implements Connection.Owner {
     net.execute(() -> net.tell(new NetEvent.Overloaded(member, text)));
   }
 
-  /** Dials now. */
+  /** Dials immediately, unless a connection exists or this peer is stopped. */
   public void dial() {
     if (gone || net.isClosed() || connection != null) {
       return;
@@ -160,7 +161,7 @@ public final class Peer implements Connection.Owner {
     connector.dial(address.current(), dialled, cause -> closed(dialled, cause));
   }
 
-  /** The member has just shown that it runs. */
+  /** Skips the backoff because the member is known to be running. */
   void wake() {
     if (state == State.WAITING || state == State.REFUSED) {
       backoff.reset();
@@ -168,7 +169,7 @@ public final class Peer implements Connection.Owner {
     }
   }
 
-  /** The member has restarted: connections to its earlier process are dead. */
+  /** Closes the connection if it belongs to an earlier incarnation of the member. */
   void restarted(long bootCounter) {
     HelloFrame other = theirs;
     if (other != null && other.hello().identity().bootCounter() < bootCounter) {
@@ -177,10 +178,10 @@ public final class Peer implements Connection.Owner {
   }
 
   /**
-   * The member is at another address from now on. A working connection stays, since it belongs to
-   * the member; the new address is dialled when it ends.
+   * Updates the member's address. An established connection is kept; the new address is dialed when
+   * it closes.
    *
-   * @param newOther dialled in turn with the new address until one of them answers, or null
+   * @param newOther a fallback that alternates with the new address until one connects, or null
    */
   void moved(InetSocketAddress newAddress, @Nullable InetSocketAddress newOther) {
     if (!address.move(newAddress, newOther)) {
@@ -190,8 +191,8 @@ public final class Peer implements Connection.Owner {
     backoff.reset();
     Connection stale = connection;
     if (state == State.CONNECTING && stale != null) {
-      stale.close("member " + member + " has moved");
-      closed(stale, "member " + member + " has moved");
+      stale.close("member " + member + " has a new address");
+      closed(stale, "member " + member + " has a new address");
     }
     if (state == State.WAITING || state == State.REFUSED) {
       dial();
@@ -212,7 +213,7 @@ public final class Peer implements Connection.Owner {
             refuse(
                 opened,
                 new RefusalFrame(
-                    RefusalReason.TIMEOUT, "no answer to the handshake within " + millis + " ms")));
+                    RefusalReason.TIMEOUT, "no handshake response within " + millis + " ms")));
   }
 
   @Override
@@ -283,7 +284,7 @@ public final class Peer implements Connection.Owner {
       net.refused(Direction.OUTBOUND, true, member, from, refusal);
       net.heardRefusal(refusal);
     }
-    from.close("member " + member + " says: " + refusal.text());
+    from.close("member " + member + " closed the connection: " + refusal.text());
   }
 
   @Override
@@ -332,8 +333,7 @@ public final class Peer implements Connection.Owner {
     state = refused ? State.REFUSED : State.WAITING;
     empty();
     if (wasConnected) {
-      // A connection that ends as soon as it is made must not be made again and again without a
-      // wait.
+      // Reset the backoff only after a stable connection, to avoid a tight reconnect loop.
       if (System.nanoTime() - connectedNanos
           > TimeUnit.MILLISECONDS.toNanos(net.limits().retries().reconnectMillisMax())) {
         backoff.reset();
@@ -361,7 +361,7 @@ public final class Peer implements Connection.Owner {
     net.failed(text, cause);
   }
 
-  /** Looks for a sign of life and asks for the next. */
+  /** Closes the connection if it is idle, and otherwise sends a ping. */
   void tick(long nowNanos) {
     Connection current = connection;
     if (current == null || state != State.CONNECTED || current.isClosing()) {
@@ -370,7 +370,7 @@ public final class Peer implements Connection.Owner {
     if (current.silentNanos(nowNanos)
         > TimeUnit.MILLISECONDS.toNanos(net.limits().times().idleMillis())) {
       close(
-          "nothing heard from member "
+          "no data received from member "
               + member
               + " for "
               + net.limits().times().idleMillis()
@@ -381,21 +381,20 @@ public final class Peer implements Connection.Owner {
     drain();
   }
 
-  /** This process has slept: silence is no evidence. */
+  /** Resets the idle timer after this process was paused. */
   void forgive() {
     if (connection != null) {
       connection.forgive();
     }
   }
 
-  /** Ends the connection, if there is one. */
   void close(String reason) {
     if (connection != null) {
       connection.close(reason);
     }
   }
 
-  /** The transport closes, or the member is no peer any more. */
+  /** Stops permanently, because the transport is closing or the member is no longer a peer. */
   public void stop(String why) {
     gone = true;
     timer.cancel();

@@ -19,33 +19,32 @@ import java.util.zip.CRC32C;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Rare requests to the peer port of a member, each on a connection of its own and outside of Raft.
- * The caller needs the certificate of a member, but need not be one yet. Safe for use by many
- * threads.
+ * Sends infrequent non-Raft requests to a member's peer port, each on a separate connection. The
+ * caller needs a member certificate but need not be a member yet. Thread-safe.
  *
- * @param security that of the members
- * @param caller the number of the calling member; 0 if it has none yet
+ * @param security the peer security setting
+ * @param caller the number of the calling member, or 0 if it has none yet
  */
 public record PeerCalls(Security security, long caller) {
-  /** The longest request, in bytes. */
+  /** Maximum request size, in bytes. */
   public static final int REQUEST_BYTES_MAX = HelloFrame.BODY_BYTES_MAX - Long.BYTES;
 
-  /** How long a member keeps the connection of a call open, in milliseconds. */
+  /** How long a member keeps a call's connection open, in milliseconds. */
   public static final int ANSWER_MILLIS_MAX = 30_000;
 
-  /** A request that every transport answers itself, with its bootstrap id as 8 bytes. */
+  /** A built-in request to which every transport responds with its 8-byte bootstrap ID. */
   public static final Bytes BOOTSTRAP_ID = Bytes.utf8("id?");
 
   private static final int REPLY_BYTES_MAX = 64 << 10;
 
-  /** Answers calls. */
+  /** Handles calls. */
   @FunctionalInterface
   public interface Handler {
     /**
-     * Runs on the thread of the transport, and must not block.
+     * Handles a request. Called on the transport thread, and must not block.
      *
-     * @param caller as the caller says; proved only where certificates name members
-     * @return a reply of 64 KiB at most; the caller reads the message of a failure
+     * @param caller the claimed member number; verified only if certificates identify members
+     * @return a reply of at most 64 KiB; if the future fails, its message is sent to the caller
      */
     CompletableFuture<Bytes> answer(long caller, Bytes request);
   }
@@ -53,13 +52,13 @@ public record PeerCalls(Security security, long caller) {
   /**
    * Sends a request and waits for the reply.
    *
-   * @param timeoutMillis for the connection, and for each wait after it
-   * @throws ConnectException if the request has not left
-   * @throws IOException if no reply came; the member may have got the request
+   * @param timeoutMillis the timeout for connecting and for each read
+   * @throws ConnectException if the request was not sent
+   * @throws IOException if no reply was received; the request may have been delivered
    */
   public Bytes call(String host, int port, Bytes request, int timeoutMillis) throws IOException {
-    // TLS is prepared first: in a new process that can take longer than a member waits for a
-    // handshake.
+    // Set up TLS before connecting: in a new process, that can take longer than the handshake
+    // timeout.
     try (Socket socket =
         security instanceof Security.Tls tls ? TlsSockets.forMember(tls.files()) : new Socket()) {
       connect(socket, new InetSocketAddress(host, port), timeoutMillis);

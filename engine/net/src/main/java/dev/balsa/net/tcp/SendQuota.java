@@ -6,7 +6,7 @@ import dev.balsa.node.turns.Quota;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes that may wait for one member. Safe for use by many threads. */
+/** Limits the bytes queued for one member. Thread-safe. */
 final class SendQuota {
   private final long member;
   private final LinkCounters counters;
@@ -17,9 +17,9 @@ final class SendQuota {
   private volatile @Nullable String lastDrop;
 
   /**
-   * Nothing waits yet.
+   * Creates a quota.
    *
-   * @param overloadedNow told when messages begin to be dropped, by the thread that sends
+   * @param overloadedNow called on the sending thread when messages start being dropped
    */
   SendQuota(long member, NetLimits limits, LinkCounters counters, Consumer<String> overloadedNow) {
     this.member = member;
@@ -29,7 +29,7 @@ final class SendQuota {
     this.overloadedNow = overloadedNow;
   }
 
-  /** Finds room for a message, or counts it as dropped. */
+  /** Reserves queue capacity for a message, or counts it as dropped. */
   boolean take(Outgoing message, State state) {
     boolean reachable =
         state == State.CONNECTED || (state == State.CONNECTING && message.isUrgent());
@@ -45,7 +45,7 @@ final class SendQuota {
     GroupSendQuota groupQuota = message.groupQuota;
     if (groupQuota != null && !groupQuota.take(message)) {
       lastDrop =
-          "messages of group " + message.groupId() + " for member " + member + " fill its share";
+          "messages of group " + message.groupId() + " for member " + member + " exceed the group's queue share";
       return false;
     }
     if (waiting.take(message.weight())) {
@@ -63,26 +63,26 @@ final class SendQuota {
               + member
               + " are dropped: more than "
               + waiting.most()
-              + " bytes are waiting";
+              + " bytes are queued";
       lastDrop = text;
       overloadedNow.accept(text);
     }
     return false;
   }
 
-  /** Counts a message that no limit lets through as dropped. */
+  /** Counts an oversized message as dropped. */
   public void tooLarge(long bytes, long most) {
     lastDrop =
         "a message of "
             + bytes
             + " bytes for member "
             + member
-            + " was dropped; the most is "
+            + " was dropped; the limit is "
             + most;
     counters.drop();
   }
 
-  /** Gives back the room of a message that does not wait any more. */
+  /** Releases the capacity of a dequeued message. */
   void release(Outgoing message) {
     GroupSendQuota groupQuota = message.groupQuota;
     if (groupQuota != null) {
@@ -98,7 +98,7 @@ final class SendQuota {
     return urgentBytes.taken() + bulkBytes.taken();
   }
 
-  /** Why the last message was dropped for its size or for want of room, or null. */
+  /** Returns why a message was last dropped because of its size or a full queue, or null. */
   @Nullable String lastDrop() {
     return lastDrop;
   }

@@ -11,16 +11,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns waiting messages for one member into frames as fast as its connection accepts them. Used by
- * the event loop only.
+ * Encodes the messages queued for one member as fast as the connection accepts them. Confined to
+ * the event loop.
  */
 final class Sender {
   /*
-   * Messages are encoded only when the connection has room, so that until then an urgent one can
-   * still go first and a waiting payload is no more than a reference. Short messages are encoded
-   * one after the other into one buffer: one write and one system call for a batch. A message that
-   * is longer than a frame is encoded once and leaves as fragments; urgent messages can go in
-   * between.
+   * Messages are encoded only when the connection is writable, so urgent messages can still
+   * overtake them and a queued payload costs only a reference. Small messages share one buffer, so
+   * a batch takes one system call. A message larger than a frame is encoded once and sent in
+   * fragments, between which urgent messages may be sent.
    */
 
   private static final int BATCH_BYTES = 32 << 10;
@@ -34,20 +33,22 @@ final class Sender {
   private boolean pingDue;
   private boolean draining;
 
-  /** Calls {@code done} with each message that has left the queue, sent or not. */
+  /**
+   * Creates a sender that calls {@code done} for each dequeued message, whether sent or dropped.
+   */
   Sender(long overtakeNanos, Consumer<Outgoing> done) {
     this.sendQueue = new SendQueue<>(overtakeNanos);
     this.done = done;
   }
 
-  /** Sends over this connection from now on, beginning with the waiting messages. */
+  /** Starts sending on a connection, beginning with the queued messages. */
   void attach(Connection newConnection, int newFrameBytesMax) {
     connection = newConnection;
     frameBytesMax = newFrameBytesMax;
     drain();
   }
 
-  /** The connection is gone. */
+  /** Called when the connection is closed. */
   void detach() {
     connection = null;
     pingDue = false;
@@ -57,7 +58,7 @@ final class Sender {
     }
   }
 
-  /** Drops all waiting messages. */
+  /** Drops all queued messages. */
   void clear() {
     for (Outgoing next = sendQueue.peek(0); next != null; next = sendQueue.peek(0)) {
       sendQueue.remove(next);
@@ -70,15 +71,12 @@ final class Sender {
     sendQueue.add(message, System.nanoTime());
   }
 
-  /**
-   * Has the next {@link #drain} ask the other side for a sign of life, before anything else that
-   * waits.
-   */
+  /** Makes the next {@link #drain} send a ping ahead of all queued messages. */
   void ping() {
     pingDue = true;
   }
 
-  /** Writes as much as the connection takes. */
+  /** Writes while the connection is writable. */
   void drain() {
     Connection to = connection;
     if (to == null || draining) {

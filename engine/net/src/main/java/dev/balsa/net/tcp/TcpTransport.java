@@ -33,15 +33,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages between members over TCP: for each pair one connection in each direction, made by the
- * side that sends on it. Safe for use by many threads.
+ * A TCP transport between members. Each pair has one connection per direction, dialed by the
+ * sending side. Thread-safe.
  *
- * <p>Messages of one member arrive in the order in which one thread sent them, except that when a
- * connection is full those without payloads (heartbeats, votes, answers) overtake those with. A
- * message is dropped, and counted in {@link PeerConnectionStatus}, if its member is not connected
- * or too much waits for it.
+ * <p>Messages that one thread sends to a member arrive in order, except that messages without
+ * payloads (heartbeats, votes, responses) overtake the others on a congested connection. A message
+ * is dropped, and counted in {@link PeerConnectionStatus}, if the member is not connected or its
+ * queue is full.
  *
- * <p>One idea: the whole transport, as a node and an operator see it.
+ * <p>One idea: the transport's interface to nodes and operators.
  */
 public final class TcpTransport implements Transport {
   private static final System.Logger LOGGER = AsyncLogger.of(TcpTransport.class);
@@ -56,7 +56,7 @@ public final class TcpTransport implements Transport {
   private volatile boolean closed;
   private volatile Set<Long> cutOff = Set.of();
 
-  /** The parts that exist between start and close. */
+  /** The state that exists only between start and close. */
   private record Running(NetContext net, Acceptor acceptor, InetSocketAddress address) {}
 
   private TcpTransport(
@@ -74,25 +74,25 @@ public final class TcpTransport implements Transport {
             KnownPeer.MAX);
   }
 
-  /** A transport without a listener, not started yet. */
+  /** Creates an unstarted transport without a listener. */
   public static TcpTransport of(NetSettings settings) {
     return of(settings, NetListener.NONE);
   }
 
-  /** A transport that is not started yet. */
+  /** Creates an unstarted transport. */
   public static TcpTransport of(NetSettings settings, NetListener listener) {
     return of(settings, listener, InetAddress::getByName);
   }
 
-  /** With names that are looked up in another way. */
+  /** Creates an unstarted transport with a custom host resolver. */
   static TcpTransport of(NetSettings settings, NetListener listener, HostResolver hostResolver) {
     return new TcpTransport(settings, listener, hostResolver, Groups.one());
   }
 
   /**
-   * Starts connections that carry the messages of many groups; see {@link #serve}.
+   * Starts a transport that multiplexes many groups; see {@link #serve}.
    *
-   * @throws UncheckedIOException as {@link #start}
+   * @throws UncheckedIOException see {@link #start}
    */
   public static TcpTransport startMultiplexed(
       NetSettings settings, NetListener listener, int groupsMax) {
@@ -103,13 +103,12 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * Listens and begins to dial the other members.
+   * Starts listening and dialing the other members.
    *
-   * @throws UncheckedIOException with a {@link BindException} that names the next step if the
-   *     address cannot be used
-   * @throws UncheckedIOException with a {@link CertificateFilesException} if there are no usable
-   *     certificates
-   * @throws IllegalStateException if it was started or closed before
+   * @throws UncheckedIOException caused by a {@link BindException} if the address cannot be bound
+   * @throws UncheckedIOException caused by a {@link CertificateFilesException} if the certificates
+   * cannot be loaded
+   * @throws IllegalStateException if the transport was already started or closed
    */
   @Override
   public synchronized void start(Receiver receiver) {
@@ -121,11 +120,10 @@ public final class TcpTransport implements Transport {
   private void checkNew() {
     if (closed || running != null) {
       throw new IllegalStateException(
-          "the transport was " + (closed ? "closed" : "started") + " before; make a new one");
+          "the transport was already " + (closed ? "closed" : "started") + "; create a new one");
     }
   }
 
-  /** Listens and begins to dial, as {@link #start}. */
   private synchronized void open() {
     checkNew();
     Certificates certificates = certificates();
@@ -160,7 +158,7 @@ public final class TcpTransport implements Transport {
     String own =
         CertificateNames.member(
             settings.cluster(), MemberId.number(settings.identity().memberId()));
-    // A longer handshake timeout also gives a slow volume more time, in the default proportion.
+    // Scale the read timeout with the handshake timeout, keeping the default ratio.
     int readTimeoutMillis =
         Math.max(
             Certificates.DEFAULT_READ_TIMEOUT_MILLIS,
@@ -187,7 +185,7 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * Returns the certificates of the peer port, as by {@link Certificates#poll}; empty without TLS.
+   * Returns the peer port's certificates (see {@link Certificates#poll}), or empty without TLS.
    */
   public Optional<CurrentCertificates> pollCertificates() {
     return Optional.ofNullable(running)
@@ -203,7 +201,7 @@ public final class TcpTransport implements Transport {
    */
   public void serve(long group, Receiver receiver) {
     if (closed) {
-      throw new IllegalStateException("the transport was closed; make a new one");
+      throw new IllegalStateException("the transport is closed; create a new one");
     }
     groups.add(group, uncut(receiver));
   }
@@ -222,7 +220,7 @@ public final class TcpTransport implements Transport {
     return groups.size();
   }
 
-  /** A receiver that hears nothing from members that are cut off. */
+  /** Wraps a receiver to drop messages from partitioned members. */
   private Receiver uncut(Receiver receiver) {
     return new Receiver() {
       @Override
@@ -240,22 +238,21 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * Breaks the network on purpose, for tests and lessons: from now on messages to and from these
-   * members are lost. Connections stay, as they do when a network goes silent.
+   * Simulates a network partition, for tests and teaching. Messages to and from the given members
+   * are dropped, but the connections stay open.
    *
-   * @param members the members that cannot be reached any more; empty heals
+   * @param members the unreachable members; an empty set heals the partition
    */
   public void cutOff(Set<Long> members) {
     cutOff = Set.copyOf(members);
   }
 
   /**
-   * Sets the other members: dials new ones, disconnects those that are left out, and dials moved
-   * ones at their new address. Working connections stay, also that of a moved member, for a
-   * connection belongs to a member and not to an address. Returns at once.
+   * Sets the peers: dials new members, disconnects omitted ones, and updates changed addresses. An
+   * established connection is kept even if the member's address changed. Does not block.
    *
-   * @param members all of them with where they listen; as in {@link NetSettings#peers}
-   * @throws IllegalArgumentException if a member id is not positive or two members share an address
+   * @param members all members and their addresses; see {@link NetSettings#peers}
+   * @throws IllegalArgumentException if a member ID is not positive or two members share an address
    */
   public void peers(Map<Long, InetSocketAddress> members) {
     Map<Long, InetSocketAddress> others = NetSettings.others(settings.identity(), members);
@@ -263,15 +260,15 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * {@inheritDoc} An address in the log comes before one in the settings. A removed member may
-   * still connect, to be told of its removal, unless another member has its address now.
+   * {@inheritDoc} Addresses in the log override those in the settings. A removed member may still
+   * connect, so that it can be notified of its removal, unless another member now has its address.
    */
   @Override
   public void members(Configuration configuration) {
     members(settings.groupId(), configuration);
   }
 
-  /** As {@link #members(Configuration)}, for the given group. */
+  /** Like {@link #members(Configuration)}, for the given group. */
   public void members(long group, Configuration configuration) {
     for (Configuration.Address each : configuration.addresses()) {
       if (MemberAddresses.parsed(each.address()) == null) {
@@ -287,7 +284,10 @@ public final class TcpTransport implements Transport {
     change(() -> admission.configured(group, configuration));
   }
 
-  /** Before the start by the caller; after it only the event loop may use {@link #admission}. */
+  /**
+   * Runs a change inline before the start, and afterward on the event loop, which then owns {@link
+   * #admission}.
+   */
   private synchronized void change(Runnable change) {
     Running now = running;
     if (now == null) {
@@ -302,11 +302,11 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * {@inheritDoc} A member without an address, as one that was just removed, cannot be reached.
+   * {@inheritDoc} Messages to a member without an address, such as a removed one, are dropped.
    *
-   * @throws IllegalArgumentException if the member is this one, or the message names another sender
-   *     or receiver
-   * @throws IllegalStateException if the transport was not started
+   * @throws IllegalArgumentException if the recipient is this member, or the message has a
+   * different sender or recipient
+   * @throws IllegalStateException if the transport has not been started
    */
   @Override
   public void send(long to, PeerMessage message) {
@@ -317,7 +317,7 @@ public final class TcpTransport implements Transport {
   public void send(long group, @Nullable GroupSendQuota groupQuota, long to, PeerMessage message) {
     Running now = started();
     if (to == settings.identity().memberId()) {
-      throw new IllegalArgumentException("a message from member " + to + " to itself");
+      throw new IllegalArgumentException("cannot send a message from member " + to + " to itself");
     }
     if (message instanceof PeerMessage.Consensus consensus) {
       checkAddressee(to, consensus.message());
@@ -338,8 +338,7 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * {@inheritDoc} It takes a connection in each direction: one for the request and one for the
-   * answer.
+   * {@inheritDoc} Requires a connection in each direction, one for requests and one for responses.
    */
   @Override
   public boolean isConnected(long member) {
@@ -359,7 +358,7 @@ public final class TcpTransport implements Transport {
               + message.from()
               + " to "
               + message.to()
-              + " cannot go from member "
+              + " cannot be sent from member "
               + own
               + " to "
               + to);
@@ -378,30 +377,31 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * Where this member listens, with the port the system chose.
+   * Returns the address that this member listens on, including the actual port.
    *
-   * @throws IllegalStateException if the transport was not started
+   * @throws IllegalStateException if the transport has not been started
    */
   public InetSocketAddress boundAddress() {
     return started().address();
   }
 
   /**
-   * Listens at a further address.
+   * Listens on an additional address.
    *
-   * @throws BindException if the address cannot be used
-   * @throws dev.balsa.net.InsecureListenException if it is not fit for the security
-   * @throws IllegalStateException if the transport was not started
+   * @throws BindException if the address cannot be bound
+   * @throws dev.balsa.net.InsecureListenException if the security setting does not permit the
+   * address
+   * @throws IllegalStateException if the transport has not been started
    */
   public void listen(InetSocketAddress address) throws BindException {
-    settings.security().check(address, "the other members");
+    settings.security().check(address, "peers");
     started().acceptor().listen(address);
   }
 
   /**
-   * Answers the calls of other processes from now on, and returns the means to call them.
+   * Sets the handler for incoming calls and returns a client for outgoing ones.
    *
-   * @throws IllegalStateException if the transport was not started
+   * @throws IllegalStateException if the transport has not been started
    */
   public PeerCalls calls(PeerCalls.Handler handler) {
     started().acceptor().calls(handler);
@@ -416,7 +416,10 @@ public final class TcpTransport implements Transport {
     return now;
   }
 
-  /** The state of the connection to each other member; empty before the start. */
+  /**
+   * Returns the connection status of each peer, or an empty map if the transport has not been
+   * started.
+   */
   public Map<Long, PeerConnectionStatus> status() {
     Running now = running;
     Map<Long, PeerConnectionStatus> links = new TreeMap<>();
@@ -430,8 +433,8 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * {@inheritDoc} Returns after {@code closeMillis} at the latest, and at once if called by the
-   * transport's own thread.
+   * {@inheritDoc} Waits for at most {@code closeMillis}, and does not wait if called on the
+   * transport thread.
    */
   @Override
   public void close() {
@@ -452,7 +455,7 @@ public final class TcpTransport implements Transport {
     net.execute(() -> {
       now.acceptor().stop();
       drain();
-      net.peers().values().forEach(peer -> peer.stop("this member stops"));
+      net.peers().values().forEach(peer -> peer.stop("this member is shutting down"));
     });
     int millis = settings.limits().times().closeMillis();
     var terminated = net.loops().group().shutdownGracefully(0, millis, TimeUnit.MILLISECONDS);

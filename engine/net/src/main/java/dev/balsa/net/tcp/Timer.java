@@ -5,7 +5,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One thing that is to happen later, if it is not called off. Used by the event loop only. */
+/** A cancelable one-shot timer. Confined to the event loop. */
 final class Timer {
   private final EventLoop loop;
   private @Nullable ScheduledFuture<?> due;
@@ -14,7 +14,7 @@ final class Timer {
     this.loop = loop;
   }
 
-  /** Runs the task after a time, and cancels an earlier schedule. */
+  /** Schedules a task, canceling any previously scheduled one. */
   void set(long millis, Runnable task) {
     cancel();
     due = loop.schedule(task, millis, TimeUnit.MILLISECONDS);

@@ -9,9 +9,9 @@ import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
-/** Trusts a connecting side only if its certificate has a name that the rules allow. */
+/** A trust manager that also requires a client certificate to have an allowed name. */
 record AllowedNames(X509TrustManager authorities, TlsRules rules) implements X509TrustManager {
-  /** Kinds of subject alternative names (RFC 5280, §4.2.1.6). */
+  /** Subject alternative name types (RFC 5280, §4.2.1.6). */
   private static final Integer DNS_NAME = 2;
 
   private static final Integer IP_ADDRESS = 7;
@@ -23,11 +23,11 @@ record AllowedNames(X509TrustManager authorities, TlsRules rules) implements X50
     String name = CertificateNames.commonName(chain[0]);
     if (!rules.commonNames().isEmpty() && !rules.commonNames().contains(name)) {
       throw new CertificateException(
-          "the common name '" + name + "' is none of the allowed ones, " + rules.commonNames());
+          "the common name '" + name + "' is not among the allowed names " + rules.commonNames());
     }
     if (!rules.hosts().isEmpty() && !namesAllowedHost(chain[0])) {
       throw new CertificateException(
-          "the certificate of '" + name + "' names none of the allowed hosts, " + rules.hosts());
+          "the certificate of '" + name + "' is not valid for any of the allowed hosts " + rules.hosts());
     }
   }
 

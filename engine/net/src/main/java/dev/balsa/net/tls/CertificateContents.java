@@ -21,8 +21,8 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of the files at one moment. Two are equal if every byte is; no other sign shows for
- * sure that a file was replaced.
+ * A snapshot of the contents of the TLS files. Contents are compared byte by byte, because that is
+ * the only reliable way to detect a replaced file.
  */
 final class CertificateContents {
   private static final int PROBE_BYTES = 32;
@@ -57,18 +57,18 @@ final class CertificateContents {
         revoked == null ? null : bytes(revoked));
   }
 
-  /** All of a file that is not too long. */
+  /** Reads a whole file, subject to the size limit. */
   static byte[] bytes(Path file) throws CertificateFilesException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(TlsFiles.FILE_BYTES_MAX + 1);
       if (bytes.length > TlsFiles.FILE_BYTES_MAX) {
         throw new CertificateFilesException(
-            file + " is longer than " + TlsFiles.FILE_BYTES_MAX + " bytes; is it the right one?",
+            file + " is larger than " + TlsFiles.FILE_BYTES_MAX + " bytes; check the path",
             null);
       }
       return bytes;
     } catch (NoSuchFileException e) {
-      throw new CertificateFilesException("there is no " + file + "; check the path", e);
+      throw new CertificateFilesException("cannot open " + file + ": no such file", e);
     } catch (CertificateFilesException e) {
       throw e;
     } catch (IOException e) {
@@ -86,10 +86,10 @@ final class CertificateContents {
   }
 
   /**
-   * The TLS contexts for these contents.
+   * Validates the contents and builds the certificates for handshakes.
    *
-   * @param name the name that the own certificate must have, or null for any
-   * @param clock the time at which certificates must be valid
+   * @param name the name required in the local certificate, or null for any
+   * @param clock supplies the time at which certificates must be valid
    */
   CurrentCertificates use(@Nullable String name, InstantSource clock)
       throws CertificateFilesException {
@@ -104,9 +104,9 @@ final class CertificateContents {
     if (name != null && !CertificateNames.of(own).contains(name)) {
       throw new CertificateFilesException(
           files.certificate()
-              + " names "
+              + " is issued for "
               + CertificateNames.of(own)
-              + "; the certificate of this member must name "
+              + "; this member's certificate must be issued for "
               + name,
           null);
     }
@@ -127,7 +127,7 @@ final class CertificateContents {
     } catch (CertificateFilesException e) {
       throw e;
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-      throw new CertificateFilesException("the certificates cannot be used: " + e, e);
+      throw new CertificateFilesException("cannot load the certificates: " + e, e);
     }
   }
 
@@ -141,17 +141,20 @@ final class CertificateContents {
     }
   }
 
-  /** Why this side's certificate does not count at a time; empty if it does. */
+  /**
+   * Returns why the local certificate is invalid at the given time, or an empty string if it is
+   * valid.
+   */
   String untimely(X509Certificate own, Instant now) {
     Instant from = own.getNotBefore().toInstant();
     Instant until = own.getNotAfter().toInstant();
     return now.isBefore(from) || now.isAfter(until)
         ? files.certificate()
-            + " is valid from "
+            + " is valid only from "
             + from
             + " to "
             + until
-            + " and not now; renew it, or set the clock"
+            + "; renew it or check the clock"
         : "";
   }
 
@@ -164,7 +167,7 @@ final class CertificateContents {
           default ->
               throw new CertificateFilesException(
                   files.certificate()
-                      + " has a key of the kind "
+                      + " has unsupported key type "
                       + own.getPublicKey().getAlgorithm()
                       + "; use RSA, EC or Ed25519",
                   null);
@@ -180,12 +183,12 @@ final class CertificateContents {
       verifying.update(probe);
       if (!verifying.verify(signed)) {
         throw new CertificateFilesException(
-            files.key() + " is not the key of " + files.certificate() + "; give both of one pair",
+            files.key() + " does not match the certificate " + files.certificate() + "; specify a matching key pair",
             null);
       }
     } catch (GeneralSecurityException e) {
       throw new CertificateFilesException(
-          files.key() + " is not the key of " + files.certificate() + ": " + e, e);
+          files.key() + " does not match the certificate " + files.certificate() + ": " + e, e);
     }
   }
 

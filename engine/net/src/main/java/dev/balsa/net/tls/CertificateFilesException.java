@@ -3,7 +3,10 @@ package dev.balsa.net.tls;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Certificate files cannot be used. The text names the file, the fault and the next step. */
+/**
+ * Thrown if certificate files cannot be used. The message identifies the file, the problem, and the
+ * remedy.
+ */
 public final class CertificateFilesException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -14,17 +14,17 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
-/** The names that certificates give to members. */
+/** Builds and extracts the member names used in certificates. */
 public final class CertificateNames {
-  /** The kind of a URI among the alternative names of a subject (RFC 5280, §4.2.1.6). */
+  /** The subject alternative name type for URIs (RFC 5280, §4.2.1.6). */
   private static final Integer URI_KIND = 6;
 
   private CertificateNames() {}
 
   /**
-   * The name of a member, which its certificate bears as a URI among its subject alternative names:
-   * {@code balsa://CLUSTER/member/ID}. In the cluster's name everything but {@code A-Z a-z 0-9 . _
-   * -} is escaped as in a web form, with {@code %20} for a space.
+   * Returns the URI that identifies a member in its certificate's subject alternative names: {@code
+   * balsa://CLUSTER/member/ID}. In the cluster name, all characters except {@code A-Z a-z 0-9 . _
+   * -} are percent-encoded.
    */
   public static String member(String cluster, long id) {
     String escaped =
@@ -33,28 +33,27 @@ public final class CertificateNames {
   }
 
   /**
-   * Compares the names in the certificate of another member with the number that it gives itself.
+   * Returns a check that a peer's certificate matches the member number it claims.
    *
-   * @param names all URIs in it, or null if it has shown none
+   * @param names the URIs in the certificate, or null if the peer presented none
    */
   public static Certified certified(String cluster, @Nullable Set<String> names) {
     return number -> {
       String name = member(cluster, number);
       return names != null && names.contains(name)
           ? null
-          : "expected a certificate that names "
+          : "expected a certificate for "
               + name
               + ", got "
               + (names == null ? "none" : names)
-              + "; give member "
+              + "; issue a certificate for member "
               + number
               + " of cluster "
-              + cluster
-              + " its own";
+              + cluster;
     };
   }
 
-  /** All URIs that a certificate names. */
+  /** Returns the URIs among a certificate's subject alternative names. */
   public static Set<String> of(X509Certificate certificate) {
     Set<String> names = new TreeSet<>();
     try {
@@ -73,7 +72,7 @@ public final class CertificateNames {
   }
 
   /**
-   * The common name of a certificate's subject; the last one of several, empty if there is none.
+   * Returns the last common name in a certificate's subject, or an empty string if there is none.
    */
   public static String commonName(X509Certificate certificate) {
     try {

@@ -11,30 +11,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of a process, as fresh as their files. Files are read on a thread of its own,
- * since a disk may hang and heartbeats must not. Safe for use by many threads.
+ * The certificates of a process, reloaded when their files change. Files are read on a dedicated
+ * thread, so that a hung disk cannot delay heartbeats. Thread-safe.
  */
 public final class Certificates implements AutoCloseable {
   /*
-   * Certificates are replaced file by file, so for a moment certificate and key may not belong
-   * together; and people make mistakes. In both cases the pair that works goes on, and the next
-   * handshake looks again. Connections that exist are not touched: that is what makes a change of
-   * certificates cost no request.
+   * Files are replaced one at a time, so the certificate and key may briefly mismatch, and
+   * operators make mistakes. In both cases the last working pair stays in use, and the next
+   * handshake rereads the files. Existing connections are unaffected, so certificate rotation fails
+   * no requests.
    */
 
-  /** Receives the results of reading changed files; called by the thread that reads them. */
+  /** Receives the results of reloads. Called on the thread that reads the files. */
   public interface Watcher {
-    /** New files are in use. */
+    /** Called when new files have been loaded. */
     void loaded(String text);
 
     /**
-     * New files cannot be used, and the old ones stay in use; or those in use are past their dates.
-     * Told once for each change.
+     * Called when new files cannot be used and the previous ones remain in use, or when the current
+     * certificate is outside its validity period. Called once per change.
      */
     void kept(String text);
   }
 
-  /** How long a handshake waits for the files by default, in milliseconds. */
+  /** Default time that a handshake waits for the files to be read, in milliseconds. */
   public static final int DEFAULT_READ_TIMEOUT_MILLIS = 2_000;
 
   private final TlsFiles files;
@@ -49,7 +49,7 @@ public final class Certificates implements AutoCloseable {
   /** Whether the revocation list file differs from the list in use, which may lack revocations. */
   private volatile boolean revocationListStale;
 
-  /** A look at the files that has not begun, or null. */
+  /** The pending reload that has not started yet, or null. */
   private @Nullable CompletableFuture<@Nullable Void> next;
 
   private CertificateContents contents;
@@ -79,24 +79,24 @@ public final class Certificates implements AutoCloseable {
   }
 
   /**
-   * Reads the files.
+   * Loads the certificates.
    *
-   * @param name that the own certificate must bear among its URIs, or null for any
-   * @throws CertificateFilesException if they cannot be used
+   * @param name a URI required in the local certificate, or null for any
+   * @throws CertificateFilesException if the files cannot be used
    */
   public static Certificates load(TlsFiles files, @Nullable String name, Watcher watcher)
       throws CertificateFilesException {
     return load(files, name, watcher, DEFAULT_READ_TIMEOUT_MILLIS);
   }
 
-  /** As {@link #load(TlsFiles, String, Watcher)}, with the given timeout for {@link #fresh}. */
+  /** Like {@link #load(TlsFiles, String, Watcher)}, with the given timeout for {@link #fresh}. */
   public static Certificates load(
       TlsFiles files, @Nullable String name, Watcher watcher, int readTimeoutMillis)
       throws CertificateFilesException {
     return load(files, name, watcher, readTimeoutMillis, InstantSource.system());
   }
 
-  /** As {@link #load(TlsFiles, String, Watcher, int)}, by a clock. */
+  /** Like {@link #load(TlsFiles, String, Watcher, int)}, with the given clock. */
   static Certificates load(
       TlsFiles files,
       @Nullable String name,
@@ -109,17 +109,17 @@ public final class Certificates implements AutoCloseable {
     return new Certificates(files, name, watcher, readTimeoutMillis, clock, contents, current);
   }
 
-  /** The certificates in use. */
+  /** Returns the certificates in use. */
   public CurrentCertificates current() {
     return current;
   }
 
   /**
-   * Reads the files again, then hands over the certificates in use. If the files cannot be read
-   * within the read timeout, hands over the old ones. If there is a revocation list and its latest
-   * version cannot be used, the certificates that are handed over reject every handshake.
+   * Rereads the files and passes the current certificates to the callback. If reading times out,
+   * passes the previous certificates. If a revocation list is configured and its latest version
+   * cannot be loaded, the certificates passed reject every handshake.
    *
-   * @param then called once, by any thread; it must not block
+   * @param then called once, on any thread; must not block
    */
   public void fresh(Consumer<CurrentCertificates> then) {
     if (hangs.get()) {
@@ -133,18 +133,18 @@ public final class Certificates implements AutoCloseable {
           .whenComplete((read, late) -> {
             if (late != null && hangs.compareAndSet(false, true)) {
               watcher.kept(
-                  "the files of the certificates could not be read within "
+                  "the certificate files could not be read within "
                       + readTimeoutMillis
                       + " ms; "
                       + (files.revoked() == null
-                          ? "the former certificates stay in use"
+                          ? "the previous certificates remain in use"
                           : "new connections are rejected")
-                      + " until they can");
+                      + " until they can be read");
             }
             then.accept(forHandshake(late != null));
           });
     } catch (RejectedExecutionException closed) {
-      // The connection that waits for this handshake is closed as well.
+      // The connection waiting for this handshake is closed as well.
     }
   }
 
@@ -157,7 +157,7 @@ public final class Certificates implements AutoCloseable {
         : current;
   }
 
-  /** The next look at the files; connections that come before it begins share it. */
+  /** Schedules a reload, which is shared by all connections that arrive before it starts. */
   private synchronized CompletableFuture<@Nullable Void> nextLook() {
     CompletableFuture<@Nullable Void> shared = next;
     if (shared == null) {
@@ -188,7 +188,7 @@ public final class Certificates implements AutoCloseable {
         current = now.use(name, clock);
         contents = now;
         watcher.loaded(
-            "new certificates are in use; this side's is valid to "
+            "loaded new certificates; the local certificate is valid until "
                 + current.own().getNotAfter().toInstant());
       }
       revocationListStale = false;
@@ -199,7 +199,7 @@ public final class Certificates implements AutoCloseable {
           e.getMessage()
               + (revocationListStale
                   ? "; new connections are rejected until the revocation list can be loaded"
-                  : "; the former certificates stay in use"));
+                  : "; the previous certificates remain in use"));
     }
   }
 
@@ -219,7 +219,7 @@ public final class Certificates implements AutoCloseable {
     return current;
   }
 
-  /** Reads no more. */
+  /** Stops reloading. */
   @Override
   public void close() {
     reader.shutdown();

@@ -145,7 +145,7 @@ record ChainVerifier(
     } else if (revoked != null) {
       PKIXRevocationChecker checker =
           (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
-      // The lists are in the file: a handshake needs no network.
+      // Use only the CRLs from the file, so that a handshake never accesses the network.
       checker.setOptions(
           EnumSet.of(
               PKIXRevocationChecker.Option.PREFER_CRLS, PKIXRevocationChecker.Option.NO_FALLBACK));

@@ -46,12 +46,12 @@ public final class CurrentCertificates {
     this.rules = rules;
   }
 
-  /** Returns this side's certificate. */
+  /** Returns the local certificate. */
   public X509Certificate own() {
     return chain.getFirst();
   }
 
-  /** Returns this side's certificate, followed by the issuers in its file. */
+  /** Returns the local certificate, followed by the issuers in its file. */
   public List<X509Certificate> chain() {
     return chain;
   }
@@ -100,7 +100,7 @@ public final class CurrentCertificates {
     return socket;
   }
 
-  /** Returns a copy that rejects every certificate of the other side with this reason. */
+  /** Returns a copy that rejects every peer certificate with the given reason. */
   CurrentCertificates rejecting(String reason) {
     return new CurrentCertificates(chain, authorities, keys, new RejectAll(reason), rules);
   }
@@ -111,7 +111,7 @@ public final class CurrentCertificates {
       context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime supports TLS", e);
+      throw new IllegalStateException("TLS is not available", e);
     }
   }
 

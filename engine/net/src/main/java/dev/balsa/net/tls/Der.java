@@ -9,12 +9,14 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Writes the few forms of DER (X.690) that certificates are made of. */
+/** Encodes the subset of DER (X.690) needed for certificates. */
 final class Der {
   static final int OCTET_STRING = 0x04;
   static final int SEQUENCE = 0x30;
 
-  /** UTCTime says nothing of centuries: from 2050 on it is the other form (RFC 5280, §4.1.2.5). */
+  /**
+   * UTCTime has a two-digit year, so GeneralizedTime is required from 2050 (RFC 5280, §4.1.2.5).
+   */
   private static final int UTC_TIME_YEAR_MAX = 2049;
 
   private static final DateTimeFormatter UTC_TIME =
@@ -24,7 +26,7 @@ final class Der {
 
   private Der() {}
 
-  /** A value of a kind: its tag, its length, and the parts one after the other. */
+  /** Encodes a tag, a length, and the concatenated parts. */
   static byte[] of(int tag, byte[]... parts) {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     for (byte[] part : parts) {
@@ -65,12 +67,12 @@ final class Der {
     return of(0x02, number.toByteArray());
   }
 
-  /** Whole bytes as bits. */
+  /** Encodes bytes as a BIT STRING. */
   static byte[] bits(byte[] bytes) {
     return of(0x03, new byte[] {0}, bytes);
   }
 
-  /** Named bits, the first of them the highest of the byte. */
+  /** Encodes named bits, starting with the most significant bit of the byte. */
   static byte[] flags(int highBits) {
     return of(0x03, new byte[] {(byte) Integer.numberOfTrailingZeros(highBits), (byte) highBits});
   }
@@ -88,7 +90,7 @@ final class Der {
     return utc ? ascii(0x17, UTC_TIME.format(time)) : ascii(0x18, GENERALIZED_TIME.format(time));
   }
 
-  /** An object identifier as dots separate its numbers. */
+  /** Encodes an object identifier given in dotted notation. */
   static byte[] oid(String dotted) {
     String[] numbers = dotted.split("\\.", -1);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -103,7 +105,10 @@ final class Der {
     return of(0x06, body.toByteArray());
   }
 
-  /** The first element of a well-formed sequence; that element must be shorter than 128 bytes. */
+  /**
+   * Returns the first element of a well-formed sequence. The element must be shorter than 128
+   * bytes.
+   */
   static byte[] firstElement(byte[] sequence) {
     int start = 2 + (sequence[1] < 0 ? sequence[1] & 0x7f : 0);
     return Arrays.copyOfRange(sequence, start, start + 2 + (sequence[start + 1] & 0x7f));

@@ -5,28 +5,28 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 
 /**
- * Reads keys for signatures from files of at most {@link TlsFiles#FILE_BYTES_MAX} bytes. Errors
- * name the file.
+ * Reads signing keys from files of at most {@link TlsFiles#FILE_BYTES_MAX} bytes. Error messages
+ * include the file name.
  */
 public final class KeyFiles {
   private KeyFiles() {}
 
-  /** A shared secret: all bytes of the file. */
+  /** Returns the entire file as a shared secret. */
   public static byte[] secret(Path file) throws CertificateFilesException {
     return CertificateContents.bytes(file);
   }
 
   /**
-   * The public key or the first certificate's key in a PEM file; the algorithm is the JDK's name,
-   * such as RSA.
+   * Returns the public key in a PEM file, or that of its first certificate. The algorithm is a JDK
+   * standard name, such as RSA.
    */
   public static PublicKey publicKey(Path file, String algorithm) throws CertificateFilesException {
     return Pem.publicKey(file, CertificateContents.bytes(file), algorithm);
   }
 
   /**
-   * The private key in a PEM file (PKCS #8, PKCS #1 or SEC 1), with the algorithm and curve of a
-   * public key.
+   * Returns the private key in a PEM file (PKCS #8, PKCS #1, or SEC 1), using the algorithm and
+   * curve of the given public key.
    */
   public static PrivateKey privateKey(Path file, PublicKey like) throws CertificateFilesException {
     return Pem.key(file, CertificateContents.bytes(file), like);

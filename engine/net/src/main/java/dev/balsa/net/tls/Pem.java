@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes the contents of PEM files: certificates, private keys, revocation lists. */
+/** Reads and writes PEM-encoded certificates, private keys, and revocation lists. */
 final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]*)-----END \\1-----");
@@ -30,7 +30,6 @@ final class Pem {
 
   private Pem() {}
 
-  /** The block between two lines of dashes. */
   private static final class Block {
     private final String label;
     private final byte[] bytes;
@@ -49,13 +48,13 @@ final class Pem {
         blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
       } catch (IllegalArgumentException e) {
         throw new CertificateFilesException(
-            file + " has a " + matcher.group(1) + " that is no Base64; write the file again", e);
+            file + " contains a " + matcher.group(1) + " block with invalid Base64; regenerate the file", e);
       }
     }
     return blocks;
   }
 
-  /** The certificates of a file, in its order; at least one. */
+  /** Returns the certificates in a file, in order. There must be at least one. */
   static List<X509Certificate> certificates(Path file, byte[] text)
       throws CertificateFilesException {
     List<X509Certificate> certificates = new ArrayList<>();
@@ -67,21 +66,21 @@ final class Pem {
                   CertificateFactory.getInstance("X.509")
                       .generateCertificate(new ByteArrayInputStream(block.bytes)));
         } catch (GeneralSecurityException e) {
-          throw new CertificateFilesException(file + " has a certificate in pieces: " + e, e);
+          throw new CertificateFilesException(file + " contains a malformed certificate: " + e, e);
         }
       }
     }
     if (certificates.isEmpty()) {
       throw new CertificateFilesException(
-          file + " has no certificate; it must be PEM, with BEGIN CERTIFICATE", null);
+          file + " contains no certificate; expected PEM with BEGIN CERTIFICATE", null);
     }
     return certificates;
   }
 
-  /** The lists of revoked certificates of a file; at least one. */
+  /** Returns the revocation lists in a file. There must be at least one. */
   static List<X509CRL> revoked(Path file, byte[] text) throws CertificateFilesException {
     List<X509CRL> lists = new ArrayList<>();
-    // etcd reads its lists as DER.
+    // etcd reads revocation lists as DER.
     boolean isDer = text.length > 0 && text[0] == Der.SEQUENCE;
     for (Block block : isDer ? List.of(new Block(CRL_LABEL, text)) : blocks(file, text)) {
       if (block.label.equals(CRL_LABEL)) {
@@ -91,21 +90,21 @@ final class Pem {
                   .generateCRL(new ByteArrayInputStream(block.bytes));
           lists.add((X509CRL) list);
         } catch (GeneralSecurityException e) {
-          throw new CertificateFilesException(file + " has a list in pieces: " + e, e);
+          throw new CertificateFilesException(file + " contains a malformed revocation list: " + e, e);
         }
       }
     }
     if (lists.isEmpty()) {
       throw new CertificateFilesException(
-          file + " has no list of revoked certificates; it must be PEM, with BEGIN X509 CRL", null);
+          file + " contains no revocation list; expected PEM with BEGIN X509 CRL", null);
     }
     return lists;
   }
 
   /**
-   * The private key of a file.
+   * Returns the private key in a file.
    *
-   * @param own the public key in its certificate
+   * @param own the public key of the matching certificate
    */
   static PrivateKey key(Path file, byte[] text, PublicKey own) throws CertificateFilesException {
     String algorithm = own.getAlgorithm();
@@ -118,23 +117,24 @@ final class Pem {
                   new PKCS8EncodedKeySpec(isBare ? pkcs8(block.bytes, own) : block.bytes));
         } catch (GeneralSecurityException e) {
           throw new CertificateFilesException(
-              file + " has no " + algorithm + " key, which its certificate is made for", e);
+              file + " contains no " + algorithm + " key, which the certificate requires", e);
         }
       }
       if (block.label.endsWith(KEY)) {
         throw new CertificateFilesException(
             file
-                + " has a key of the form "
+                + " contains a key in the unsupported format "
                 + block.label
-                + "; write it as plain PKCS #8: openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW",
+                + "; convert it to unencrypted PKCS #8: openssl pkcs8 -topk8 -nocrypt "
+                    + "-in OLD -out NEW",
             null);
       }
     }
     throw new CertificateFilesException(
-        file + " has no private key; it must be PEM, with BEGIN PRIVATE KEY", null);
+        file + " contains no private key; expected PEM with BEGIN PRIVATE KEY", null);
   }
 
-  /** PKCS #8 is a key of PKCS #1 or SEC 1 behind the algorithm that its public key names, too. */
+  /** Wraps a PKCS #1 or SEC 1 key in PKCS #8, using the algorithm identifier of its public key. */
   private static byte[] pkcs8(byte[] bare, PublicKey own) {
     return Der.sequence(
         Der.integer(BigInteger.ZERO),
@@ -150,7 +150,7 @@ final class Pem {
           return KeyFactory.getInstance(algorithm)
               .generatePublic(new X509EncodedKeySpec(block.bytes));
         } catch (GeneralSecurityException e) {
-          throw new CertificateFilesException(file + " has no public " + algorithm + " key", e);
+          throw new CertificateFilesException(file + " contains no public " + algorithm + " key", e);
         }
       }
     }

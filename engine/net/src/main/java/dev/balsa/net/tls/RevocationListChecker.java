@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Refuses each certificate of a chain whose serial number is on a list, whatever the list's age.
+ * Rejects any certificate in a chain whose serial number is on a revocation list, regardless of the
+ * list's age.
  */
 final class RevocationListChecker extends PKIXCertPathChecker {
   private final List<X509CRL> lists;
@@ -28,7 +29,7 @@ final class RevocationListChecker extends PKIXCertPathChecker {
         throw new CertPathValidatorException(
             "the certificate of "
                 + checked.getSubjectX500Principal()
-                + " was revoked; give it a new one");
+                + " was revoked; issue a new one");
       }
     }
   }

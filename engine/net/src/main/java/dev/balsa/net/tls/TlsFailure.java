@@ -14,24 +14,23 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Says to people why two sides found no common ground for a secret talk. */
+/** Translates TLS handshake failures into messages for operators. */
 public final class TlsFailure {
   private static final String UNTRUSTED =
-      "the other side's certificate does not come from an authority that is trusted here; compare"
-          + " the files of trusted authorities";
+      "the remote certificate is not signed by a trusted CA; compare the trusted CA files";
   private static final String ALERT = "fatal alert: ";
 
-  /** An alert of the other side, or Java's complaint about its offers. */
+  /** Matches a remote alert or a local error about the protocol version. */
   private static final Pattern VERSIONS_DIFFER =
       Pattern.compile("protocol_version|protocol .*not (enabled|accepted|supported)");
 
   private TlsFailure() {}
 
   /**
-   * The fault and the next step, or null if the cause has nothing to do with TLS.
+   * Returns the problem and its remedy, or null if the cause is unrelated to TLS.
    *
-   * @param own this side's certificate, if it has one: a refused side learns little about the
-   *     reason, and most often its own certificate has expired
+   * @param own the local certificate, if any. A rejected side gets little detail, and the most
+   * common cause is that its own certificate has expired
    */
   public static @Nullable String text(Throwable thrown, @Nullable X509Certificate own) {
     SSLException tls = null;
@@ -53,27 +52,27 @@ public final class TlsFailure {
   private static @Nullable String reason(Throwable cause) {
     return switch (cause) {
       case NotSslRecordException plain ->
-          "the other side does not speak TLS; use TLS on both sides, or on neither";
+          "the remote side does not use TLS; enable TLS on both sides or on neither";
       case CertificateExpiredException expired ->
-          "the other side's certificate has expired (" + expired.getMessage() + "); renew it";
+          "the remote certificate has expired (" + expired.getMessage() + "); renew it";
       case CertificateNotYetValidException early ->
-          "the other side's certificate is not valid yet ("
+          "the remote certificate is not yet valid ("
               + early.getMessage()
-              + "); compare the clocks";
+              + "); check the clocks";
       case CertificateRevokedException revoked ->
-          "the other side's certificate was revoked on "
+          "the remote certificate was revoked on "
               + revoked.getRevocationDate().toInstant()
-              + "; give it a new one";
+              + "; issue a new one";
       case CertPathBuilderException untrusted when untrusted.getCause() == null -> UNTRUSTED;
-      // Another authority of the same name.
+      // A different CA with the same name.
       case SignatureException forged -> UNTRUSTED;
       case CertPathValidatorException invalid
           when invalid.getReason() == BasicReason.INVALID_SIGNATURE ->
           UNTRUSTED;
       case CertPathValidatorException invalid
           when invalid.getReason() == BasicReason.UNDETERMINED_REVOCATION_STATUS ->
-          "the list of revoked certificates does not cover the other side's certificate, or is past"
-              + " its next update; renew the list";
+          "the revocation list does not cover the remote certificate, or is past its "
+              + "next update; renew the list";
       default -> null;
     };
   }
@@ -81,26 +80,26 @@ public final class TlsFailure {
   private static String text(SSLException tls, @Nullable X509Certificate own) {
     String message = String.valueOf(tls.getMessage());
     if (VERSIONS_DIFFER.matcher(message).find()) {
-      return "the two sides have no version of TLS in common ("
+      return "no common TLS version ("
           + message
-          + "); it is 1.3, and 1.2 as well only where that was allowed (--tls-min-version)";
+          + "); TLS 1.3 is required unless 1.2 is enabled with --tls-min-version";
     }
     int alert = message.indexOf(ALERT);
     if (alert >= 0 && own != null && !isValidNow(own)) {
-      return "the other side does not accept this side's certificate, which is valid from "
+      return "the remote side rejected the local certificate, which is valid only from "
           + own.getNotBefore().toInstant()
           + " to "
           + own.getNotAfter().toInstant()
-          + " and not now; renew it, or set the clock";
+          + "; renew it or check the clock";
     }
     if (alert >= 0) {
-      return "the other side does not accept this side's certificate or its TLS ("
+      return "the remote side rejected the local certificate or TLS settings ("
           + message.substring(alert + ALERT.length())
-          + "); its log says why; check the dates of this side's certificate and whether the other"
-          + " side trusts its authority";
+          + "); see its log, and check that the local certificate is valid and that the "
+              + "remote side trusts its CA";
     }
     if (message.contains("Empty client certificate chain")) {
-      return "the other side shows no certificate; give it one";
+      return "the remote side presented no certificate; configure one";
     }
     return "TLS failed: " + message;
   }

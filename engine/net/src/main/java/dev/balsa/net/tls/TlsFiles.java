@@ -8,44 +8,44 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate files of a process, all as PEM. The files are read at the start and again at each
- * handshake, so that they can be replaced while it runs.
+ * The PEM files that configure TLS. They are read at startup and before each handshake, so they can
+ * be replaced at runtime.
  *
- * @param certificate this side's certificate, followed by the chain to the authority
- * @param key its private key, PKCS #8, PKCS #1 or SEC 1 and not encrypted; only this process's user
- *     should be able to read it
- * @param trusted certificates of the authorities that the other side's certificate must come from;
- *     null if the other side needs none
- * @param revoked lists of revoked certificates, one for each authority, or null. A list that is
- *     past its next update stops every handshake
- * @param rules versions, cipher suites and names
+ * @param certificate the local certificate, followed by its chain to the CA
+ * @param key the unencrypted private key (PKCS #8, PKCS #1, or SEC 1); should be readable only by
+ * the process owner
+ * @param trusted the CA certificates for verifying the remote certificate, or null if none is
+ * required
+ * @param revoked the revocation lists, one per CA, or null. A list that is past its next update
+ * fails every handshake
+ * @param rules the protocol versions, cipher suites, and allowed names
  */
 public record TlsFiles(
     Path certificate, Path key, @Nullable Path trusted, @Nullable Path revoked, TlsRules rules) {
-  /** The longest of these files that is read, in bytes. */
+  /** Maximum size of each file, in bytes. */
   public static final int FILE_BYTES_MAX = 1 << 20;
 
   /**
-   * Checks that the files fit together.
+   * Validates the combination of files.
    *
-   * @throws IllegalArgumentException if there are revoked certificates or allowed names, and no
-   *     trusted authority
+   * @throws IllegalArgumentException if there is a revocation list or a name restriction but no
+   * trusted CA file
    */
   public TlsFiles {
     if (revoked != null && trusted == null) {
       throw new IllegalArgumentException(
-          "a list of revoked certificates needs the authority that issued it; name its file too");
+          "a revocation list requires the CA that issued it; specify a trusted CA file");
     }
     if (rules.restrictsNames() && trusted == null) {
       throw new IllegalArgumentException(
-          "allowed names need the authority that vouches for them; name its file too");
+          "allowed names require a CA to verify them; specify a trusted CA file");
     }
   }
 
   /**
-   * Files with the standard rules.
+   * Creates an instance with the default rules.
    *
-   * @param allowTls12 whether TLS 1.2 is spoken too, and not 1.3 alone
+   * @param allowTls12 whether to allow TLS 1.2 in addition to 1.3
    */
   public TlsFiles(
       Path certificate,
@@ -73,7 +73,7 @@ public record TlsFiles(
             .toList();
   }
 
-  /** The files of a side that demands a certificate of the other, too; TLS 1.3 alone. */
+  /** Returns the files for mutual TLS, with TLS 1.3 only. */
   public static TlsFiles of(Path certificate, Path key, Path trusted) {
     return new TlsFiles(certificate, key, trusted, null, false);
   }

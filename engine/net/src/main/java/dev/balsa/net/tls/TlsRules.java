@@ -5,17 +5,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a TLS handshake demands besides a certificate of a trusted authority.
+ * The requirements of a TLS handshake, in addition to a certificate from a trusted CA.
  *
- * @param protocols {@link #TLS_1_3}, {@link #TLS_1_2} or both
- * @param cipherSuites the suites of TLS 1.2 by their IANA names; empty for the standard ones. Those
- *     of TLS 1.3 are always on
- * @param peerName what the certificate of another member must name
- * @param commonNames if there are any, the certificate of the connecting side must have one of
- *     these common names
- * @param hosts if there are any, the certificate of the connecting side must be valid for one of
- *     these host names or addresses
- * @param revocation how the lists of revoked certificates count, if there are any
+ * @param protocols {@link #TLS_1_3}, {@link #TLS_1_2}, or both
+ * @param cipherSuites the IANA names of the TLS 1.2 cipher suites, or empty for the defaults. TLS
+ * 1.3 suites are always enabled
+ * @param peerName what a peer's certificate must identify
+ * @param commonNames if not empty, the common names allowed in a client certificate
+ * @param hosts if not empty, the host names or addresses for one of which a client certificate must
+ * be valid
+ * @param revocation how revocation lists are applied, if there are any
  */
 public record TlsRules(
     List<String> protocols,
@@ -30,25 +29,28 @@ public record TlsRules(
   private static final List<String> TLS_1_3_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-  /** What the certificate of a member names. */
+  /** The name that a peer's certificate must contain. */
   public enum PeerName {
-    /** The cluster and the member, see {@link CertificateNames#member}. */
+    /** The cluster and member; see {@link CertificateNames#member}. */
     MEMBER,
-    /** The host at which the member is dialled, as in certificates that were made for etcd. */
+    /** The dialed host, as in certificates issued for etcd. */
     HOST,
-    /** Nothing is checked: connections are encrypted, and every machine may pose as a member. */
+    /** No verification: connections are encrypted, but any machine can impersonate a member. */
     UNCHECKED
   }
 
-  /** What a certificate needs to count as not revoked. */
+  /** The policy for revocation checks. */
   public enum Revocation {
-    /** A list that its authority has signed, and whose next update lies ahead, leaves it out. */
+    /** The certificate must be absent from an unexpired list signed by its CA. */
     CURRENT_LIST,
-    /** No list has its serial number. Dates and signatures of lists do not count, as in etcd. */
+    /**
+     * The serial number must be absent from all lists. As in etcd, list dates and signatures are
+     * ignored.
+     */
     NOT_LISTED
   }
 
-  /** Copies the lists. */
+  /** Makes defensive copies of the lists. */
   public TlsRules {
     protocols = List.copyOf(protocols);
     cipherSuites = List.copyOf(cipherSuites);
@@ -70,7 +72,7 @@ public record TlsRules(
     return !commonNames.isEmpty() || !hosts.isEmpty();
   }
 
-  /** The suites of both versions, or null for the standard ones. */
+  /** Returns the cipher suites for both versions, or null for the defaults. */
   @Nullable List<String> enabledSuites() {
     return cipherSuites.isEmpty()
         ? null

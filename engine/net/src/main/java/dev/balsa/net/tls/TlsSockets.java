@@ -16,22 +16,23 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Plain Java sockets with TLS, for clients. */
+/** Creates blocking TLS client sockets. */
 public final class TlsSockets {
   private TlsSockets() {}
 
   /**
-   * Sockets that trust an authority and may show a certificate. All files are PEM.
+   * Returns a socket factory that trusts the given CA and optionally presents a certificate. All
+   * files must be PEM.
    *
-   * @throws CertificateFilesException if they cannot be used
-   * @throws IllegalArgumentException if of certificate and key only one is named
+   * @throws CertificateFilesException if the files cannot be used
+   * @throws IllegalArgumentException if only one of the certificate and the key is given
    */
   public static SSLSocketFactory of(Path trusted, @Nullable Path certificate, @Nullable Path key)
       throws CertificateFilesException {
     return context(trusted, certificate, key).getSocketFactory();
   }
 
-  /** As {@link #of}, for a client that makes its connections by itself. */
+  /** Like {@link #of}, but returns a context for clients that create their own connections. */
   public static SSLContext context(Path trusted, @Nullable Path certificate, @Nullable Path key)
       throws CertificateFilesException {
     try {
@@ -49,7 +50,7 @@ public final class TlsSockets {
     } catch (CertificateFilesException e) {
       throw e;
     } catch (GeneralSecurityException | IOException e) {
-      throw new CertificateFilesException("the certificates cannot be used: " + e, e);
+      throw new CertificateFilesException("cannot load the certificates: " + e, e);
     }
   }
 
@@ -59,7 +60,7 @@ public final class TlsSockets {
       return null;
     }
     if (certificate == null || key == null) {
-      throw new IllegalArgumentException("a certificate and its key go together; name both");
+      throw new IllegalArgumentException("a certificate and its key must be specified together");
     }
     List<X509Certificate> chain =
         Pem.certificates(certificate, CertificateContents.bytes(certificate));
@@ -81,8 +82,8 @@ public final class TlsSockets {
   }
 
   /**
-   * A socket for dialling a member, with the certificates and rules of the transport; not connected
-   * yet.
+   * Returns an unconnected socket for dialing a member, with the transport's certificates and
+   * rules.
    *
    * @throws CertificateFilesException if the files cannot be used
    */

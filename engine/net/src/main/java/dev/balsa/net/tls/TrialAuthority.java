@@ -25,9 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An authority that issues certificates for trying out and for tests. Its key lives in memory and
- * is gone with it: to issue more certificates later, revoke them, or protect the key, use a real
- * authority.
+ * A self-signed CA for evaluation and tests. Its key exists only in memory; use a real CA to issue
+ * or revoke certificates later, or to protect the key.
  */
 public final class TrialAuthority {
   private static final byte[] SHA256_WITH_ECDSA = Der.sequence(Der.oid("1.2.840.10045.4.3.2"));
@@ -41,9 +40,9 @@ public final class TrialAuthority {
   /** A certificate and its key. */
   public record Issued(X509Certificate certificate, PrivateKey key) {
     /**
-     * Writes {@code NAME.crt} and {@code NAME.key}, the key readable by this user only.
+     * Writes {@code NAME.crt} and {@code NAME.key}. The key is readable only by the current user.
      *
-     * @throws IOException if one of them exists or cannot be written
+     * @throws IOException if either file exists or cannot be written
      */
     public void write(Path directory, String name) throws IOException {
       try {
@@ -51,7 +50,7 @@ public final class TrialAuthority {
         writeNew(directory.resolve(name + ".crt"), Pem.certificate(encoded), "rw-r--r--");
         writeNew(directory.resolve(name + ".key"), Pem.key(key.getEncoded()), "rw-------");
       } catch (GeneralSecurityException e) {
-        throw new IOException("a certificate cannot be encoded", e);
+        throw new IOException("cannot encode the certificate", e);
       }
     }
   }
@@ -75,35 +74,36 @@ public final class TrialAuthority {
   }
 
   /**
-   * A new authority with a key of its own.
+   * Creates a CA with a new key.
    *
-   * @param name for people to read
+   * @param name the common name of the CA
    */
   public static TrialAuthority create(String name, Instant from, Instant until) {
     try {
       return new TrialAuthority(name, from, until);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has P-256 and SHA-256", e);
+      throw new IllegalStateException("P-256 or SHA-256 is not available", e);
     }
   }
 
-  /** The authority's own certificate. */
+  /** Returns the CA certificate. */
   public X509Certificate certificate() {
     return certificate;
   }
 
   /**
-   * Issues a certificate for both ends of connections, valid as long as the authority's.
+   * Issues a client and server certificate with the same validity period as the CA.
    *
-   * @param subject for people to read
-   * @param uri that it names, such as {@link CertificateNames#member}; empty for none
-   * @param hosts host names and addresses that it names
+   * @param subject the common name
+   * @param uri a URI subject alternative name, such as {@link CertificateNames#member}, or empty
+   * for none
+   * @param hosts the host names and addresses to include as subject alternative names
    */
   public Issued issue(String subject, String uri, List<String> hosts) {
     return issue(subject, uri, hosts, from, until);
   }
 
-  /** As {@link #issue(String, String, List)}, with dates of its own. */
+  /** Like {@link #issue(String, String, List)}, with the given validity period. */
   public Issued issue(
       String subject, String uri, List<String> hosts, Instant notBefore, Instant notAfter) {
     List<byte[]> names = new ArrayList<>();
@@ -128,11 +128,11 @@ public final class TrialAuthority {
       byte[] all = Der.sequence(extensions.toArray(byte[][]::new));
       return new Issued(certificate(subject, own, notBefore, notAfter, all), own.getPrivate());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has P-256 and SHA-256", e);
+      throw new IllegalStateException("P-256 or SHA-256 is not available", e);
     }
   }
 
-  /** A list of certificates that count no more, as PEM. */
+  /** Returns a PEM-encoded revocation list of the given certificates. */
   public String revoke(List<X509Certificate> revoked, Instant thisUpdate, Instant nextUpdate) {
     List<byte[]> entries = new ArrayList<>();
     for (X509Certificate each : revoked) {
@@ -152,12 +152,12 @@ public final class TrialAuthority {
     try {
       return Pem.revoked(signed(body));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has P-256 and SHA-256", e);
+      throw new IllegalStateException("P-256 or SHA-256 is not available", e);
     }
   }
 
   /**
-   * Writes the authority's certificate, and not its key.
+   * Writes the CA certificate without its key.
    *
    * @throws IOException if the file exists or cannot be written
    */
@@ -165,7 +165,7 @@ public final class TrialAuthority {
     try {
       writeNew(file, Pem.certificate(certificate.getEncoded()), "rw-r--r--");
     } catch (GeneralSecurityException e) {
-      throw new IOException("a certificate cannot be encoded", e);
+      throw new IOException("cannot encode the certificate", e);
     }
   }
 
@@ -229,10 +229,10 @@ public final class TrialAuthority {
       return Der.ascii(DNS_NAME, host);
     }
     try {
-      // A literal is not looked up anywhere.
+      // An address literal causes no DNS lookup.
       return Der.of(IP_ADDRESS, InetAddress.getByName(host).getAddress());
     } catch (UnknownHostException e) {
-      throw new IllegalArgumentException(host + " is no address", e);
+      throw new IllegalArgumentException(host + " is not a valid IP address", e);
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Certificates: read from PEM files, read again when they change, and made for trying out. The TLS
- * itself is that of Netty and the JDK.
+ * Loading and reloading of PEM certificates, and generation of self-signed ones. TLS itself is
+ * implemented by Netty and the JDK.
  */
 @NullMarked
 package dev.balsa.net.tls;

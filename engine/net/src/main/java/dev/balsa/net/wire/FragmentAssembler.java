@@ -7,15 +7,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a message that came in {@link FrameType#FRAGMENT} frames together. A fragment's body is the
- * length of the message, the position of this part in it, 4 bytes each, and the part. Fragments of
- * one message follow each other on a connection; frames of other types may come between them,
- * fragments of another message may not.
+ * Reassembles a message from {@link FrameType#FRAGMENT} frames. A fragment body consists of the
+ * message length (4 bytes), the fragment's position in the message (4 bytes), and the data.
+ * Fragments arrive in order. They may be interleaved with frames of other types, but not with
+ * fragments of another message.
  */
 public final class FragmentAssembler {
   public static final int PREFIX_BYTES = 8;
 
-  /** Bytes that are allocated because of the announced length alone; more only as bytes arrive. */
+  /**
+   * Maximum allocation based on the declared length alone; the buffer grows further only as data
+   * arrives.
+   */
   private static final int TRUSTED_BYTES = 1 << 20;
 
   private final int messageBytesMax;
@@ -30,8 +33,8 @@ public final class FragmentAssembler {
   /**
    * Adds a fragment.
    *
-   * @return the message if this was its last part, else null
-   * @throws WireFormatException if this is not the part that must come now
+   * @return the message if this fragment completes it, otherwise null
+   * @throws WireFormatException if the fragment is not the expected one
    */
   public byte @Nullable [] add(byte[] fragment) throws WireFormatException {
     try {
@@ -48,7 +51,7 @@ public final class FragmentAssembler {
     if (filled == 0) {
       if (announced > messageBytesMax) {
         throw new MalformedBytesException(
-            "a fragmented message announces "
+            "a fragmented message declares "
                 + announced
                 + " bytes; at most "
                 + messageBytesMax
@@ -64,7 +67,7 @@ public final class FragmentAssembler {
               + position
               + " of "
               + announced
-              + "; expected were at least 1 and at most "
+              + "; expected 1 to "
               + (total - filled)
               + " bytes at "
               + filled

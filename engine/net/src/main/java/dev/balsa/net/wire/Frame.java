@@ -9,16 +9,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unit of the wire: a header of {@value #HEADER_BYTES} bytes and a body, numbers big-endian.
+ * A wire protocol frame: a {@value #HEADER_BYTES}-byte big-endian header followed by a body.
  *
  * <pre>
  *  0  4  magic "BLSA"
  *  4  1  version, {@value #VERSION}
  *  5  1  type
  *  6  2  flags, 0 in this version
- *  8  8  group id
- * 16  4  bytes of the body
- * 20  4  CRC32C of the 20 bytes before and of the body
+ *  8  8  group ID
+ * 16  4  body length
+ * 20  4  CRC32C of the preceding 20 bytes and the body
  * </pre>
  */
 public final class Frame {
@@ -51,23 +51,23 @@ public final class Frame {
     return groupId;
   }
 
-  /** Belongs to the owner of the frame; payloads decoded from it are parts of this array. */
+  /** Returns the body without copying it. Payloads decoded from the body share this array. */
   public byte[] body() {
     return body;
   }
 
   /**
-   * Waits for the first frame of a stream. May take bytes behind it, but no more than the longest
-   * frame has in all.
+   * Blocks until the first frame of a stream is read. May read past that frame, up to the maximum
+   * frame size in total.
    *
-   * @throws IOException if the stream ends before, or as {@link #read}
+   * @throws IOException if the stream ends first, or for the same reasons as {@link #read}
    */
   public static Frame readFrom(InputStream in, int bodyBytesMax) throws IOException {
     ByteBuf bytes = Unpooled.buffer(HEADER_BYTES + bodyBytesMax);
     Frame frame = null;
     while (frame == null) {
       if (bytes.writeBytes(in, bytes.writableBytes()) < 0) {
-        throw new EOFException("the other side closed the connection");
+        throw new EOFException("connection closed by peer");
       }
       frame = read(bytes, bodyBytesMax, new CRC32C());
     }
@@ -75,11 +75,11 @@ public final class Frame {
   }
 
   /**
-   * Takes one frame, or returns null if not all of it is there. Nothing is allocated before the
-   * header has been found good and the whole body is there.
+   * Reads one frame, or returns null if it is incomplete. Allocates nothing until the header is
+   * validated and the whole body is available.
    *
-   * @param bodyBytesMax the longest body that is accepted now
-   * @throws WireFormatException if these bytes can never become an acceptable frame
+   * @param bodyBytesMax the maximum body size
+   * @throws WireFormatException if the bytes cannot be the start of a valid frame
    */
   public static @Nullable Frame read(ByteBuf in, int bodyBytesMax, CRC32C crc)
       throws WireFormatException {
@@ -92,18 +92,18 @@ public final class Frame {
     FrameType type = FrameType.of(in.getUnsignedByte(start + 5));
     int flags = in.getUnsignedShort(start + 6);
     if (flags != 0) {
-      throw new WireFormatException("frame flags are " + flags + "; this version knows only 0");
+      throw new WireFormatException("frame flags are " + flags + "; this version supports only 0");
     }
     int length = in.getInt(start + LENGTH_AT);
     if (length < 0 || length > bodyBytesMax) {
       throw new WireFormatException(
           "a "
               + type
-              + " frame announces "
+              + " frame declares "
               + Integer.toUnsignedString(length)
               + " bytes; at most "
               + bodyBytesMax
-              + " are accepted here");
+              + " are accepted");
     }
     if (readable - HEADER_BYTES < length) {
       return null;
@@ -118,29 +118,27 @@ public final class Frame {
     if (actual != expected) {
       throw new WireFormatException(
           String.format(
-              "the CRC32C of a %s frame of %d bytes is %08x; its header says %08x",
+              "the CRC32C of a %s frame of %d bytes is %08x, but its header has %08x",
               type, length, actual, expected));
     }
     in.readerIndex(start + HEADER_BYTES + length);
     return new Frame(type, in.getLong(start + 8), body);
   }
 
-  /**
-   * Looks at as much of magic and version as is there, so that a stranger is told from the first
-   * bytes.
-   */
+  /** Checks the available bytes of the magic and version, to reject other protocols early. */
   private static void checkPrefix(ByteBuf in, int start, int readable) throws WireFormatException {
     if (readable > 1 && in.getUnsignedShort(start) == TLS_HANDSHAKE) {
       throw new WireFormatException(
-          "the other side speaks TLS, and this side was told not to; all members must, or none");
+          "the remote side uses TLS, but this member does not; enable TLS on all "
+              + "members or on none");
     }
     for (int i = 0; i < Math.min(4, readable); i++) {
       int expected = MAGIC >>> (24 - 8 * i) & 0xff;
       if (in.getUnsignedByte(start + i) != expected) {
         throw new WireFormatException(
             String.format(
-                "byte %d of a frame is %02x, not %02x: the sender does not speak Balsa's peer"
-                    + " protocol",
+                "byte %d of a frame is %02x, not %02x: the sender is not using the "
+                    + "Balsa peer protocol",
                 i, in.getUnsignedByte(start + i), expected));
       }
     }
@@ -148,7 +146,7 @@ public final class Frame {
       throw new WireFormatException(
           "frame version "
               + in.getUnsignedByte(start + 4)
-              + "; this member speaks version "
+              + "; this member supports version "
               + VERSION);
     }
   }
@@ -168,7 +166,10 @@ public final class Frame {
     return start;
   }
 
-  /** Ends the frame that {@link #open} started. Its body are the bytes written since. */
+  /**
+   * Completes the frame started by {@link #open}. The body consists of the bytes written since
+   * then.
+   */
   public static void seal(ByteBuf out, int start, CRC32C crc) {
     int length = out.writerIndex() - start - HEADER_BYTES;
     out.setInt(start + LENGTH_AT, length);
@@ -179,8 +180,8 @@ public final class Frame {
   }
 
   /**
-   * Ends a frame with a body of the bytes written since {@link #open} and then {@code rest}, which
-   * is sent after it.
+   * Completes a frame whose body consists of the bytes written since {@link #open}, followed by
+   * {@code rest}, which is sent separately.
    */
   public static void seal(ByteBuf out, int start, ByteBuf rest, CRC32C crc) {
     int length = out.writerIndex() - start - HEADER_BYTES;

@@ -1,34 +1,34 @@
 package dev.balsa.net.wire;
 
-/** The content of a frame. The numbers are part of the wire format and never change. */
+/** The type of a frame. The numbers are part of the wire format and must not change. */
 public enum FrameType {
-  /** The first frame of the dialler: a {@link HelloFrame}. */
+  /** The dialer's first frame, containing a {@link HelloFrame}. */
   HELLO(1),
-  /** The answer to {@link #HELLO} of a dialled member that accepts: a {@link HelloFrame}, too. */
+  /** Accepts a {@link #HELLO}. Also contains a {@link HelloFrame}. */
   WELCOME(2),
-  /** The last frame of a connection: a {@link RefusalFrame}, which says why. */
+  /** The last frame on a connection, containing a {@link RefusalFrame} with the reason. */
   REFUSED(3),
-  /** Asks whether the other side is alive: 8 bytes of the sender's choice. */
+  /** A liveness probe, containing 8 arbitrary bytes. */
   PING(4),
-  /** The answer to {@link #PING}: its 8 bytes. */
+  /** The response to {@link #PING}, echoing its 8 bytes. */
   PONG(5),
-  /** One whole message. */
+  /** A complete message. */
   MESSAGE(6),
-  /** A part of a message that is too long for one frame; see {@link FragmentAssembler}. */
+  /** Part of a message that is too large for one frame; see {@link FragmentAssembler}. */
   FRAGMENT(7),
   /**
-   * The sender does not serve the group of this frame: the answer to a message for it, and the news
-   * that it has ended. No body. Only members that serve many groups send it.
+   * Indicates that the sender does not serve the frame's group. Sent in response to a message for
+   * that group, and when the group is closed. Has no body. Only multi-group members send it.
    */
   NO_GROUP(8),
 
   /**
-   * In the place of {@link #HELLO}: the number of the caller in 8 bytes, and a request of the
-   * program.
+   * Sent instead of {@link #HELLO}. Contains the caller's number (8 bytes) and an application
+   * request.
    */
   CALL(9),
 
-  /** The answer to {@link #CALL}. The caller then closes the connection. */
+  /** The response to {@link #CALL}. The caller then closes the connection. */
   REPLY(10);
 
   private static final FrameType[] BY_NUMBER = {
@@ -41,22 +41,21 @@ public enum FrameType {
     this.number = number;
   }
 
-  /** The number of this type on the wire. */
   int number() {
     return number;
   }
 
   /**
-   * The type with a number.
+   * Returns the type with the given number.
    *
-   * @throws WireFormatException if this version knows none
+   * @throws WireFormatException if the number is unknown
    */
   public static FrameType of(int number) throws WireFormatException {
     if (number < 1 || number >= BY_NUMBER.length) {
       throw new WireFormatException(
           "frame type "
               + number
-              + " is unknown; this version knows 1 to "
+              + " is unknown; this version supports 1 to "
               + (BY_NUMBER.length - 1));
     }
     return BY_NUMBER[number];

@@ -15,17 +15,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The body of {@link FrameType#HELLO} and {@link FrameType#WELCOME}: the identity of one side, and
- * the sizes that it accepts.
+ * The body of {@link FrameType#HELLO} and {@link FrameType#WELCOME}: the sender's identity and size
+ * limits.
  *
- * @param frameBytesMax the longest body of a frame the sender accepts
- * @param messageBytesMax the longest message the sender accepts, over all its fragments
+ * @param frameBytesMax the maximum frame body size that the sender accepts
+ * @param messageBytesMax the maximum reassembled message size that the sender accepts
  */
 public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
-  /** The version of the protocol above the frames. */
+  /** The version of the message protocol, which is independent of the frame version. */
   public static final int VERSION = 7;
 
-  /** No frame before the end of a handshake is longer. */
+  /** Maximum body size until the handshake completes. */
   public static final int BODY_BYTES_MAX = 2048;
 
   public static HelloFrame of(Hello hello, NetLimits limits) {
@@ -59,9 +59,9 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
   }
 
   /**
-   * Reads one. Of another version only the version is read, for the rest may look different.
+   * Decodes a handshake. The version is checked first, because the rest of the layout may differ.
    *
-   * @throws RefusedException if it is of another version
+   * @throws RefusedException if the protocol version does not match
    */
   public static HelloFrame decode(byte[] body) throws WireFormatException, RefusedException {
     try {
@@ -80,7 +80,7 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
               + VERSION
               + ", got "
               + version
-              + "; run versions of Balsa that can talk to each other");
+              + "; run compatible versions of Balsa");
     }
     long clusterId = in.anyLong("cluster id");
     long groupId = in.anyLong("group id");
@@ -136,20 +136,20 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
               in.member("known peer"),
               in.anyLong("its directory id"),
               in.count("its boot counter"),
-              in.anyLong("its life")));
+              in.anyLong("its incarnation")));
     }
     return known;
   }
 
   private static List<Long> lives(ByteReader in) {
-    int count = in.unsignedShort("number of lives");
+    int count = in.unsignedShort("number of incarnations");
     if (count > Identity.LIVES_MAX) {
       throw new MalformedBytesException(
-          "a handshake with " + count + " lives; at most " + Identity.LIVES_MAX);
+          "a handshake with " + count + " incarnations; at most " + Identity.LIVES_MAX);
     }
     List<Long> lives = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      lives.add(in.anyLong("life"));
+      lives.add(in.anyLong("incarnation"));
     }
     return lives;
   }

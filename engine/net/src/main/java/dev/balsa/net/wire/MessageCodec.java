@@ -29,18 +29,17 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 
 /**
- * Messages as bytes: a byte that says which kind, then the record's components in their order,
- * numbers big-endian.
+ * Encodes and decodes messages: a kind byte followed by the record's components in order,
+ * big-endian.
  *
- * <p>The index of an entry is not sent: a message makes sure that entries are contiguous from
- * {@code prevLogIndex + 1}.
+ * <p>Entry indexes are not sent, because entries are contiguous from {@code prevLogIndex + 1}.
  */
 public final class MessageCodec {
   /*
-   * A payload is copied once on each side. Outbound from its array into the frame's direct buffer:
-   * the kernel cannot read an array of the heap, so any way to "gather without a copy" would copy
-   * inside the JDK or Netty instead. Inbound from the socket's buffer into one array for the frame,
-   * of which every payload is a part.
+   * A payload is copied once on each side. The sender copies it into the frame's direct buffer; the
+   * kernel cannot read heap arrays, so a gathering write would only move the copy into the JDK or
+   * Netty. The receiver copies from the socket buffer into one array per frame, which all of its
+   * payloads share.
    */
 
   private static final int PRE_VOTE = 1;
@@ -74,7 +73,7 @@ public final class MessageCodec {
 
   private MessageCodec() {}
 
-  /** The number of bytes that {@link #encode} will write. */
+  /** Returns the number of bytes that {@link #encode} will write. */
   public static long measure(PeerMessage message) {
     return switch (message) {
       case Consensus consensus -> CONSENSUS_BYTES + measure(consensus.message());
@@ -115,7 +114,7 @@ public final class MessageCodec {
     };
   }
 
-  /** Appends a message that {@link #measure} has seen. */
+  /** Appends a message to the buffer; see {@link #measure} for its size. */
   public static void encode(PeerMessage message, ByteBuf out) {
     switch (message) {
       case Consensus consensus -> encode(consensus.message(), out);
@@ -248,10 +247,9 @@ public final class MessageCodec {
   }
 
   /**
-   * The message that a body holds. Payloads are parts of {@code body}, which must not change any
-   * more.
+   * Decodes a message. Its payloads share {@code body}, which must not be modified afterward.
    *
-   * @throws WireFormatException if the body is not exactly one message of this version
+   * @throws WireFormatException if the body is not exactly one valid message
    */
   public static PeerMessage decode(byte[] body) throws WireFormatException {
     ByteReader in = new ByteReader("a message", Bytes.wrap(body));
@@ -260,7 +258,7 @@ public final class MessageCodec {
       in.end();
       return message;
     } catch (IllegalArgumentException e) {
-      // The messages themselves refuse impossible values.
+      // The message constructors reject invalid values.
       throw new WireFormatException(WireFormatException.text(e));
     }
   }

@@ -5,11 +5,11 @@ import dev.balsa.core.MalformedBytesException;
 import dev.balsa.core.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** Why a request was refused, as a number on the wire. Numbers are never given twice. */
+/** Encodes the reason for a rejected request as a wire number. Numbers are never reused. */
 final class RefusalCodec {
   private RefusalCodec() {}
 
-  /** The number of a reason on the wire; 0 for none. */
+  /** Returns the wire number of a reason, or 0 for null. */
   static int number(@Nullable Refusal refusal) {
     return switch (refusal) {
       case null -> 0;
@@ -31,9 +31,9 @@ final class RefusalCodec {
   }
 
   /**
-   * Reads the number of a reason.
+   * Reads a reason, or null for 0.
    *
-   * @throws MalformedBytesException if this version knows no such reason
+   * @throws MalformedBytesException if the number is unknown
    */
   static @Nullable Refusal read(ByteReader in) {
     int number = in.octet("refusal");
@@ -45,6 +45,6 @@ final class RefusalCodec {
         return refusal;
       }
     }
-    throw new MalformedBytesException("refusal " + number + " is unknown to this version");
+    throw new MalformedBytesException("rejection reason " + number + " is unknown to this version");
   }
 }

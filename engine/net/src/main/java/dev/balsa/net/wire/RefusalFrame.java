@@ -8,12 +8,11 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The body of a {@link FrameType#REFUSED} frame: why the connection ends, for people on the other
- * side to read.
+ * The body of a {@link FrameType#REFUSED} frame, which reports why the connection is being closed.
  *
- * @param text at most {@value #TEXT_BYTES_MAX} bytes of UTF-8, one line
- * @param directoryId of the sender, so that only the verdict of a known peer counts; 0 before it is
- *     sent
+ * @param text one human-readable line of at most {@value #TEXT_BYTES_MAX} UTF-8 bytes
+ * @param directoryId the sender's directory ID, so that only a known peer's verdict is trusted; 0
+ * until the frame is sent
  */
 public record RefusalFrame(RefusalReason reason, String text, long directoryId) {
   static final int TEXT_BYTES_MAX = 1000;
@@ -22,7 +21,7 @@ public record RefusalFrame(RefusalReason reason, String text, long directoryId) 
     this(reason, text, 0);
   }
 
-  /** As said by the owner of a data directory. */
+  /** Returns a copy with the given sender directory ID. */
   public RefusalFrame from(long newDirectoryId) {
     return new RefusalFrame(reason, text, newDirectoryId);
   }
@@ -37,27 +36,28 @@ public record RefusalFrame(RefusalReason reason, String text, long directoryId) 
   }
 
   /**
-   * Reads one; characters that could disturb a terminal or forge a log line become question marks.
+   * Decodes a rejection, replacing control characters with question marks to prevent terminal and
+   * log injection.
    */
   public static RefusalFrame decode(byte[] body) throws WireFormatException {
     try {
-      return read(new ByteReader("a refusal", Bytes.wrap(body)));
+      return read(new ByteReader("a rejection", Bytes.wrap(body)));
     } catch (IllegalArgumentException e) {
       throw new WireFormatException(WireFormatException.text(e));
     }
   }
 
   private static RefusalFrame read(ByteReader in) {
-    RefusalReason reason = RefusalReason.of(in.unsignedShort("refusal reason"));
-    long directoryId = in.anyLong("directory id of a refusal");
-    int length = in.unsignedShort("length of the refusal's text");
+    RefusalReason reason = RefusalReason.of(in.unsignedShort("rejection reason"));
+    long directoryId = in.anyLong("directory ID of a rejection");
+    int length = in.unsignedShort("length of the rejection text");
     if (length > TEXT_BYTES_MAX || length != in.remaining()) {
       throw new MalformedBytesException(
-          "a refusal's text of "
+          "a rejection text of "
               + length
               + " bytes, with "
               + in.remaining()
-              + " bytes left; the most is "
+              + " bytes left; the limit is "
               + TEXT_BYTES_MAX);
     }
     String text = in.rest().utf8();

@@ -2,7 +2,7 @@ package dev.balsa.net.wire;
 
 import dev.balsa.node.admission.RefusalReason;
 
-/** A handshake must not succeed. The text names the expected value and the received one. */
+/** Thrown to reject a handshake. The message includes the expected and actual values. */
 public final class RefusedException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -10,7 +10,7 @@ import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/** Pieces of snapshots as bytes, and the ranges that their receivers want. */
+/** Encodes and decodes snapshot chunks and their responses. */
 final class SnapshotCodec {
   private static final int RANGE_BYTES = 2 * 8;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The hashes of a state as bytes, and the reports to members with different ones. */
+/** Encodes and decodes state hashes and divergence reports. */
 final class StateHashCodec {
   /** Index or member, and hash. */
   private static final int HASH_BYTES = 2 * 8;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.regex.Pattern;
 
 /**
- * Bytes from the network violate the format. The text names the expected value and the received
- * one.
+ * Thrown if received bytes violate the wire format. The message includes the expected and actual
+ * values.
  */
 public final class WireFormatException extends IOException {
   private static final long serialVersionUID = 1;
@@ -16,7 +16,7 @@ public final class WireFormatException extends IOException {
     super(message);
   }
 
-  /** The text of an error, without the names of system calls that native transports put first. */
+  /** Returns an exception's message without the system call prefix that native transports add. */
   public static String text(Throwable cause) {
     String message = cause.getMessage();
     return message == null
@@ -24,10 +24,7 @@ public final class WireFormatException extends IOException {
         : SYSTEM_CALL.matcher(message).replaceFirst("");
   }
 
-  /**
-   * A flood of bad frames must not cost a stack walk each, and the place in this code would not
-   * help.
-   */
+  /** Omits the stack trace, which is uninformative and costly under a flood of bad frames. */
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;

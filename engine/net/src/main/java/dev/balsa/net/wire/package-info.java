@@ -1,4 +1,4 @@
-/** Frames and messages as bytes. */
+/** The wire format of frames and messages. */
 @NullMarked
 package dev.balsa.net.wire;
 
