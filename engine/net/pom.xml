@@ -14,7 +14,7 @@
   <description>The peer transport: frames, codec, handshake and TLS over Netty.</description>
 
   <properties>
-    <!-- Netty hands out a future for each write; its own write path reports failures. -->
+    <!-- Netty returns a future for each write, but failures are reported through the pipeline. -->
     <errorprone.module.args>-Xep:FutureReturnValueIgnored:OFF</errorprone.module.args>
   </properties>
 
@@ -28,8 +28,8 @@
       <artifactId>netty-transport</artifactId>
     </dependency>
     <!--
-      Brings the codec classes. netty-codec-base, which has them in 4.2, must not stand here: 4.1 has them elsewhere, and
-      a program on 4.1 would get both.
+      Provides the codec classes transitively. Do not declare netty-codec-base, which contains them in 4.2: 4.1 has
+      them in another artifact, so an application on 4.1 would get both copies.
     -->
     <dependency>
       <groupId>io.netty</groupId>

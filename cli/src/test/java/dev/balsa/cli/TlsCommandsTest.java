@@ -117,13 +117,13 @@ class TlsCommandsTest {
     assertThat(peers.code()).as(peers.err()).isEqualTo(9);
     assertThat(peers.err())
         .contains(
-            "Will not listen for the other members on 0.0.0.0:0",
+            "Cannot listen for peers on 0.0.0.0:0",
             "balsa faq a-port-would-be-open-to-strangers");
     List<String> open = new ArrayList<>(options);
     open.set(open.indexOf("--client") + 1, "0.0.0.0:1");
     Run clients = node(open);
     assertThat(clients.code()).as(clients.err()).isEqualTo(9);
-    assertThat(clients.err()).contains("Will not listen for clients on 0.0.0.0:1");
+    assertThat(clients.err()).contains("Cannot listen for clients on 0.0.0.0:1");
     assertThat(folder.resolve("data")).doesNotExist();
   }
 

@@ -88,7 +88,7 @@ class DirectoryGoneTest {
           .cause()
           .isInstanceOfSatisfying(
               BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_GONE))
-          .hasMessageContaining("The data directory of member 1 is gone");
+          .hasMessageContaining("The data directory of member 1 is missing");
     }
   }
 

@@ -95,7 +95,7 @@ class RejoiningTest {
     try (Balsa blank = start(member)) {
       assertThatThrownBy(() -> Await.result(blank.terminated()))
           .hasCauseInstanceOf(BalsaStartException.class)
-          .hasMessageContaining("another data directory had this member id before");
+          .hasMessageContaining("this member ID was previously used with another data directory");
     }
     return start(member);
   }

@@ -50,13 +50,13 @@ class RetiredTest {
       try (Balsa old = cluster.directory(copy).start(2)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class)
-            .hasMessageContaining("was refused for good by member 1");
+            .hasMessageContaining("was permanently fenced by member 1");
       }
       for (int start = 0; start < 3; start++) {
         assertThatExceptionOfType(BalsaStartException.class)
             .isThrownBy(() -> cluster.directory(copy).start(2))
             .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED))
-            .withMessageContaining("add the member as a new one");
+            .withMessageContaining("rejoin as a new member");
       }
       try (Balsa two = cluster.directory(data).start(2)) {
         assertThat(one.map("m", String.class).get("a")).isEqualTo("2");
@@ -96,7 +96,7 @@ class RetiredTest {
       try (Balsa old = cluster.directory(copy).start(follower)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class)
-            .hasMessageContaining("it lacks entries that the member had acknowledged");
+            .hasMessageContaining("it is missing entries that the member had acknowledged");
       }
       assertThatExceptionOfType(BalsaStartException.class)
           .isThrownBy(() -> cluster.directory(copy).start(follower))

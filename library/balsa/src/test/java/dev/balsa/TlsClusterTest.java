@@ -61,7 +61,7 @@ class TlsClusterTest {
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> open.start(1))
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.INSECURE))
-        .withMessageContaining("Member 1 will not listen for the other members on 0.0.0.0:0");
+        .withMessageContaining("Member 1 cannot listen for peers on 0.0.0.0:0");
     assertThat(folder.resolve("1")).doesNotExist();
     try (Balsa one = open.unsafeWithoutTls().start(1)) {
       one.map("m", String.class).put("a", "b");

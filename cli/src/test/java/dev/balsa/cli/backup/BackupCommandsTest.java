@@ -144,14 +144,14 @@ class BackupCommandsTest {
     String target = "--data-dir=" + path("new");
     refused(ExitCode.DAMAGED, "not an etcd snapshot", "import", text, target);
     refused(ExitCode.DAMAGED, "not an etcd snapshot", "restore", text, target);
-    refused(ExitCode.DAMAGED, "it is no backup", "restore", path(""), target);
+    refused(ExitCode.DAMAGED, "not a backup", "restore", path(""), target);
     refused(
         ExitCode.USAGE,
         "No such file or directory: " + path("absent"),
         "import",
         path("absent"),
         target);
-    refused(ExitCode.USAGE, "new or empty folder", "import", text, "--data-dir", path(""));
+    refused(ExitCode.USAGE, "new or empty directory", "import", text, "--data-dir", path(""));
     refused(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
     refused(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
     refused(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);

@@ -148,7 +148,7 @@ class RecoverCommandTest {
     for (Path path : List.of(empty, folder.resolve("none"))) {
       Run run = recover(path, "127.0.0.1:1", "--as", "balsa-2", "--yes");
       assertThat(run.code()).as(run.err()).isEqualTo(2);
-      assertThat(run.err()).contains("holds nothing of a member", "mounted");
+      assertThat(run.err()).contains("contains no member data", "mounted");
     }
     assertThat(empty).isEmptyDirectory();
     assertThat(folder.resolve("none")).doesNotExist();

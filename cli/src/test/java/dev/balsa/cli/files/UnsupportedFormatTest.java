@@ -71,7 +71,7 @@ class UnsupportedFormatTest {
     Map<Path, Integer> before = hashes();
 
     Throwable thrown = catchThrowable(() -> cluster.start(1).close());
-    assertThat(thrown).hasMessageContaining(suffix + " is of format 99");
+    assertThat(thrown).hasMessageContaining(suffix + " has format 99");
     assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
     assertRejected("log", "verify", data.toString());
     assertRejected("log", "cat", data.toString());
@@ -132,7 +132,7 @@ class UnsupportedFormatTest {
 
   private static void assertRejected(String... line) {
     Run run = Run.of(line);
-    assertThat(run.err()).as(line[0]).contains("is of format 99", "a newer version");
+    assertThat(run.err()).as(line[0]).contains("has format 99", "a newer version");
     assertThat(run.code()).isEqualTo(EXIT_CODE);
   }
 

@@ -101,7 +101,7 @@ class MultiRaftTest {
 
     assertThat(Await.failure(stale.terminated()))
         .isInstanceOf(FencedException.class)
-        .hasMessageContaining("older copy");
+        .hasMessageContaining("stale copy");
     assertThat(node.isTerminated()).isTrue();
     assertThatThrownBy(() -> open("stale", 2))
         .isInstanceOfSatisfying(

@@ -309,7 +309,7 @@ class SharedTransportTest {
     Group first = one.serve(1);
     assertThatThrownBy(() -> one.serve(1))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("group 1 is served already");
+        .hasMessage("group 1 is already served");
     one.serve(2);
     assertThatThrownBy(() -> one.serve(3))
         .isInstanceOf(IllegalStateException.class)
@@ -338,7 +338,7 @@ class SharedTransportTest {
     try (Node single = members.node(3).start();
         RawPeer two = RawPeer.connect(members.address(3), Members.identity(2, 1), 3)) {
       two.send(FrameType.NO_GROUP, 0, out -> {});
-      assertThat(two.refusal().text()).contains("comes only where there are many groups");
+      assertThat(two.refusal().text()).contains("is valid only between multi-group members");
       assertThat(single.member()).isEqualTo(3);
     }
   }

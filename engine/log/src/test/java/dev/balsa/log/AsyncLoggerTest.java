@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class AsyncLoggerTest {
   private static final long PATIENCE_MILLIS = Await.TIMEOUT.toMillis();
 
-  /** A logger with a console that hangs until the test releases it. */
+  /** A logger that blocks until the test releases it. */
   private static final class HangingLogger implements System.Logger {
     final CountDownLatch moves = new CountDownLatch(1);
     final List<String> lines = Collections.synchronizedList(new ArrayList<>());
@@ -43,13 +43,13 @@ class AsyncLoggerTest {
   }
 
   @Test
-  void aLoggerThatHangsHoldsUpNobodyAndTheGapIsCounted() throws Exception {
+  void blockedLoggerDropsAndCountsLines() throws Exception {
     HangingLogger console = new HangingLogger();
     DroppingExecutor writer =
         new DroppingExecutor("test", 10, lines -> console.lines.add(AsyncLogger.gap(lines)));
     System.Logger logger = new AsyncLogger(console, writer);
     IntStream.range(0, 25).forEach(i -> logger.log(Level.WARNING, "line " + i));
-    logger.log(Level.INFO, "not asked for");
+    logger.log(Level.INFO, "below the level");
     assertThat(writer.awaitQuiet(1)).isFalse();
     console.moves.countDown();
     assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
@@ -57,14 +57,14 @@ class AsyncLoggerTest {
         .startsWith("line 0", "line 1")
         .hasSize(11)
         .endsWith(
-            "line 9", "15 log lines were dropped here, since the logger took none for a while");
+            "line 9", "dropped 15 log lines: logger is blocked");
     logger.log(Level.ERROR, "later", new IllegalStateException());
     assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
     assertThat(console.lines).hasSize(12).endsWith("later");
   }
 
   @Test
-  void theGapIsToldInItsPlaceIfMoreFollows() throws Exception {
+  void reportsDroppedTasksInOrder() throws Exception {
     List<String> told = Collections.synchronizedList(new ArrayList<>());
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch moves = new CountDownLatch(1);
@@ -86,7 +86,7 @@ class AsyncLoggerTest {
   }
 
   @Test
-  void itIsNotQuietWhileTheGapIsBeingTold() throws Exception {
+  void isNotIdleWhileReportingDrops() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch telling = new CountDownLatch(1);
     CountDownLatch told = new CountDownLatch(1);
@@ -116,7 +116,7 @@ class AsyncLoggerTest {
   }
 
   @Test
-  void whatThrowsIsNotTheEnd() throws Exception {
+  void continuesAfterTaskThrows() throws Exception {
     List<String> told = Collections.synchronizedList(new ArrayList<>());
     DroppingExecutor writer = new DroppingExecutor("test", 10, lines -> {});
     writer.execute(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LogSettingsTest {
   @Test
-  void eachBoundIsCheckedAndNamed() {
+  void rejectsValuesOutOfRange() {
     assertRefused(() -> new LogSettings(2048, 1, 512, 0, 0, 0), "segmentBytes is 2048");
     assertRefused(() -> new LogSettings(5000, 1, 512, 0, 0, 0), "multiple of 512");
     assertRefused(
@@ -31,7 +31,7 @@ class LogSettingsTest {
   }
 
   @Test
-  void theStandardTakesTheLargestCommandOfTheStandardCore() {
+  void defaultRecordLimitFitsLargestDefaultCommand() {
     assertThat(LogSettings.STANDARD.recordBytesMax())
         .isGreaterThanOrEqualTo(dev.balsa.core.Settings.STANDARD.commandBytesMax());
   }
@@ -41,7 +41,7 @@ class LogSettingsTest {
   }
 
   @Test
-  void theLargestRecordFillsASegmentExactly() {
+  void largestRecordFillsSegmentExactly() {
     int overhead =
         SegmentHeader.BYTES + Sectors.CONTENT_BYTES + BatchFrame.HEAD_BYTES + LogRecord.HEAD_BYTES;
     assertThat(LogSettings.recordBytesMost(4096) + overhead).isEqualTo(Sectors.contentBytes(4096));

@@ -12,7 +12,7 @@ class SectorsTest {
   private final Sectors sectors = new Sectors(7, 5);
 
   @Test
-  void whatWasStampedComesBackWithoutGaps() {
+  void stampingRoundTrips() {
     byte[] content = new byte[COUNT * Sectors.CONTENT_BYTES];
     new Random(1).nextBytes(content);
     ByteBuffer buffer = ByteBuffer.allocateDirect(COUNT * Sectors.SECTOR_BYTES).put(content);
@@ -31,7 +31,7 @@ class SectorsTest {
   }
 
   @Test
-  void onlyTheStampOfALowerSegmentForTheSamePlaceSaysUnreached() {
+  void onlyLowerSegmentStampForSameSectorIsUnwritten() {
     for (long id = 0; id < 8; id++) {
       long stamp = stamp(7, id, 3);
       assertThat(sectors.isUnreached(stamp, 3)).isEqualTo(id < 5);

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Certificates of a test's members, in files. */
+/** A test CA that writes member certificates to files. */
 public final class Authority {
   public static final String CLUSTER = "my lab";
 
@@ -62,7 +62,7 @@ public final class Authority {
         now.minus(Duration.ofHours(1)));
   }
 
-  /** The files of a certificate, under new names. */
+  /** Writes a certificate and its key to new files. */
   public TlsFiles files(TrialAuthority.Issued issued) {
     written++;
     String name = "c" + written;
@@ -70,13 +70,12 @@ public final class Authority {
     return TlsFiles.of(file(name + ".crt"), file(name + ".key"), file("ca.crt"));
   }
 
-  /** Puts a certificate and its key in the place of former ones. */
+  /** Replaces a certificate and its key. */
   public void replace(String name, TrialAuthority.Issued issued) {
     write(file(name + ".crt"), () -> Files.deleteIfExists(file(name + ".key")));
     write(file(name + ".crt"), () -> issued.write(folder, name));
   }
 
-  /** The files of a member's own certificate. */
   public TlsFiles member(long member) {
     return files(issue(member));
   }

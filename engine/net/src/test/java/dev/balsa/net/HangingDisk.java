@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** A disk that neither fails nor answers while a test wants that. */
+/** A disk whose syncs can be made to block. */
 public final class HangingDisk implements Disk {
   private final Disk disk;
   private volatile @Nullable CountDownLatch released;
@@ -16,12 +16,12 @@ public final class HangingDisk implements Disk {
     this.disk = disk;
   }
 
-  /** From now on no sync returns. */
+  /** Makes all subsequent syncs block. */
   public void hang() {
     released = new CountDownLatch(1);
   }
 
-  /** It goes on as if nothing had been. */
+  /** Unblocks all syncs. */
   public void release() {
     CountDownLatch gate = released;
     released = null;

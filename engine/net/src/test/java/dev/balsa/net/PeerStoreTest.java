@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which peers can fence the directory of a member that knows none. */
+/** Tests which peers can fence the directory of a member that has no known peers. */
 class PeerStoreTest {
   @TempDir Path folder;
 
@@ -24,7 +24,7 @@ class PeerStoreTest {
 
   @ParameterizedTest
   @EnumSource(names = {"DIRECTORY_CHANGED", "PLACE_TAKEN"})
-  void whoHasNothingToLoseBelievesThatThereWasAnotherBeforeIt(RefusalReason reason)
+  void blankDirectoryIsFencedByAnyPeer(RefusalReason reason)
       throws Exception {
     try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING);
         PeerStore keeper = new PeerStore(directory, true)) {
@@ -32,13 +32,13 @@ class PeerStoreTest {
       assertThat(keeper.fenced().isDone()).isFalse();
       keeper.on(refusal(reason, true));
       assertThat(Await.result(keeper.fenced()))
-          .hasMessageContaining("another data directory had this member id before");
+          .hasMessageContaining("this member ID was previously used with another data directory");
     }
   }
 
-  /** The verdicts are passed on by one thread, which has ended when the keeper is closed. */
+  /** Closing the store waits for its writer thread, so any fencing would have happened by then. */
   @Test
-  void nobodyElseDoes() throws Exception {
+  void otherRejectionsDoNotFence() throws Exception {
     try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING)) {
       PeerStore intact = new PeerStore(directory, false);
       intact.on(refusal(RefusalReason.DIRECTORY_CHANGED, true));

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Messages of every kind with values drawn from a seed, the awkward ones often. */
+/** Generates seeded random messages of every kind, favoring edge values. */
 public final class RandomMessages {
   public static final int KINDS = 17;
 

@@ -236,7 +236,7 @@ class TlsServerTest {
       assertThatExceptionOfType(InsecureListenException.class)
           .isThrownBy(() ->
               ApiServers.start(new InetSocketAddress(0), served.member(), TestSettings.SERVER))
-          .withMessageContaining("will not listen for clients on 0.0.0.0:0");
+          .withMessageContaining("cannot listen for clients on 0.0.0.0:0");
       try (ApiServer open =
           ApiServers.start(
               new InetSocketAddress(0),

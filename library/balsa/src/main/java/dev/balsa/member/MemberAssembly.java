@@ -69,7 +69,7 @@ public record MemberAssembly(
           null);
     }
     try {
-      cluster.network().security().check(bind, "the other members");
+      cluster.network().security().check(bind, "peers");
     } catch (InsecureListenException e) {
       throw new BalsaStartException(Kind.INSECURE, "Member " + member + " " + e.getMessage(), e);
     }

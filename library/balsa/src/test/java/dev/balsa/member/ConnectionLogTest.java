@@ -33,7 +33,7 @@ class ConnectionLogTest {
       nowNanos += TimeUnit.MILLISECONDS.toNanos(5);
     }
     assertThat(lines).hasSize(3);
-    assertThat(lines.get(1)).endsWith("(1999 more like it in the last 10 s)");
+    assertThat(lines.get(1)).endsWith("(1999 similar messages suppressed in the last 10 s)");
   }
 
   @Test

@@ -51,7 +51,7 @@ class ReusedNumberTest {
       Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));
       try (Balsa empty = startSecond("new")) {
         assertThatThrownBy(() -> Await.result(empty.terminated()))
-            .hasMessageContaining("another data directory had this member id before");
+            .hasMessageContaining("this member ID was previously used with another data directory");
       }
       try (Balsa two = startSecond("new")) {
         assertThat(two.map("m", String.class).get("k")).isEqualTo("v");

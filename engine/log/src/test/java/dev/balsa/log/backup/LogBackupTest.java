@@ -43,7 +43,6 @@ class LogBackupTest {
   private SegmentedLog log;
   private int folders;
 
-  /** The content of a restored directory. */
   private record Restored(
       String snapshot, List<String> commands, Recovered recovered, long bootstrapId) {}
 
@@ -108,7 +107,7 @@ class LogBackupTest {
   }
 
   @Test
-  void aRestoreHasTheFinalLogWithoutTheFormerMembers() throws IOException {
+  void restoresEffectiveLogWithoutOldMembers() throws IOException {
     append(1, 1, "a", "replaced", "replaced", "replaced", "replaced");
     append(2, 2, "b", "c");
     log.append(null, List.of(Entry.of(4, 2, FORMER)));
@@ -123,7 +122,7 @@ class LogBackupTest {
   }
 
   @Test
-  void aLogThatTheSnapshotContradictsIsLeftOut() throws IOException {
+  void skipsLogThatConflictsWithSnapshot() throws IOException {
     append(1, 1, "a", "never committed", "never committed");
     snapshot(2, 2);
     assertThat(restore(backup(), 3).commands()).containsExactly("end");
@@ -144,11 +143,11 @@ class LogBackupTest {
                 restore(backup(), 1).bootstrapId(),
                 Bootstrap.of(1, List.of(1L)).id()))
         .noneMatch(other -> Bootstrap.haveSameOrigin(earlier.bootstrapId(), other));
-    assertThatThrownBy(() -> restore(backup, 3)).hasMessageContaining("from 0 to 2, not up to 3");
+    assertThatThrownBy(() -> restore(backup, 3)).hasMessageContaining("from 0 to 2 for this backup, but is 3");
   }
 
   @Test
-  void backupsOfARunningLogHaveAllDurableEntriesAndOutliveItsFiles() throws Exception {
+  void liveBackupContainsAllDurableEntries() throws Exception {
     Map<LogBackup, Long> durableBefore = new LinkedHashMap<>();
     for (int round = 0; round < 6; round++) {
       FutureTask<LogBackup> backup = new FutureTask<>(this::backup);
@@ -175,7 +174,7 @@ class LogBackupTest {
   }
 
   @Test
-  void aBackupWithAFileMissingOrCutShortIsRefused() throws IOException {
+  void rejectsBackupWithMissingOrTruncatedFile() throws IOException {
     append(1, 1, "a", "b");
     snapshot(1, 1);
     log.append(null, new LogId(1, 1), List.of());
@@ -197,18 +196,18 @@ class LogBackupTest {
   }
 
   @Test
-  void noMemberStartsInAnUnfinishedDirectory() throws IOException {
+  void rejectsDirectoryWithIncompleteRestore() throws IOException {
     Path path = newFolder();
     NewMember.Content meanwhile =
         out ->
             assertThatThrownBy(() -> DataDirectory.open(path, 1, 1, Bootstrap.JOINING))
-                .hasMessageContaining("has not ended");
+                .hasMessageContaining("incomplete restore or import");
     member(path).beginWith(meanwhile, 0, List.of());
     DataDirectory.open(path, 1, 1, Bootstrap.JOINING).close();
   }
 
   @Test
-  void aFailureLeavesNoDirectoryAndNoDataAreOverwritten() {
+  void failedRestoreLeavesNoDirectoryAndOverwritesNothing() {
     Path path = newFolder();
     NewMember.Content failing =
         out -> {
@@ -217,6 +216,6 @@ class LogBackupTest {
     assertThatThrownBy(() -> member(path).beginWith(failing, 0, List.of())).hasMessage("full");
     assertThat(path).doesNotExist();
     assertThatThrownBy(() -> member(directory.path()).beginWith(out -> {}, 0, List.of()))
-        .hasMessageContaining("name a new or empty folder");
+        .hasMessageContaining("specify a new or empty directory");
   }
 }

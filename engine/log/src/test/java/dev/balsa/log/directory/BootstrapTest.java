@@ -10,20 +10,20 @@ class BootstrapTest {
   private static final Bootstrap THREE = Bootstrap.of(7, List.of(1L, 2L, 3L));
 
   @Test
-  void membersThatStartAlikeAgree() {
+  void sameInputsGiveSameBootstrap() {
     assertThat(Bootstrap.of(7, List.of(1L, 2L, 3L))).isEqualTo(THREE);
     assertThat(THREE.id()).isPositive();
   }
 
   @Test
-  void anotherNameOrOtherVotersAreAnotherCluster() {
+  void idDependsOnClusterAndVoters() {
     assertThat(Bootstrap.of(8, List.of(1L, 2L, 3L)).id()).isNotEqualTo(THREE.id());
     assertThat(Bootstrap.of(7, List.of(1L)).id()).isNotEqualTo(THREE.id());
     assertThat(Bootstrap.of(7, List.of(1L, 2L, 3L, 4L)).id()).isNotEqualTo(THREE.id());
   }
 
   @Test
-  void votersNeedAnId() {
+  void rejectsInvalidArguments() {
     assertThatIllegalArgumentException().isThrownBy(() -> new Bootstrap(0, List.of(1L)));
     assertThatIllegalArgumentException().isThrownBy(() -> new Bootstrap(1, List.of(2L, 1L)));
   }

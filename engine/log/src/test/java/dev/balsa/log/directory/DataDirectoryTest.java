@@ -30,7 +30,7 @@ class DataDirectoryTest {
   @TempDir Path temporary;
 
   @Test
-  void aNewDirectoryIsMadeForThisUserAlone() throws IOException {
+  void newDirectoryIsOwnerOnly() throws IOException {
     Path directory = temporary.resolve("a/b/c");
     try (DataDirectory data = open(directory)) {
       assertThat(data.identity())
@@ -46,7 +46,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void eachStartRaisesTheBootCounterAndKeepsTheRest() throws IOException {
+  void eachStartIncrementsOnlyBootCounter() throws IOException {
     for (int start = 1; start <= 5; start++) {
       try (DataDirectory data = open(temporary)) {
         assertThat(data.identity())
@@ -66,7 +66,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aSecondOpenerInThisProcessIsToldWhoHoldsIt() throws IOException {
+  void secondOpenInSameProcessReportsLockHolder() throws IOException {
     try (DataDirectory data = open(temporary)) {
       assertThat(data.identity().bootCounter()).isEqualTo(1);
       for (int i = 0; i < 2; i++) {
@@ -77,7 +77,7 @@ class DataDirectoryTest {
                 locked -> assertThat(locked.pid()).isEqualTo(ProcessHandle.current().pid()));
         assertThat(refusal)
             .hasMessageContaining("in use by process " + ProcessHandle.current().pid())
-            .hasMessageContaining("Stop that one first");
+            .hasMessageContaining("Stop that process first");
       }
     }
     try (DataDirectory data = open(temporary)) {
@@ -86,15 +86,14 @@ class DataDirectoryTest {
   }
 
   /**
-   * The lock is the operating system's, so it ends with the process, and another process is told
-   * the pid.
+   * The operating system releases the lock on exit, and another process can read the holder's PID.
    */
   @Test
   @SystemTest
-  void aSecondProcessIsToldWhoHoldsIt() throws Exception {
+  void secondProcessReportsLockHolder() throws Exception {
     try (DataDirectory data = open(temporary)) {
       assertThat(data.identity().bootCounter()).isEqualTo(1);
-      // A refused attempt in this process must not let go of the lock either.
+      // A rejected attempt in this process must not release the lock.
       assertThat(refusal(temporary).problem()).isInstanceOf(Problem.Locked.class);
       assertThat(openElsewhere())
           .contains("in use by process " + ProcessHandle.current().pid() + ", started ");
@@ -106,7 +105,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anotherClusterOrMemberIsRefusedWithExpectedAndActual() throws IOException {
+  void rejectsWrongClusterOrMember() throws IOException {
     open(temporary).close();
     DataDirectoryException cluster =
         catchThrowableOfType(
@@ -115,20 +114,20 @@ class DataDirectoryTest {
     assertThat(cluster.problem()).isEqualTo(new Problem.WrongCluster(0xc2, CLUSTER));
     assertThat(cluster)
         .hasMessageContaining("belongs to cluster 00000000000000c1")
-        .hasMessageContaining("told to be in cluster 00000000000000c2");
+        .hasMessageContaining("configured for cluster 00000000000000c2");
     DataDirectoryException member =
         catchThrowableOfType(
             DataDirectoryException.class,
             () -> DataDirectory.open(temporary, CLUSTER, 4, BOOTSTRAP));
     assertThat(member.problem()).isEqualTo(new Problem.WrongMember(4, MEMBER));
-    assertThat(member).hasMessageContaining("belongs to member 3, and this is member 4");
+    assertThat(member).hasMessageContaining("belongs to member 3, but this is member 4");
     try (DataDirectory data = open(temporary)) {
       assertThat(data.identity().bootCounter()).isEqualTo(2);
     }
   }
 
   @Test
-  void aLogWithoutIdentityIsRefused() throws IOException {
+  void rejectsLogWithoutIdentity() throws IOException {
     try (DataDirectory data = open(temporary)) {
       data.openLog(Workload.SETTINGS).close();
     }
@@ -138,9 +137,9 @@ class DataDirectoryTest {
         .isEqualTo(new Problem.IdentityMissing("0000000001.segment"));
   }
 
-  /** E1 and rule D4: a member that has voted never starts again with term 0. */
+  /** E1 and rule D4: a member that has voted never restarts with term 0. */
   @Test
-  void anIdentityWhoseLogIsGoneIsRefused() throws IOException {
+  void rejectsIdentityWithoutLog() throws IOException {
     try (DataDirectory data = open(temporary);
         SegmentedLog log = data.openLog(Workload.SETTINGS)) {
       log.append(new HardState(19, 2), List.of());
@@ -151,11 +150,11 @@ class DataDirectoryTest {
     assertThat(refusal.problem()).isEqualTo(new Problem.LogMissing());
     assertThat(refusal)
         .hasMessageContaining("has lost its log")
-        .hasMessageContaining("as a new one");
+        .hasMessageContaining("as a new member");
   }
 
   @Test
-  void aLogOfAnotherDirectoryIsRefused() throws IOException {
+  void rejectsLogOfAnotherDirectory() throws IOException {
     Path other = temporary.resolve("other");
     try (DataDirectory data = DataDirectory.open(other, CLUSTER, MEMBER, BOOTSTRAP, () -> 43)) {
       data.openLog(Workload.SETTINGS).close();
@@ -170,7 +169,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aPlaceWhereNothingCanBeMadeIsRefused() throws IOException {
+  void rejectsUnwritablePath() throws IOException {
     Path file = Files.createFile(temporary.resolve("file"));
     assertThat(refusal(file).problem()).isInstanceOf(Problem.NotWritable.class);
     assertThat(refusal(file.resolve("below")).problem()).isInstanceOf(Problem.NotWritable.class);
@@ -178,7 +177,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aLogIsKeptInTheDirectory() throws IOException {
+  void logSurvivesReopen() throws IOException {
     Workload workload = Workload.on(5, false);
     for (int start = 0; start < 4; start++) {
       try (DataDirectory data = open(temporary);
@@ -192,7 +191,7 @@ class DataDirectoryTest {
     }
   }
 
-  /** What {@link #openElsewhere} runs. */
+  /** The entry point of the process that {@link #openElsewhere} starts. */
   public static void main(String[] arguments) {
     try (DataDirectory data = open(Path.of(arguments[0]))) {
       System.out.println("opened " + data.identity());

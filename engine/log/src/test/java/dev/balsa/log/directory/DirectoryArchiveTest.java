@@ -42,7 +42,7 @@ class DirectoryArchiveTest {
   }
 
   @Test
-  void whatWasKeptIsInAFolderAndWhoeverOpensTheRestIsASuccessor() throws IOException {
+  void archivesFilesAndAssignsReplacementId() throws IOException {
     Path directory = folder.resolve("data");
     Identity former = begin(directory);
     List<String> kept = names(directory);
@@ -72,7 +72,7 @@ class DirectoryArchiveTest {
   }
 
   @Test
-  void ifItBreaksOffTheDirectoryIsRefusedUntilItIsDone() throws IOException {
+  void rejectsDirectoryUntilInterruptedArchiveIsRepeated() throws IOException {
     Path directory = folder.resolve("data");
     begin(directory);
     List<String> order = List.of("identity.a", "identity.b", "0000000001.segment");
@@ -89,7 +89,7 @@ class DirectoryArchiveTest {
   }
 
   @Test
-  void aRunningMemberKeepsItsDirectory() throws IOException {
+  void doesNotArchiveLockedDirectory() throws IOException {
     Path directory = folder.resolve("data");
     try (DataDirectory data =
         DataDirectory.open(directory, CLUSTER, 3, Bootstrap.of(CLUSTER, List.of(3L)))) {
@@ -102,7 +102,7 @@ class DirectoryArchiveTest {
   }
 
   @Test
-  void theDirectoryOfAnotherNumberIsStillRefused() throws IOException {
+  void stillRejectsWrongMemberNumber() throws IOException {
     Path directory = folder.resolve("data");
     begin(directory);
     DataDirectory.setAside(directory);

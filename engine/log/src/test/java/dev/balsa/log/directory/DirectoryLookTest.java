@@ -51,10 +51,10 @@ class DirectoryLookTest {
     return files;
   }
 
-  /** A look finds what a start finds, whatever was cut, moved and replaced in the log. */
+  /** The summary matches recovery after any sequence of truncations, compactions, and resets. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void itSeesWhatAStartWouldAndChangesNothing(long seed) throws IOException {
+  void matchesRecoveryWithoutModifyingFiles(long seed) throws IOException {
     Workload workload = Workload.on(seed, true);
     for (int start = 0; start < 4; start++) {
       try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP);
@@ -93,7 +93,7 @@ class DirectoryLookTest {
   }
 
   @Test
-  void whereNoMemberRanIsNothingAndStaysSo() throws IOException {
+  void rejectsUnusedDirectoryWithoutCreatingFiles() throws IOException {
     assertThat(refusal(folder)).isEqualTo(new Problem.Empty());
     assertThat(files(folder)).isEmpty();
     assertThat(refusal(folder.resolve("none"))).isEqualTo(new Problem.Empty());
@@ -101,7 +101,7 @@ class DirectoryLookTest {
   }
 
   @Test
-  void aRunningMemberAndAnotherOneAreRefused() throws IOException {
+  void rejectsLockedDirectoryAndWrongMember() throws IOException {
     try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP)) {
       data.openLog(Workload.SETTINGS).close();
       assertThat(refusal(folder)).isInstanceOf(Problem.Locked.class);
@@ -113,7 +113,7 @@ class DirectoryLookTest {
   }
 
   @Test
-  void addressesComeFromTheLastStartWhereTheLogHasNone() throws IOException {
+  void addressesFallBackToLastStartSettings() throws IOException {
     try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP)) {
       data.openLog(Workload.SETTINGS).close();
       data.startedWith(List.of(new Address(1, "ä:1"), new Address(2, "b:2")));
@@ -124,7 +124,7 @@ class DirectoryLookTest {
   }
 
   @Test
-  void theLongestListOfMembersFits() throws IOException {
+  void largestMemberListFits() throws IOException {
     List<Address> all = new ArrayList<>();
     for (long member = 1; member <= Configuration.VOTERS_MAX; member++) {
       all.add(new Address(member, "x".repeat(Configuration.ADDRESS_BYTES_MAX)));

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rule D4: two slots, of which one is always whole. */
+/** Rule D4: one of the two slots is always intact. */
 class IdentityFileTest {
   private static final Path NOWHERE = Path.of("data");
   private static final Bootstrap BOOTSTRAP = Bootstrap.of(1, List.of(1L, 2L, 3L));
 
   @Test
-  void aCrashAtAnyPointLeavesAnIdentityThatNeverGoesBack() throws IOException {
+  void bootCounterNeverRegressesAfterCrash() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation> operations = new ArrayList<>();
     List<Long> bootsBefore = new ArrayList<>();
@@ -66,7 +66,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void aFlippedBitInOneSlotIsSurvivedAndTheCounterIsNotUsedTwice() throws IOException {
+  void survivesBitFlipInOneSlotWithoutReusingCounter() throws IOException {
     for (String slot : List.of("identity.a", "identity.b")) {
       for (int at = 0; at < 64; at++) {
         MemoryDisk disk = new MemoryDisk();
@@ -81,7 +81,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void twoBadSlotsAreRefused() throws IOException {
+  void rejectsTwoCorruptSlots() throws IOException {
     for (int at = 0; at < 64; at++) {
       MemoryDisk disk = new MemoryDisk();
       open(disk);
@@ -93,7 +93,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void oneBadSlotAndNoOtherIsRefusedOnceThereIsALog() throws IOException {
+  void rejectsCorruptSoleSlotIfLogExists() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     open(disk);
     SegmentedLog.open(disk, Workload.SETTINGS).close();
@@ -104,7 +104,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void aLogThatWasSeenAtAStartMustBeThereAtTheNext() throws IOException {
+  void rejectsMissingLogSeenAtEarlierStart() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     open(disk);
     SegmentedLog.open(disk, Workload.SETTINGS).close();
@@ -115,11 +115,11 @@ class IdentityFileTest {
   }
 
   /**
-   * A killed process leaves a slot that others can read and that no disk has; a power cut at the
-   * next start takes it.
+   * A killed process can leave a readable but unsynced slot, which a power failure at the next
+   * start discards.
    */
   @Test
-  void aPowerCutDuringTheStartAfterAKillNeverTakesTheCounterBack() throws IOException {
+  void powerFailureAfterKillNeverRegressesCounter() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     for (int start = 0; start < 4; start++) {
       open(disk);
@@ -151,7 +151,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void eachStartIsALifeOfItsOwnAndTheLastAreRemembered() throws IOException {
+  void storesRecentIncarnationIds() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     long[] next = {100};
     Identity last = null;
@@ -178,7 +178,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void whatIsKnownOfOthersIsKept() throws IOException {
+  void persistsKnownPeers() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<KnownPeer> known = new ArrayList<>();
     for (long member = 1; member <= KnownPeer.MAX; member++) {
@@ -191,11 +191,11 @@ class IdentityFileTest {
     IdentityFile file = open(disk);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> file.remember(known))
-        .withMessageContaining("at most 20");
+        .withMessageContaining("limit of 20");
   }
 
   @Test
-  void howTheClusterBeganIsWrittenAtTheFirstStartAndStays() throws IOException {
+  void keepsBootstrapOfFirstStart() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     open(disk);
     Bootstrap other = Bootstrap.of(1, List.of(2L));
@@ -211,7 +211,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void whoJoinsIsLetIntoOneClusterForGood() throws IOException {
+  void joiningClusterIsPermanent() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     IdentityFile file = IdentityFile.open(disk, NOWHERE, 1, 2, Bootstrap.JOINING, () -> 3);
     assertThat(file.bootstrap()).isEqualTo(Bootstrap.JOINING);
@@ -226,7 +226,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void twoThatBeginAgainWithTheSameDataAreInDifferentClusters() throws IOException {
+  void recoveriesFromSameDataFormDifferentClusters() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     open(disk).remember(List.of(new KnownPeer(3, 30, 1, 5)));
     Set<Long> ids = new HashSet<>(Set.of(BOOTSTRAP.id()));
@@ -243,7 +243,7 @@ class IdentityFileTest {
   }
 
   @Test
-  void aRetiredDirectoryIsNeverOpenedAgainAndItsCounterStays() throws IOException {
+  void fencedDirectoryCannotBeReopened() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     IdentityFile file = open(disk);
     file.retire(new FencedDirectory(FencedDirectory.Cause.OLD_COPY, 3));
@@ -256,7 +256,7 @@ class IdentityFileTest {
       assertThat(refused.problem())
           .isEqualTo(new Problem.Retired(new FencedDirectory(FencedDirectory.Cause.OLD_COPY, 3)));
       assertThat(refused)
-          .hasMessageContaining("was refused for good by member 3: it is an older copy");
+          .hasMessageContaining("was permanently fenced by member 3: it is a stale copy");
       if (!slot.equals("none")) {
         after.bytes(slot)[20] ^= 1;
       }
@@ -265,7 +265,7 @@ class IdentityFileTest {
 
   @ParameterizedTest
   @CsvSource({"1, 64, an older", "2, 1024, an older", "4, 4096, a newer"})
-  void anotherVersionIsRefusedByName(int version, int bytes, String which) throws IOException {
+  void rejectsOtherFormatVersion(int version, int bytes, String which) throws IOException {
     MemoryDisk disk = new MemoryDisk();
     ByteBuffer slot = ByteBuffer.allocate(bytes);
     slot.putLong(0x42414c5341494454L).putInt(0).putInt(version).clear();
@@ -277,13 +277,15 @@ class IdentityFileTest {
     }
     DataDirectoryException refused = (DataDirectoryException) catchThrowable(() -> open(disk));
     assertThat(refused.problem()).isInstanceOf(Problem.OtherVersion.class);
-    assertThat(refused).hasMessageContaining("identity.a is of format " + version);
+    assertThat(refused).hasMessageContaining("identity.a has format " + version);
     assertThat(refused).hasMessageContaining("was written by " + which + " version of Balsa");
   }
 
-  /** A slot that is damaged again after each start is never the one that alone has the newest. */
+  /**
+   * A slot that is corrupted after every start never holds the only copy of the latest counter.
+   */
   @Test
-  void noNumberOfAStartRepeatsHoweverOftenTheSameSlotIsDamaged() throws IOException {
+  void bootCounterNeverRepeatsUnderRepeatedCorruption() throws IOException {
     for (String slot : List.of("identity.a", "identity.b")) {
       MemoryDisk disk = new MemoryDisk();
       long last = open(disk).identity().bootCounter();

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MemberIdTest {
   @Test
-  void aSuccessorHasTheNumberOfItsFormerSelfAndAnotherId() {
+  void replacementKeepsNumberWithNewId() {
     Random random = new Random(1);
     for (long number = 1; number <= MemberId.NUMBER_MAX; number += 97) {
       long id = MemberId.successor(number, random::nextLong);
@@ -25,14 +25,14 @@ class MemberIdTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 3, 65_535, 65_536, 1_000_000, Long.MAX_VALUE})
-  void whatPeopleGaveIsItsOwnNumber(long id) {
+  void configuredIdIsItsOwnNumber(long id) {
     assertThat(MemberId.isSuccessor(id)).isFalse();
     assertThat(MemberId.number(id)).isEqualTo(id);
     assertThat(MemberId.text(id)).isEqualTo(Long.toString(id));
   }
 
   @Test
-  void peopleSeeTheNumberAndWhichOne() {
+  void formatsNumberAndRandomPart() {
     assertThat(MemberId.text(MemberId.successor(3, () -> 0x1f2e_3d4c_0000L)))
         .isEqualTo("3~1f2e3d4c");
     assertThat(MemberId.text(MemberId.successor(3, () -> -1))).isEqualTo("3~7fffffff");
@@ -40,7 +40,7 @@ class MemberIdTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -1, 65_536})
-  void theNumberOfASuccessorHasALimit(long number) {
+  void rejectsReplacementNumberOutOfRange(long number) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MemberId.successor(number, () -> 7))
         .withMessageContaining("from 1 to 65535");

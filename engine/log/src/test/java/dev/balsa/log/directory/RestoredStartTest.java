@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RestoredStartTest {
   @Test
-  void theTermFollowsTheClockAndStillRisesIfTheClockIsBehind() {
+  void termFollowsClockAndRisesIfClockIsBehind() {
     assertThat(RestoredStart.termAfter(5000, 5001)).isEqualTo(5001);
     assertThat(RestoredStart.termAfter(5000, 4000)).isEqualTo(5000 + RestoredStart.TERM_BUMP);
   }

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of the data directory. */
 @NullMarked
 package dev.balsa.log.directory;
 

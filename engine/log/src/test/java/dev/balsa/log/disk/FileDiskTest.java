@@ -21,7 +21,7 @@ class FileDiskTest {
   @TempDir Path directory;
 
   @Test
-  void doesWhatItIsAsked() throws IOException {
+  void performsBasicFileOperations() throws IOException {
     Disk disk = FileDisk.at(directory);
     try (Disk.File file = disk.create("b")) {
       file.write(3, ByteBuffer.wrap(new byte[] {1, 2, 3}));
@@ -55,14 +55,14 @@ class FileDiskTest {
   }
 
   @Test
-  void freeSpaceIsThatOfTheVolume() throws IOException {
+  void reportsFreeSpaceOfVolume() throws IOException {
     assertThat(FileDisk.at(directory).freeBytes())
         .isBetween(1L, Files.getFileStore(directory).getTotalSpace());
   }
 
   @Test
   @SystemTest
-  void aFullDiskIsNamedAsSuch() {
+  void fullDiskThrowsDiskFullException() {
     Path full = Path.of("/dev/full");
     Prerequisites.require(Files.isWritable(full), "/dev/full is not writable");
     assertThatThrownBy(

@@ -22,7 +22,7 @@ class SpareFilesTest {
   }
 
   @Test
-  void aFileIsOpenedInThePlaceOfASpareOne() throws IOException {
+  void releasesReservedDescriptorToOpenFile() throws IOException {
     SpareFiles spare = new SpareFiles(this::open);
     assertThat(free).isZero();
     Closeable first = spare.create(this::open);
@@ -38,16 +38,16 @@ class SpareFilesTest {
   }
 
   @Test
-  void sparesAreTakenBackOnceThereIsRoom() throws IOException {
+  void replenishesReserve() throws IOException {
     SpareFiles spare = new SpareFiles(this::open);
     spare.create(this::open);
     free += 3;
     spare.create(this::open);
-    assertThat(free).as("of three one was opened, one is a spare again").isOne();
+    assertThat(free).as("of three descriptors, one was opened and one is reserved again").isOne();
   }
 
   @Test
-  void whatIsThereIsWaitedFor() throws IOException {
+  void openWaitsForFreeDescriptor() throws IOException {
     SpareFiles spare =
         new SpareFiles(() -> {
           throw new FileSystemException("/dev/null", null, "Too many open files in system");
@@ -66,7 +66,7 @@ class SpareFilesTest {
   }
 
   @Test
-  void otherErrorsStayWhatTheyAre() {
+  void propagatesOtherErrors() {
     SpareFiles spare = new SpareFiles(this::open);
     assertThatThrownBy(() ->
             spare.open(() -> {

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of file system access. */
 @NullMarked
 package dev.balsa.log.disk;
 

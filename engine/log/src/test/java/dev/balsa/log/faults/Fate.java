@@ -5,39 +5,39 @@ import java.util.Random;
 /** The effect of a power loss on unsynced writes. */
 public interface Fate {
   /**
-   * Whether a sector of an unsynced write reached the disk.
+   * Returns whether a sector of an unsynced write reached the disk.
    *
-   * @param write number of the write among the unsynced ones of its file
-   * @param sector number of the sector within the write
-   * @param sectors how many sectors the write has
+   * @param write the index of the write among the file's unsynced writes
+   * @param sector the index of the sector within the write
+   * @param sectors the number of sectors in the write
    */
   boolean keeps(int write, int sector, int sectors);
 
-  /** How many of the unsynced changes of names reached the disk; they do so in order. */
+  /** Returns how many of the unsynced directory changes reached the disk. They do so in order. */
   int namesKept(int changes);
 
-  /** Nothing that was not synced is left. */
+  /** All unsynced changes are lost. */
   Fate ALL_LOST = of((write, sector, sectors) -> false, false);
 
-  /** Everything is left, by luck. */
+  /** All unsynced changes survive. */
   Fate ALL_KEPT = of((write, sector, sectors) -> true, true);
 
-  /** Bytes are left, names are not. */
+  /** Writes survive, but directory changes are lost. */
   Fate NAMES_LOST = of((write, sector, sectors) -> true, false);
 
-  /** Names are left, bytes are not. */
+  /** Directory changes survive, but writes are lost. */
   Fate BYTES_LOST = of((write, sector, sectors) -> false, true);
 
-  /** Of each write the first sector is lost. */
+  /** The first sector of each write is lost. */
   Fate HEAD_LOST = of((write, sector, sectors) -> sector > 0, true);
 
-  /** Of each write the last sector is lost. */
+  /** The last sector of each write is lost. */
   Fate END_LOST = of((write, sector, sectors) -> sector < sectors - 1, true);
 
-  /** Of each write every second sector is lost. */
+  /** Every second sector of each write is lost. */
   Fate STRIPES = of((write, sector, sectors) -> (sector & 1) == 0, true);
 
-  /** As a seed has it. */
+  /** Returns a random outcome determined by the seed. */
   static Fate random(long seed) {
     Random random = new Random(seed);
     int kept = random.nextInt(101);
@@ -54,9 +54,7 @@ public interface Fate {
     };
   }
 
-  /** Decides for one sector. */
   interface Sectors {
-    /** As {@link Fate#keeps}. */
     boolean keeps(int write, int sector, int sectors);
   }
 

@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * A disk in memory that knows what of it is durable, tells of every operation, and can be copied at
- * any point as a killed process or a power cut would leave it.
+ * An in-memory disk that tracks durability, reports every operation, and can be copied at any point
+ * to simulate a process kill or a power failure.
  */
 public final class MemoryDisk implements Disk {
   private static final int SECTOR_BYTES = 512;
 
-  /** Hears of each operation before it is done. */
+  /** Observes each operation before it is performed. */
   public interface Listener {
-    /** May make the operation fail by throwing. */
+    /** Called before an operation. Throwing makes the operation fail. */
     void before(Operation operation) throws IOException;
   }
 
@@ -122,14 +122,13 @@ public final class MemoryDisk implements Disk {
   private int nextInode = 1;
   private Listener listener = operation -> {};
 
-  /** Passes every operation from now on to a listener; copies have none. */
+  /** Sets the listener. Copies of this disk do not inherit it. */
   public void listen(Listener newListener) {
     listener = newListener;
   }
 
   /**
-   * The same disk as another process finds it after this one was killed: nothing is lost, nothing
-   * is durable by that.
+   * Returns the disk as it is after a process kill: unsynced data is visible but still not durable.
    */
   public MemoryDisk copy() {
     MemoryDisk copy = new MemoryDisk();
@@ -141,7 +140,7 @@ public final class MemoryDisk implements Disk {
     return copy;
   }
 
-  /** The disk after a power loss. */
+  /** Returns the disk as it is after a power failure. */
   public MemoryDisk powerCut(Fate fate) {
     MemoryDisk left = new MemoryDisk();
     copyInodes(left, inode -> inode.cut(fate));
@@ -155,7 +154,7 @@ public final class MemoryDisk implements Disk {
     return left;
   }
 
-  /** Does an operation of another disk again; of a write only some bytes. */
+  /** Replays an operation of another disk, limiting a write to the given number of bytes. */
   public void redo(Operation operation, int bytesOfWrite) throws IOException {
     switch (operation) {
       case Operation.Create create -> doCreate(create.name());
@@ -173,20 +172,20 @@ public final class MemoryDisk implements Disk {
     }
   }
 
-  /** Does an operation of another disk again. */
+  /** Replays an operation of another disk. */
   public void redo(Operation operation) throws IOException {
     redo(operation, operation instanceof Operation.Write write ? write.bytes().length() : 0);
   }
 
   /**
-   * What a failed sync does to a file: the system shows the bytes, calls them clean, and the disk
-   * never gets them.
+   * Simulates a failed sync: the pages stay readable and are marked clean, but never reach the
+   * disk.
    */
   public void forgetUnsynced(int file) {
     inode(file).unsynced.clear();
   }
 
-  /** The bytes of a file, which may be changed: durably, and behind everybody's back. */
+  /** Returns a file's backing array. Modifications are durable and bypass the listener. */
   public byte[] bytes(String name) {
     Inode inode = inode(names.get(name));
     if (inode.cached != inode.durable || inode.cached.length != inode.cached.array.length) {
@@ -195,12 +194,12 @@ public final class MemoryDisk implements Disk {
     return inode.cached.array;
   }
 
-  /** Makes a file shorter or longer, durably. */
+  /** Durably truncates or extends a file. */
   public void resize(String name, int bytes) {
     inode(names.get(name)).replace(Arrays.copyOf(bytes(name), bytes));
   }
 
-  /** Puts a file of another disk here under a name. */
+  /** Durably stores a file with the given contents. */
   public void put(String name, byte[] bytes) {
     Inode inode = new Inode();
     inode.replace(bytes.clone());
@@ -253,7 +252,7 @@ public final class MemoryDisk implements Disk {
     changes.clear();
   }
 
-  /** Only files that still have a name, or may have it again. */
+  /** Copies only the files that have a name or may regain one after a crash. */
   private void copyInodes(MemoryDisk copy, UnaryOperator<Inode> how) {
     Set<Integer> named = new HashSet<>(names.values());
     named.addAll(durableNames.values());

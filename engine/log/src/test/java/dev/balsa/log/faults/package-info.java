@@ -1,4 +1,4 @@
-/** A disk in memory that can be cut off, torn, filled, made to fail and damaged at any place. */
+/** An in-memory disk that injects power failures, torn writes, I/O errors, and corruption. */
 @NullMarked
 package dev.balsa.log.faults;
 

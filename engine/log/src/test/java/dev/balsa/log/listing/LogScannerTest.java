@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class LogScannerTest {
   @Test
-  void listsWhatIsThere() throws IOException {
+  void listsAllItems() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     Entry first = command(1, 1, "a");
     Entry second = command(2, 1, "b");
@@ -71,13 +71,13 @@ class LogScannerTest {
   }
 
   @Test
-  void anEmptyDirectoryIsSound() throws IOException {
+  void emptyDirectoryIsIntact() throws IOException {
     assertThat(LogScanner.of(new MemoryDisk()).verify())
         .isEqualTo(new LogScanner.Verdict(0, LogId.ORIGIN, 0, HardState.INITIAL, null, List.of()));
   }
 
   @Test
-  void namesDamageAndGoesOnBehindIt() throws IOException {
+  void reportsCorruptionAndContinues() throws IOException {
     Workload workload = Workload.run(2, 30);
     List<LogItem> whole = items(workload.disk);
     MemoryDisk disk = workload.disk.copy();
@@ -90,7 +90,7 @@ class LogScannerTest {
   }
 
   @Test
-  void aMissingSegmentAndABadHeaderAreNamed() throws IOException {
+  void reportsMissingSegmentAndBadHeader() throws IOException {
     Workload workload = Workload.run(2, 30);
     MemoryDisk missing = workload.disk.copy();
     missing.delete("0000000002.segment");
@@ -106,9 +106,11 @@ class LogScannerTest {
         .contains("0000000002.segment", "0000000003.segment");
   }
 
-  /** P9: no bytes in the files make a start or a scan fail with anything but a refusal. */
+  /**
+   * P9: arbitrary file contents cause at most a clean rejection, in both recovery and scanning.
+   */
   @Test
-  void noBytesBreakAStartOrAScan() throws IOException {
+  void randomCorruptionIsRejectedCleanly() throws IOException {
     Workload workload = Workload.run(2, 30);
     List<String> names = DamageTest.segments(workload.disk);
     Random random = new Random(1);

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of log listing and verification. */
 @NullMarked
 package dev.balsa.log.listing;
 

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** B46: reads race with appends, cuts and new segments. */
+/** B46: reads race with appends, truncations, and segment rollovers. */
 class ConcurrentReadTest {
   private static final LogSettings SETTINGS = new LogSettings(32 << 10, 1800, 4096, 4000, 0, 7);
   private static final int SYNCS = 400;
@@ -29,7 +29,7 @@ class ConcurrentReadTest {
   @TempDir Path directory;
 
   @Test
-  void readersSeeWhatWasSyncedWhileAnotherThreadWrites() throws Exception {
+  void readersSeeSyncedEntriesDuringWrites() throws Exception {
     AtomicLong committed = new AtomicLong();
     AtomicBoolean done = new AtomicBoolean();
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), SETTINGS);
@@ -60,7 +60,7 @@ class ConcurrentReadTest {
     }
   }
 
-  /** Entries up to "committed" stay; some beyond it are cut again and again. */
+  /** Appends entries, repeatedly truncating some of those after {@code committed}. */
   private static void write(SegmentedLog log, AtomicLong committed) throws Exception {
     Random random = new Random(3);
     long term = 1;

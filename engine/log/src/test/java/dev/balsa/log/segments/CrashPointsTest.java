@@ -25,7 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuickTest
 @FaultsTest
 public class CrashPointsTest {
-  /** The quick tier checks every 11th crash point: a prime, so that every fate gets its turn. */
+  /**
+   * The quick tier checks every 11th crash point. The stride is prime so that every outcome is
+   * covered.
+   */
   public static final int STRIDE = Effort.choose(11, 1, 1);
 
   public static final Bytes LARGE = Bytes.wrap(new byte[1700]);
@@ -44,7 +47,7 @@ public class CrashPointsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aKillInTheMiddleOfAWriteAtEveryByte(boolean snapshots) throws IOException {
+  void recoversFromKillAtEveryByteOfWrite(boolean snapshots) throws IOException {
     Workload workload = Workload.run(snapshots ? 3 : 1, 14, snapshots);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < workload.operations.size(); i++) {
@@ -65,16 +68,16 @@ public class CrashPointsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, -1, -2, -3})
-  void aPowerCutAtEveryOperation(long seed) throws IOException {
+  void recoversFromPowerFailureAtEveryOperation(long seed) throws IOException {
     Workload workload = Workload.run(seed, 25, seed < 0);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i <= workload.operations.size(); i++) {
       for (Fate fate : FATES) {
-        recovers(workload, disk.powerCut(fate), i, "power cut before operation " + i);
+        recovers(workload, disk.powerCut(fate), i, "power failure before operation " + i);
       }
       for (int j = 0; j < 5; j++) {
         Fate fate = Fate.random(1000 * seed + 5L * i + j);
-        recovers(workload, disk.powerCut(fate), i, "power cut before operation " + i);
+        recovers(workload, disk.powerCut(fate), i, "power failure before operation " + i);
       }
       if (i < workload.operations.size()) {
         disk.redo(workload.operations.get(i));
@@ -83,11 +86,11 @@ public class CrashPointsTest {
   }
 
   /**
-   * A power cut while a start is still at work, then another start; and the log goes on after that.
+   * After a power failure during recovery, the next recovery succeeds and the log accepts writes.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aPowerCutDuringRecoveryAtEveryOperation(boolean snapshots) throws IOException {
+  void recoversFromPowerFailureDuringRecovery(boolean snapshots) throws IOException {
     Workload workload = Workload.run(9, 20, snapshots);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < workload.operations.size(); i++) {
@@ -98,8 +101,8 @@ public class CrashPointsTest {
         }
         MemoryDisk second = first.before;
         for (int j = 0; j < first.operations.size(); j++) {
-          recovers(workload, second.powerCut(Fate.random(j)), i, "power cut in recovery, " + j);
-          recovers(workload, second.powerCut(Fate.NAMES_LOST), i, "power cut in recovery, " + j);
+          recovers(workload, second.powerCut(Fate.random(j)), i, "power failure in recovery, " + j);
+          recovers(workload, second.powerCut(Fate.NAMES_LOST), i, "power failure in recovery, " + j);
           second.redo(first.operations.get(j));
         }
       }
@@ -121,7 +124,7 @@ public class CrashPointsTest {
       HardState next = new HardState(state.hardState().term() + 1, HardState.NONE);
       log.append(next, List.of());
       state = state.with(next);
-      // Enough to leave this segment, and the next one, in which the end marks of both are needed.
+      // Write enough to fill this segment and the next, so that both end marks are required.
       for (int i = 0; i < 4; i++) {
         Entry more = new Entry(log.lastIndex() + 1, next.term(), EntryKind.COMMAND, LARGE);
         log.append(null, List.of(more));
@@ -131,15 +134,14 @@ public class CrashPointsTest {
     } catch (DamagedLogException e) {
       throw new AssertionError(when, e);
     }
-    // The records that a start returned, and those that were acknowledged since, are durable (rule
-    // D6).
+    // Recovered records, and those acknowledged since, are durable (rule D6).
     MemoryDisk cut = disk.powerCut(Fate.ALL_LOST);
     try (SegmentedLog log = SegmentedLog.open(cut, Workload.SETTINGS)) {
       assertThat(State.of(log)).as(when).isEqualTo(state);
     }
   }
 
-  /** What a power cut may leave of a disk, in every way there is a name for. */
+  /** Returns the disk after each predefined power failure outcome. */
   static List<MemoryDisk> cuts(MemoryDisk disk) {
     return FATES.stream().map(disk::powerCut).toList();
   }

@@ -20,9 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Rot, as opposed to a crash: whatever the damage, a log either opens with all that was
- * acknowledged or is refused with file, offset and index; and the scanner says the same as the
- * opening.
+ * Tests corruption, as opposed to crashes. A log either opens with all acknowledged data or is
+ * rejected with a file, offset, and index, and the scanner agrees with recovery.
  */
 public class DamageTest {
   private static final int SECTOR_BYTES = 512;
@@ -37,7 +36,7 @@ public class DamageTest {
   }
 
   @Test
-  void aFlippedBitAtEveryByteIsRefusedOrWhereNothingCounts() throws IOException {
+  void rejectsBitFlipInAnySignificantByte() throws IOException {
     for (String name : segments(workload.disk)) {
       int used = usedBytes(name);
       BitSet counting = counting(name);
@@ -46,8 +45,8 @@ public class DamageTest {
         int position = at;
         Throwable refusal = openDamaged(disk -> disk.bytes(name)[position] ^= (byte) (1 << bit));
         boolean counts = counting.get(at);
-        // The first sector after the end might be a batch with a damaged head, so it is not trusted
-        // either.
+        // The first sector after the end could be a batch with a corrupt header, so it may be
+        // rejected too.
         if (at < used || at >= used + SECTOR_BYTES) {
           assertThat(refusal != null)
               .as("%s: bit %d of byte %d flipped, %d bytes used", name, bit, at, used)
@@ -64,7 +63,7 @@ public class DamageTest {
   }
 
   @Test
-  void aSectorOrPageThatReadsAsZeroIsRefused() throws IOException {
+  void rejectsZeroedSectorOrPage() throws IOException {
     for (String name : segments(workload.disk)) {
       for (int length : List.of(SECTOR_BYTES, 4096)) {
         for (int at = 0; at < usedBytes(name); at += length) {
@@ -79,15 +78,15 @@ public class DamageTest {
   }
 
   @Test
-  void aSectorThatWasNeverWrittenAfterAllIsRefusedUnlessItLooksTornAtTheVeryEnd()
+  void rejectsLostWriteUnlessItLooksLikeTornTail()
       throws IOException {
     List<String> names = segments(workload.disk);
     for (String name : names) {
       boolean last = name.equals(names.getLast());
       boolean secondLast = name.equals(names.get(names.size() - 2));
       for (int at = SECTOR_BYTES; at < usedBytes(name); at += SECTOR_BYTES) {
-        // The stated limit of rule D2; and the newest end mark may be missing, it is written after
-        // its successor.
+        // The documented limitation of rule D2. The latest end mark may also be missing, because it
+        // is written after the next segment.
         boolean looksTorn = (last || secondLast) && at >= lastBatch(name);
         int from = at;
         Throwable refusal =
@@ -98,11 +97,11 @@ public class DamageTest {
   }
 
   /**
-   * The stated limit of rule D2 again: in the last batch, a sector of an older segment for the same
-   * place is what a file holds that was that segment before.
+   * The limitation of rule D2 applies: in the last batch, an older segment's sector at the same
+   * position is indistinguishable from the old content of a recycled file.
    */
   @Test
-  void aSectorOfAnotherPlaceIsAcceptedNowhere() throws IOException {
+  void neverAcceptsMisplacedSector() throws IOException {
     List<String> names = segments(workload.disk);
     String last = names.getLast();
     for (String from : names) {
@@ -124,7 +123,7 @@ public class DamageTest {
   }
 
   @Test
-  void twoExchangedSectorsAreRefused() throws IOException {
+  void rejectsSwappedSectors() throws IOException {
     for (String name : segments(workload.disk)) {
       for (int at = SECTOR_BYTES; at + SECTOR_BYTES < usedBytes(name); at += SECTOR_BYTES) {
         int first = at;
@@ -142,7 +141,7 @@ public class DamageTest {
   }
 
   @Test
-  void aSegmentOfAnotherLengthIsRefused() throws IOException {
+  void rejectsSegmentOfWrongSize() throws IOException {
     for (String name : segments(workload.disk)) {
       for (int length : List.of(0, 1, 511, 512, 4095, 4097, 8192)) {
         assertThat(openDamaged(disk -> disk.resize(name, length)))
@@ -155,7 +154,7 @@ public class DamageTest {
 
   /** B40: a gap between the existing segments and the start of the log. */
   @Test
-  void aMissingSegmentIsRefusedByName() throws IOException {
+  void rejectsMissingSegment() throws IOException {
     for (String name : segments(workload.disk)) {
       assertThat(openDamaged(disk -> assertThatDeletes(disk, name)))
           .as("%s is missing", name)
@@ -166,11 +165,10 @@ public class DamageTest {
   }
 
   /**
-   * The newest end mark may be missing, but then the segment must reach as far as the next one
-   * says.
+   * The latest end mark may be missing, but the segment must still end where the next one begins.
    */
   @Test
-  void aSegmentThatEndsTooEarlyIsRefused() throws IOException {
+  void rejectsSegmentThatEndsEarly() throws IOException {
     List<String> names = segments(workload.disk);
     String secondLast = names.get(names.size() - 2);
     int mark = lastBatch(secondLast);
@@ -185,7 +183,7 @@ public class DamageTest {
   }
 
   @Test
-  void aSegmentUnderTheNameOfAnotherIsRefused() throws IOException {
+  void rejectsRenamedSegment() throws IOException {
     List<String> names = segments(workload.disk);
     for (String from : names) {
       for (String to : names) {
@@ -198,7 +196,7 @@ public class DamageTest {
   }
 
   @Test
-  void aSegmentOfAnotherDirectoryIsRefusedAsSuch() throws IOException {
+  void rejectsSegmentOfAnotherDirectory() throws IOException {
     MemoryDisk foreign = workload.disk.copy();
     assertThatThrownBy(() -> SegmentedLog.open(foreign, SETTINGS.withOwner(8)))
         .isInstanceOf(DamagedLogException.class)
@@ -207,7 +205,7 @@ public class DamageTest {
   }
 
   @Test
-  void aLogOfAnotherGroupIsRefused() {
+  void rejectsLogOfAnotherGroup() {
     LogSettings other = new LogSettings(4096, 1800, 1024, 400, 4, 7);
     assertThatThrownBy(() -> SegmentedLog.open(workload.disk.copy(), other))
         .isInstanceOf(DamagedLogException.class)
@@ -215,7 +213,7 @@ public class DamageTest {
   }
 
   @Test
-  void aRefusalChangesNothing() throws IOException {
+  void rejectionModifiesNothing() throws IOException {
     MemoryDisk disk = workload.disk.copy();
     String name = segments(disk).get(1);
     disk.bytes(name)[700] ^= 1;
@@ -233,7 +231,7 @@ public class DamageTest {
     return openDamaged(damage, false);
   }
 
-  /** Why the log is refused; null if it opened with all that was acknowledged. */
+  /** Returns why the log was rejected, or null if it opened with all acknowledged data. */
   private static Throwable openDamaged(Consumer<MemoryDisk> damage, boolean mayLoseLastBatch)
       throws IOException {
     MemoryDisk disk = workload.disk.copy();
@@ -268,7 +266,7 @@ public class DamageTest {
     return SegmentHeader.fileName(SegmentHeader.idOf(name) + 1);
   }
 
-  /** How much of a segment was ever written. */
+  /** Returns the written length of a segment. */
   private static int usedBytes(String name) {
     SegmentImage image = image(name);
     Sectors sectors = new Sectors(SETTINGS.owner(), SegmentHeader.idOf(name));
@@ -283,9 +281,7 @@ public class DamageTest {
     return new SegmentImage(ByteBuffer.wrap(workload.disk.bytes(name).clone()));
   }
 
-  /**
-   * The bytes of a file that matter: no stamps, and no padding after the last record of a batch.
-   */
+  /** Returns the significant bytes of a file, which exclude stamps and batch padding. */
   private static BitSet counting(String name) {
     Checksum checksum = new Checksum(SETTINGS.owner(), SegmentHeader.idOf(name));
     ByteBuffer content = image(name).content();
@@ -305,7 +301,7 @@ public class DamageTest {
     return counting;
   }
 
-  /** As if some sectors had never been written. */
+  /** Resets sectors to the unwritten state. */
   static void unwrite(byte[] file, int position, int length) {
     Arrays.fill(file, position, position + length, (byte) 0);
     new Sectors(SETTINGS.owner(), 0).fill(ByteBuffer.wrap(file).slice(position, length), position);

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A disk that returns errors: at every operation of a run, in turn. */
+/** Injects a disk error at each operation of a run in turn. */
 class DiskFaultTest {
   private static final int SYNCS = 14;
 
-  /** What a failing operation has done before it fails. */
+  /** How much of a failing operation takes effect. */
   enum Done {
     NOTHING,
     HALF,
@@ -35,19 +35,19 @@ class DiskFaultTest {
   }
 
   /**
-   * An error at every operation: no false acknowledgement, nothing more is taken, a restart finds
-   * all (rule D5).
+   * Rule D5: after an error, nothing is falsely acknowledged, writes are rejected, and a restart
+   * loses nothing.
    */
   @ParameterizedTest
   @EnumSource
-  void anErrorAtEveryOperationStopsTheLogAndLosesNothing(Done done) throws IOException {
+  void errorAtAnyOperationFailsLogWithoutDataLoss(Done done) throws IOException {
     anErrorAtEveryOperation(done, false);
   }
 
-  /** The same while snapshots are taken and received, and segments deleted. */
+  /** Injects the errors while snapshots are written and received and segments are deleted. */
   @ParameterizedTest
   @EnumSource
-  void anErrorAtEveryOperationLosesNoSnapshot(Done done) throws IOException {
+  void errorAtAnyOperationLosesNoSnapshot(Done done) throws IOException {
     anErrorAtEveryOperation(done, true);
   }
 
@@ -70,14 +70,14 @@ class DiskFaultTest {
       failures++;
       workload.disk.listen(operation -> {});
       assertRecovers(workload, workload.disk.copy(), "restart after operation " + at);
-      assertRecovers(workload, workload.disk.powerCut(Fate.ALL_LOST), "power cut after " + at);
-      assertRecovers(workload, workload.disk.powerCut(Fate.STRIPES), "power cut after " + at);
+      assertRecovers(workload, workload.disk.powerCut(Fate.ALL_LOST), "power failure after " + at);
+      assertRecovers(workload, workload.disk.powerCut(Fate.STRIPES), "power failure after " + at);
     }
     assertThat(failures).isGreaterThan(60);
   }
 
   @Test
-  void afterAnErrorEveryCallThrowsAndTheDiskIsLeftAlone() throws IOException {
+  void failedLogRejectsCallsWithoutDiskAccess() throws IOException {
     Workload workload = Workload.on(7, false);
     try (SegmentedLog log = SegmentedLog.open(workload.disk, Workload.SETTINGS)) {
       workload.step(log);
@@ -87,7 +87,7 @@ class DiskFaultTest {
         }
       });
       assertThatThrownBy(() -> workload.step(log)).hasMessage("input/output error");
-      // A sync that is asked for again would succeed on most systems, and prove nothing.
+      // On most systems, a retried sync would succeed without making the data durable.
       workload.disk.listen(operation -> {
         throw new AssertionError(operation.toString());
       });
@@ -98,7 +98,7 @@ class DiskFaultTest {
   }
 
   @Test
-  void anErrorOfAColdReadDoesNotStopTheLog() throws IOException {
+  void readErrorDoesNotFailLog() throws IOException {
     Workload workload = Workload.on(7, false);
     try (SegmentedLog log = SegmentedLog.open(workload.disk, Workload.SETTINGS)) {
       for (int i = 0; i < SYNCS; i++) {
@@ -117,7 +117,7 @@ class DiskFaultTest {
   }
 
   @Test
-  void damageFoundByAReadNamesFileOffsetAndIndex() throws IOException {
+  void readReportsFileOffsetAndIndexOfCorruption() throws IOException {
     Workload workload = Workload.on(7, false);
     try (SegmentedLog log = SegmentedLog.open(workload.disk, Workload.SETTINGS)) {
       for (int i = 0; i < SYNCS; i++) {
@@ -139,11 +139,11 @@ class DiskFaultTest {
   }
 
   /**
-   * A full disk at every operation: a clear error, nothing lost, and the log goes on when there is
-   * room again.
+   * A full disk gives a clear error and loses nothing, and the log continues once space is
+   * available.
    */
   @Test
-  void aFullDiskAtEveryOperationLosesNothingAndTheLogGoesOn() throws IOException {
+  void recoversFromFullDiskAtAnyOperation() throws IOException {
     int refused = 0;
     for (int at = 0; at < 400; at++) {
       Workload workload = Workload.on(11, false);
@@ -163,7 +163,7 @@ class DiskFaultTest {
           workload.step(log);
         } catch (DiskFullException e) {
           refused++;
-          assertThat(e).hasMessageContaining("Free some space");
+          assertThat(e).hasMessageContaining("Free some disk space");
           assertThat(workload.allowed(State.of(log).entries())).isTrue();
           assertRecovers(workload, workload.disk.copy(), "restart after " + at);
           assertThatThrownBy(log::sync).isInstanceOf(DiskFullException.class);
@@ -192,7 +192,7 @@ class DiskFaultTest {
       state = State.of(log);
       assertThat(workload.allowed(state)).as(when).isTrue();
     }
-    // What the start gave back survives a power cut at once, whatever the failed sync left in the
+    // Recovered data survives an immediate power failure, whatever the failed sync left in the
     // cache (rule D6).
     try (SegmentedLog log = SegmentedLog.open(disk.powerCut(Fate.ALL_LOST), Workload.SETTINGS)) {
       assertThat(State.of(log)).as(when).isEqualTo(state);
@@ -222,8 +222,7 @@ class DiskFaultTest {
         int length = write.bytes().length();
         disk.redo(operation, done == Done.ALL ? length : length / 2);
       } else if (operation instanceof Operation.Sync sync) {
-        // The system shows the bytes from now on, and the disk has them, a part of them, or never
-        // gets them.
+        // The bytes stay readable, whether or not they reached the disk.
         if (done == Done.ALL) {
           disk.redo(operation);
         } else {
@@ -236,7 +235,7 @@ class DiskFaultTest {
     }
   }
 
-  /** Lets no file grow and makes no file, from one operation on until there is room again. */
+  /** Fails file creation and growth from a given operation until space is freed. */
   private static final class Full implements MemoryDisk.Listener {
     private final int from;
     private final Map<Integer, Long> sizes = new HashMap<>();
@@ -266,7 +265,7 @@ class DiskFaultTest {
   }
 
   @Test
-  void anEntryOfTheGreatestLengthFitsAndOneByteMoreDoesNot() throws IOException {
+  void enforcesMaximumEntrySize() throws IOException {
     LogSettings settings = Workload.SETTINGS.withSizes(4096, LogSettings.recordBytesMost(4096));
     MemoryDisk disk = new MemoryDisk();
     Entry greatest = entry(1, settings.recordBytesMax());
@@ -275,7 +274,7 @@ class DiskFaultTest {
       log.sync();
       assertThatThrownBy(() -> log.append(null, List.of(entry(2, settings.recordBytesMax() + 1))))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("2957 bytes, and the most is 2956");
+          .hasMessageContaining("2957 bytes, which exceeds the limit of 2956");
       assertThat(log.read(1, 1)).containsExactly(greatest);
     }
     try (SegmentedLog log = SegmentedLog.open(disk, settings)) {

@@ -23,8 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * One test for each rule about what a disk may do to a log; the exhaustive ones are in the classes
- * named by subject.
+ * Basic tests of each durability rule. The exhaustive tests are in the other classes of this
+ * package.
  */
 class DurabilityRulesTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS;
@@ -32,7 +32,7 @@ class DurabilityRulesTest {
   private static final int FIRST_BATCH = Sectors.SECTOR_BYTES;
 
   @Test
-  void d1EachRecordsChecksumCoversAllOfItAndItsPlaceInTheStream() {
+  void d1ChecksumCoversRecordAndStreamPosition() {
     Checksum checksum = new Checksum(7, 1);
     ByteBuffer bytes = ByteBuffer.allocate(200);
     LogRecord.encode(bytes, checksum, 99, LogRecord.ENTRY, 1, 0, 5, 6, Bytes.utf8("payload"));
@@ -51,7 +51,7 @@ class DurabilityRulesTest {
   }
 
   @Test
-  void d1TheHeadOfABatchIsOnlyAcceptedWholeAndInItsPlace() {
+  void d1RejectsCorruptOrMisplacedBatchHeader() {
     Checksum checksum = new Checksum(7, 1);
     ByteBuffer file = ByteBuffer.allocate(4096);
     BatchFrame frame = new BatchFrame(1008, 5, 40, 504, 99);
@@ -68,24 +68,21 @@ class DurabilityRulesTest {
     assertThat(BatchFrame.decode(file, 1008, new Checksum(7, 2))).isNull();
   }
 
-  /**
-   * What an earlier life of the same place held: whole, and for this place, but after other
-   * records.
-   */
+  /** The data is intact and at the right position, but follows different records. */
   @Test
-  void d1ARecordOrABatchOfAnotherPastIsRefused() throws IOException {
+  void d1RejectsRecordOrBatchFromAnotherHistory() throws IOException {
     byte[] other = twoBatches("then").bytes(SEGMENT);
     int second = FIRST_BATCH + BatchFrame.HEAD_BYTES + 2 * LogRecord.HEAD_BYTES + 4;
     MemoryDisk record = twoBatches("now!");
     System.arraycopy(other, second, record.bytes(SEGMENT), second, LogRecord.HEAD_BYTES + 4);
     assertThatThrownBy(() -> SegmentedLog.open(record, SETTINGS))
         .isInstanceOf(DamagedLogException.class)
-        .hasMessageContaining("a record does not continue the one before it");
+        .hasMessageContaining("a record does not continue the previous record");
     MemoryDisk batch = twoBatches("now!");
     System.arraycopy(other, FIRST_BATCH + 512, batch.bytes(SEGMENT), FIRST_BATCH + 512, 512);
     assertThatThrownBy(() -> SegmentedLog.open(batch, SETTINGS))
         .isInstanceOf(DamagedLogException.class)
-        .hasMessageContaining("a batch does not continue the one before it");
+        .hasMessageContaining("a batch does not continue the previous batch");
   }
 
   private static MemoryDisk twoBatches(String first) throws IOException {
@@ -100,7 +97,7 @@ class DurabilityRulesTest {
   }
 
   @Test
-  void d2ATornLastBatchIsCut() throws IOException {
+  void d2TruncatesTornLastBatch() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       log.append(new HardState(1, 1), List.of(command(1, 1, "acknowledged")));
@@ -108,10 +105,10 @@ class DurabilityRulesTest {
       log.append(null, List.of(command(2, 1, "x".repeat(900)), command(3, 1, "y")));
       disk.listen(operation -> {
         if (operation instanceof Operation.Sync) {
-          throw new IOException("the power is gone");
+          throw new IOException("power failure");
         }
       });
-      assertThatThrownBy(log::sync).hasMessage("the power is gone");
+      assertThatThrownBy(log::sync).hasMessage("power failure");
     }
     for (Fate fate : List.of(Fate.ALL_LOST, Fate.HEAD_LOST, Fate.END_LOST, Fate.STRIPES)) {
       try (SegmentedLog log = SegmentedLog.open(disk.powerCut(fate), SETTINGS)) {
@@ -122,11 +119,11 @@ class DurabilityRulesTest {
   }
 
   /**
-   * One sync may follow several batches. Until it returns none of them was synced, so none may say
-   * so of the ones before it, and any of them may be missing.
+   * One sync may cover several batches. Until it returns, none may mark an earlier one as synced,
+   * and any of them may be lost.
    */
   @Test
-  void d2APowerCutBetweenTheBatchesOfOneSyncLeavesATornTail() throws IOException {
+  void d2PowerFailureWithinOneSyncLeavesTornTail() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation.Write> writes = new ArrayList<>();
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
@@ -139,10 +136,10 @@ class DurabilityRulesTest {
         if (operation instanceof Operation.Write write) {
           writes.add(write);
         } else if (operation instanceof Operation.Sync) {
-          throw new IOException("the power is gone");
+          throw new IOException("power failure");
         }
       });
-      assertThatThrownBy(log::sync).hasMessage("the power is gone");
+      assertThatThrownBy(log::sync).hasMessage("power failure");
     }
     assertThat(writes).as("one for each batch").hasSize(2);
     for (int lost = 0; lost < writes.size(); lost++) {
@@ -154,7 +151,7 @@ class DurabilityRulesTest {
     }
   }
 
-  /** All writes but one reach the disk. */
+  /** Returns an outcome that loses only the given write. */
   private static Fate without(int lost) {
     return new Fate() {
       @Override
@@ -170,27 +167,26 @@ class DurabilityRulesTest {
   }
 
   @Test
-  void d2AChangedBitInACompleteLastBatchIsNotCut() throws IOException {
+  void d2DoesNotTruncateCorruptLastBatch() throws IOException {
     MemoryDisk disk = threeBatches();
     disk.bytes(SEGMENT)[FIRST_BATCH + 2 * 512 + 60] ^= 1;
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
         .isInstanceOf(DamagedLogException.class)
-        .hasMessageContaining("0000000001.segment at byte 1568, from entry 3 on");
+        .hasMessageContaining("0000000001.segment at byte 1568, starting at entry 3:");
   }
 
   @Test
-  void d2ABadRecordWithAWholeOneBehindItIsNotCut() throws IOException {
+  void d2DoesNotTruncateBadRecordBeforeValidOne() throws IOException {
     MemoryDisk disk = threeBatches();
-    // The second batch looks as if it had never been written, but the third says that it was
-    // synced.
+    // The second batch appears unwritten, but the third marks it as synced.
     DamageTest.unwrite(disk.bytes(SEGMENT), FIRST_BATCH + 512, 512);
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
         .isInstanceOf(DamagedLogException.class)
-        .hasMessageContaining("a later batch says that this part was synced");
+        .hasMessageContaining("a later batch records it as synced");
   }
 
   @Test
-  void d2StatedLimitALastBatchThatTheDiskLostLooksUnwritten() throws IOException {
+  void d2LimitationLostLastBatchLooksUnwritten() throws IOException {
     MemoryDisk disk = threeBatches();
     DamageTest.unwrite(disk.bytes(SEGMENT), FIRST_BATCH + 1024, 512);
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
@@ -199,7 +195,7 @@ class DurabilityRulesTest {
   }
 
   @Test
-  void d3DamageOfWhatWasAcknowledgedSaysWhereAndWhatToDo() throws IOException {
+  void d3CorruptionReportsLocationAndRemedy() throws IOException {
     MemoryDisk disk = threeBatches();
     disk.bytes(SEGMENT)[FIRST_BATCH + 512 + 60] ^= 1;
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
@@ -210,13 +206,13 @@ class DurabilityRulesTest {
               assertThat(e.offset()).isEqualTo(FIRST_BATCH + 512 + BatchFrame.HEAD_BYTES);
               assertThat(e.index()).isEqualTo(2);
             })
-        .hasMessageContaining("join again as a new one")
+        .hasMessageContaining("rejoin as a new member")
         .hasMessageContaining("restore a backup")
         .hasMessageContaining("balsa log verify");
   }
 
   @Test
-  void d4TermAndVoteAreInTheSameStreamAsTheEntries() throws IOException {
+  void d4HardStateSharesStreamWithEntries() throws IOException {
     LogSettings settings = SETTINGS.withSizes(1 << 16, 1800);
     MemoryDisk disk = threeBatches(settings);
     try (SegmentedLog log = SegmentedLog.open(disk, settings)) {
@@ -230,7 +226,7 @@ class DurabilityRulesTest {
   }
 
   @Test
-  void d5AFailedSyncIsNeverTriedAgain() throws IOException {
+  void d5NeverRetriesFailedSync() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     int[] syncs = {0};
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
@@ -249,7 +245,7 @@ class DurabilityRulesTest {
   }
 
   @Test
-  void d6WhatAStartGivesBackIsDurableAlthoughItsSyncHadFailed() throws IOException {
+  void d6RecoveredDataIsDurableAfterFailedSync() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       disk.listen(operation -> {

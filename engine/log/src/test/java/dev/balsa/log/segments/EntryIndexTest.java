@@ -13,7 +13,7 @@ class EntryIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void findsEveryEntryAfterAnyCutsAndSegments(long seed) {
+  void findsEveryEntryAfterTruncationsAndRollovers(long seed) {
     Random random = new Random(seed);
     EntryIndex index = new EntryIndex();
     List<Place> places = new ArrayList<>();

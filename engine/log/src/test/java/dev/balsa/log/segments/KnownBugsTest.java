@@ -22,19 +22,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What went wrong in other systems (B, by the project's list of known bugs) and in the ancestor
- * (E).
+ * Regression tests for known bugs in other systems (B, from the project's list) and in Balsa's
+ * predecessor (E).
  */
 class KnownBugsTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS;
   private static final String SEGMENT = "0000000001.segment";
 
   /**
-   * A follower cut its log and then appended, in two steps; a crash between them lost committed
+   * A follower truncated and appended in two steps, and a crash between them lost committed
    * entries.
    */
   @Test
-  void b13AndE3CuttingAndAppendingIsOneWrite() throws IOException {
+  void b13AndE3TruncateAndAppendIsOneWrite() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation> operations = new ArrayList<>();
     MemoryDisk before;
@@ -62,11 +62,9 @@ class KnownBugsTest {
     }
   }
 
-  /**
-   * The log is never rewritten in place: until its copy has its name, the old file is as it was.
-   */
+  /** The log is never rewritten in place: the old file is unchanged until the copy is renamed. */
   @Test
-  void b39AStartNeverWritesIntoWhatCounts() throws IOException {
+  void b39RecoveryNeverOverwritesValidData() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       log.append(new HardState(1, 1), commands(1, 3, 1, "a"));
@@ -83,10 +81,10 @@ class KnownBugsTest {
     assertThat(again.bytes(SEGMENT)).isEqualTo(old);
   }
 
-  /** Cutting at every index and rolling at every offset, with a reopening after each. */
+  /** Truncates at every index and rolls over at every offset, reopening the log each time. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
-  void b45CuttingAndRollingAtEveryOffset(int part) throws IOException {
+  void b45TruncatesAndRollsAtEveryOffset(int part) throws IOException {
     for (int length = part * 64; length < part * 64 + 64; length += 7) {
       for (int cutAt = 1; cutAt <= 14; cutAt += 1 + length % 3) {
         cutAndRoll(length, cutAt);
@@ -124,9 +122,9 @@ class KnownBugsTest {
     return state;
   }
 
-  /** A last record that is there in part, at every byte; in the ancestor that was fatal. */
+  /** Tears the last record at every byte. This was fatal in the predecessor. */
   @Test
-  void b47AndE2ALastRecordThatIsThereInPartIsRemoved() throws IOException {
+  void b47AndE2RemovesPartialLastRecord() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation> operations = new ArrayList<>();
     MemoryDisk before;
@@ -150,9 +148,9 @@ class KnownBugsTest {
     }
   }
 
-  /** The ancestor emptied its file and wrote it anew: a kill in between made term 19 term 0. */
+  /** The predecessor truncated and rewrote its file, so a kill in between reset term 19 to 0. */
   @Test
-  void e1TheTermNeverFalls() throws IOException {
+  void e1TermNeverDecreases() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Long> synced = new ArrayList<>();
     List<Operation> operations = new ArrayList<>();
@@ -184,9 +182,12 @@ class KnownBugsTest {
     }
   }
 
-  /** Any byte may be in a command: line feeds, the log's own magic, a whole batch of it. */
+  /**
+   * A command may contain any bytes, including line feeds, the log's magic number, or a whole
+   * batch.
+   */
   @Test
-  void e4NoPayloadIsMistakenForTheFormat() throws IOException {
+  void e4PayloadIsNeverMistakenForFraming() throws IOException {
     MemoryDisk other = new MemoryDisk();
     try (SegmentedLog log = SegmentedLog.open(other, SETTINGS)) {
       log.append(new HardState(10, 10), commands(1, 4, 10, "\n\n"));
@@ -209,9 +210,9 @@ class KnownBugsTest {
     }
   }
 
-  /** The ancestor read the whole log again every five writes. */
+  /** The predecessor reread the whole log after every five writes. */
   @Test
-  void e5TheCostOfAWriteDoesNotGrowWithTheLog() throws IOException {
+  void e5WriteCostIsIndependentOfLogSize() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     LogSettings settings = SETTINGS.withSizes(1 << 16, 1800);
     try (SegmentedLog log = SegmentedLog.open(disk, settings)) {
@@ -223,8 +224,8 @@ class KnownBugsTest {
         log.sync();
         assertThat(operations).noneMatch(Operation.Read.class::isInstance);
         long writes = operations.stream().filter(Operation.Write.class::isInstance).count();
-        // One, beside those that fill the next segment: 64 KiB in pieces of 4 KiB, its header and
-        // an end mark.
+        // One write, plus those for the next segment: 64 KiB in 4 KiB pages, a header, and an end
+        // mark.
         assertThat(writes).isBetween(1L, 1L + 16 + 2);
       }
     }

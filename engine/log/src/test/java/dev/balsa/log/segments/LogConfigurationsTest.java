@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which configurations a start finds in the log (§6). */
+/** Tests which configurations are recovered from the log (§6). */
 class LogConfigurationsTest {
   private static final Configuration LATER = new Configuration(List.of(1L, 2L, 3L));
 
@@ -37,13 +37,15 @@ class LogConfigurationsTest {
   }
 
   @Test
-  void aConfigurationBehindTheStartOfTheLogStays() throws IOException {
+  void keepsConfigurationAfterLogStart() throws IOException {
     assertThat(found(1, new LogId(4, 1))).containsExactly(new ConfigurationAt(6, LATER));
   }
 
-  /** The snapshot is of another history, so the tail with that configuration was cut. */
+  /**
+   * The snapshot conflicts with the log, so the tail containing the configuration is discarded.
+   */
   @Test
-  void aSnapshotInThePlaceOfTheLogTakesLaterConfigurationsAway() throws IOException {
+  void conflictingSnapshotDiscardsLaterConfigurations() throws IOException {
     assertThat(found(2, new LogId(4, 2))).isEmpty();
   }
 }

@@ -20,13 +20,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Prints how fast a real disk takes batches of entries: {@code LogSpeed [directory [syncs]]}. A
- * rough figure to notice structural slowness with, not a benchmark.
+ * Prints the append throughput on a real disk: {@code LogSpeed [directory [syncs]]}. This is a
+ * rough check for major regressions, not a benchmark.
  */
 final class LogSpeed {
   private LogSpeed() {}
 
-  /** Runs all shapes of batches one after the other. */
   public static void main(String[] arguments) throws IOException {
     Path directory =
         Files.createTempDirectory(Path.of(arguments.length > 0 ? arguments[0] : "."), "log-speed");
@@ -35,7 +34,7 @@ final class LogSpeed {
       for (int round = 0; round < 3; round++) {
         for (boolean ahead : List.of(false, true)) {
           System.out.println(
-              ahead ? "segments made by another thread" : "segments made by the log's own thread");
+              ahead ? "segments preallocated by another thread" : "segments preallocated by the log thread");
           print(directory.resolve("a" + round), syncs, 1, 300, ahead);
           print(directory.resolve("b" + round), syncs, 1, 4096, ahead);
           print(directory.resolve("c" + round), syncs, 64, 300, ahead);
@@ -87,7 +86,7 @@ final class LogSpeed {
     delete(directory);
   }
 
-  /** A thread that makes segments. */
+  /** A thread that preallocates segments. */
   private static final class Maker implements AutoCloseable {
     private final NextSegment next;
     private final Thread thread;

@@ -34,9 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The start of a log after a snapshot has replaced its first entries (§7).
+ * Tests the start of a log after compaction (§7).
  *
- * <p>One idea: every way in which a log can begin, and the entries that are left then.
+ * <p>One idea: every way in which a log can start, and which entries remain.
  */
 class LogStartTest {
   private static final int LENGTH = Workload.SNAPSHOT_BYTES;
@@ -52,7 +52,10 @@ class LogStartTest {
     return DamageTest.segments(disk);
   }
 
-  /** 100 entries of term 1 in several segments, a snapshot of entry 60, discarded up to 50. */
+  /**
+   * Returns a multi-segment log of 100 entries in term 1, with a snapshot at 60 and compacted up to
+   * 50.
+   */
   private SegmentedLog discarded() throws IOException {
     SegmentedLog log = log(disk, SETTINGS, 100);
     take(log, meta(60, 1), content(60, LENGTH));
@@ -61,7 +64,7 @@ class LogStartTest {
   }
 
   @Test
-  void aStartInTheLogKeepsWhatComesAfterIt() throws IOException {
+  void matchingStartKeepsLaterEntries() throws IOException {
     try (SegmentedLog log = discarded()) {
       assertThat(log.start()).isEqualTo(new LogId(50, 1));
       assertThat(log.lastIndex()).isEqualTo(100);
@@ -78,7 +81,7 @@ class LogStartTest {
   }
 
   @Test
-  void aStartElsewhereEmptiesTheLog() throws IOException {
+  void conflictingStartEmptiesLog() throws IOException {
     try (SegmentedLog log = log(disk, SETTINGS, 100)) {
       take(log, meta(80, 2), content(80, LENGTH));
       log.append(
@@ -99,15 +102,15 @@ class LogStartTest {
   }
 
   @Test
-  void aStartThatCannotBeIsRefusedAndChangesNothing() throws IOException {
+  void rejectsInvalidStartWithoutChanges() throws IOException {
     try (SegmentedLog log = discarded()) {
-      assertRefused(log, new LogId(50, 1), List.of(), "goes from");
-      assertRefused(log, new LogId(49, 1), List.of(), "goes from");
-      assertRefused(log, new LogId(120, 2), List.of(), "has term 2, and the current term is 1");
+      assertRefused(log, new LogId(50, 1), List.of(), "moves from");
+      assertRefused(log, new LogId(49, 1), List.of(), "moves from");
+      assertRefused(log, new LogId(120, 2), List.of(), "has term 2, but the current term is 1");
       List<Entry> hole = List.of(command(122, 1, "a"));
       assertRefused(log, new LogId(120, 1), hole, "entry 122 of term 1 follows");
       assertRefused(log, new LogId(60, 1), List.of(command(60, 1, "a")), "entry 60 of term 1");
-      assertRefused(log, null, List.of(command(50, 1, "a")), "lies before the start of the log");
+      assertRefused(log, null, List.of(command(50, 1, "a")), "precedes the start of the log");
       assertThat(log.lastIndex()).isEqualTo(100);
       assertThat(log.start()).isEqualTo(new LogId(50, 1));
     }
@@ -121,7 +124,7 @@ class LogStartTest {
   }
 
   @Test
-  void segmentsAreDeletedLowestFirstEachDurablyAndAFewAtATime() throws IOException {
+  void deletesSegmentsDurablyInOrderAndInBatches() throws IOException {
     List<String> deleted = new ArrayList<>();
     try (SegmentedLog log = log(disk, SETTINGS, 400)) {
       take(log, meta(400, 1), content(400, LENGTH));
@@ -145,7 +148,7 @@ class LogStartTest {
     }
   }
 
-  /** The segment that is gone after an operation, because it was deleted or became a spare. */
+  /** Returns the segment that an operation deletes or turns into a spare. */
   private static String removed(Operation operation) {
     return switch (operation) {
       case Operation.Delete delete -> delete.name();
@@ -155,7 +158,7 @@ class LogStartTest {
   }
 
   @Test
-  void whatWasNotDeletedIsDeletedAtTheNextStart() throws IOException {
+  void deletesLeftoverSegmentsAtNextStart() throws IOException {
     MemoryDisk killed;
     try (SegmentedLog log = log(disk, SETTINGS, 400)) {
       take(log, meta(400, 1), content(400, LENGTH));
@@ -171,7 +174,7 @@ class LogStartTest {
   }
 
   @Test
-  void withoutRoomForASegmentTheUnneededOnesGoFirst() throws IOException {
+  void deletesObsoleteSegmentsWhenDiskIsFull() throws IOException {
     try (SegmentedLog log = log(disk, SETTINGS, 400)) {
       take(log, meta(400, 1), content(400, LENGTH));
       start(log, 400, 1);
@@ -192,7 +195,7 @@ class LogStartTest {
   }
 
   @Test
-  void aReadThatMeetsADeletionFindsNothing() throws IOException {
+  void readRacingWithCompactionReturnsNothing() throws IOException {
     try (SegmentedLog log = log(disk, SETTINGS, 100)) {
       take(log, meta(60, 1), content(60, LENGTH));
       disk.listen(operation -> {
@@ -206,12 +209,12 @@ class LogStartTest {
     }
   }
 
-  /** Nothing but a start explains that the first segments are gone. */
+  /** Only compaction can account for missing leading segments. */
   @Test
-  void aMissingFirstSegmentIsDamageUnlessAStartStandsForIt() throws IOException {
+  void rejectsMissingFirstSegmentUnlessCompacted() throws IOException {
     log(disk, SETTINGS, 100).close();
     disk.delete(SegmentHeader.fileName(1));
-    assertDamaged(disk, SegmentHeader.fileName(1), "no start of the log stands for its entries");
+    assertDamaged(disk, SegmentHeader.fileName(1), "its entries have not been compacted");
     MemoryDisk other = new MemoryDisk();
     try (SegmentedLog log = log(other, SETTINGS, 100)) {
       take(log, meta(60, 1), content(60, LENGTH));
@@ -219,25 +222,25 @@ class LogStartTest {
     }
     String needed = DamageTest.segments(other).getFirst();
     other.delete(needed);
-    assertDamaged(other, needed, "no start of the log stands for its entries");
+    assertDamaged(other, needed, "its entries have not been compacted");
   }
 
-  /** B40: a hole between the snapshot and the first entry. */
+  /** B40: a gap between the snapshot and the first entry. */
   @Test
-  void b40AStartWithoutItsSnapshotIsRefused() throws IOException {
+  void b40RejectsCompactedLogWithoutSnapshot() throws IOException {
     discarded().close();
     String name = SnapshotHeader.fileName(meta(60, 1));
     MemoryDisk missing = disk.copy();
     missing.delete(name);
     String wanted = SnapshotHeader.fileName(50, 1);
-    assertDamaged(missing, wanted, "the log begins after entry 50 of term 1", "there is none");
+    assertDamaged(missing, wanted, "the log starts after entry 50 of term 1", "there is none");
     MemoryDisk rotten = disk.copy();
     rotten.bytes(name)[512 + 512 + 20] ^= 1;
-    assertDamaged(rotten, name, "at byte 650", "this one is damaged: chunk 2");
+    assertDamaged(rotten, name, "at byte 650", "this one is corrupt: chunk 2");
     MemoryDisk early = disk.copy();
     early.delete(name);
     early.put(SnapshotHeader.fileName(meta(49, 1)), snapshotFile(meta(49, 1)));
-    assertDamaged(early, wanted, "the log begins after entry 50 of term 1");
+    assertDamaged(early, wanted, "the log starts after entry 50 of term 1");
     MemoryDisk without = disk.copy();
     for (String segment : segments()) {
       without.delete(segment);
@@ -246,7 +249,7 @@ class LogStartTest {
   }
 
   @Test
-  void aDamagedSnapshotIsRemovedIfAnOlderOneOrTheLogStandsForIt() throws IOException {
+  void deletesCorruptSnapshotThatIsNotNeeded() throws IOException {
     discarded().close();
     String older = SnapshotHeader.fileName(meta(50, 1));
     String newer = SnapshotHeader.fileName(meta(60, 1));
@@ -272,9 +275,9 @@ class LogStartTest {
     }
   }
 
-  /** B37: a crash at any point of an install that meets a conflicting log. */
+  /** B37: a crash at any point while a snapshot is installed over a conflicting log. */
   @Test
-  void b37ACrashInsideAnInstallLeavesTheOldLogOrTheSnapshot() throws IOException {
+  void b37CrashDuringInstallLeavesOldLogOrSnapshot() throws IOException {
     State old = State.EMPTY.with(new HardState(1, 1));
     for (long index = 1; index <= 100; index++) {
       old = old.with(command(index, 1, "x".repeat(100)));
@@ -314,9 +317,9 @@ class LogStartTest {
     assertThat(operations).anyMatch(operation -> !removed(operation).isEmpty());
   }
 
-  /** At least the requested bytes stay, and at most one segment more. */
+  /** At least the requested bytes are retained, and at most one extra segment. */
   @Test
-  void enoughIsKeptForThoseWhoAreALittleBehind() throws IOException {
+  void retainsEntriesForLaggingFollowers() throws IOException {
     try (SegmentedLog log = discarded()) {
       int recordBytes = LogRecord.HEAD_BYTES + 100;
       for (long upTo = 51; upTo <= 100; upTo++) {
@@ -335,7 +338,7 @@ class LogStartTest {
   }
 
   @Test
-  void aListingShowsStartsAndSnapshots() throws IOException {
+  void listingShowsStartsAndSnapshots() throws IOException {
     discarded().close();
     List<LogItem> items = new ArrayList<>();
     LogScanner.of(disk).cat(items::add);
@@ -364,17 +367,17 @@ class LogStartTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 4})
-  void aLogOfAnotherVersionIsRefusedAsSuch(int version) throws IOException {
+  void rejectsOtherFormatVersion(int version) throws IOException {
     log(disk, SETTINGS, 20).close();
     setVersion(disk, SegmentHeader.fileName(1), version);
     assertDamaged(
         disk,
         SegmentHeader.fileName(1),
-        "format version " + version + ", and this program reads 3");
+        "format version " + version + ", but this release reads version 3");
   }
 
   private static void setVersion(MemoryDisk disk, String name, int version) {
-    // Those before version 3 had no stamps.
+    // Versions before 3 had no stamps.
     ByteBuffer file = ByteBuffer.wrap(disk.bytes(name)).putInt(12, version).putLong(504, 0);
     file.putInt(8, new Checksum(0, 0).of(file, 12, 512));
   }

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Segments that another thread makes ahead. */
+/** Tests segment preallocation by a background thread. */
 class NextSegmentTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS;
 
@@ -44,7 +44,7 @@ class NextSegmentTest {
   }
 
   @Test
-  void theLogWritesOnlyItsHeaderIntoASegmentThatWasMadeAhead() throws IOException {
+  void logWritesOnlyHeaderIntoPreallocatedSegment() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
       next.leaveToMaker(() -> {});
@@ -69,9 +69,9 @@ class NextSegmentTest {
     }
   }
 
-  /** Rule D5: what the disk holds of the new segment is unknown then, and so it is never used. */
+  /** Rule D5: the new segment's contents are unknown after the error, so it is never used. */
   @Test
-  void anErrorWhileItIsMadeStopsTheLog() throws IOException {
+  void preallocationErrorFailsLog() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
       next.leaveToMaker(() -> {});
@@ -97,7 +97,7 @@ class NextSegmentTest {
   }
 
   @Test
-  void ifThereIsNoRoomTheLogSaysSoAndTriesAgainItself() throws IOException {
+  void logReportsFullDiskAndRetries() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
       next.leaveToMaker(() -> {});
@@ -120,10 +120,10 @@ class NextSegmentTest {
   }
 
   /**
-   * Threads that wait for a monitor may lose it again and again to the one that has just left it.
+   * Monitors are unfair: the releasing thread can reacquire one repeatedly and starve a waiter.
    */
   @Test
-  void theLogWaitsForOnePieceAtMost() throws Exception {
+  void logWaitsForAtMostOneChunk() throws Exception {
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS.withSizes(12 << 20, 1800))) {
       log.append(new HardState(1, 1), List.of());
       NextSegment next = log.nextSegment();
@@ -162,9 +162,9 @@ class NextSegmentTest {
     }
   }
 
-  /** With a real disk and two threads that do not wait for each other. */
+  /** Uses a real disk and two uncoordinated threads. */
   @Test
-  void twoThreadsAtOnceLoseNothing(@TempDir Path directory) throws Exception {
+  void concurrentPreallocationLosesNothing(@TempDir Path directory) throws Exception {
     LogSettings settings = SETTINGS.withSizes(1 << 14, 1800);
     List<Entry> entries = new ArrayList<>();
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), settings)) {

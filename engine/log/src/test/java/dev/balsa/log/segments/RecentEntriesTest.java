@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecentEntriesTest {
   @ParameterizedTest
   @ValueSource(longs = {0, 31, 32, 100, 1000, 50_000})
-  void keepsTheNewestEntriesUpToItsBytes(long bytesMax) {
+  void keepsLatestEntriesWithinLimit(long bytesMax) {
     Random random = new Random(bytesMax);
     RecentEntries recentEntries = new RecentEntries(bytesMax);
     List<Entry> log = new ArrayList<>();
@@ -35,7 +35,7 @@ class RecentEntriesTest {
   }
 
   @Test
-  void dropsNoMoreThanItMust() {
+  void evictsOnlyAsNeeded() {
     RecentEntries recentEntries = new RecentEntries(4 * 33);
     for (int i = 1; i <= 10; i++) {
       recentEntries.add(command(i, 1, "x"));
@@ -46,7 +46,7 @@ class RecentEntriesTest {
   }
 
   @Test
-  void keepsFewEntriesThatAreApplied() {
+  void keepsFewAppliedEntries() {
     RecentEntries recentEntries = new RecentEntries(32 * 2 * 33);
     for (int i = 1; i <= 50; i++) {
       recentEntries.add(command(i, 1, "x"));

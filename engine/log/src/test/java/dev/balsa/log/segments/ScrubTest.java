@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The scrub of durable data. */
 class ScrubTest {
   private static final LogSettings SETTINGS = SnapshotsTest.SETTINGS;
   private static final int ENTRIES = 60;
@@ -38,7 +37,7 @@ class ScrubTest {
   }
 
   @Test
-  void aRoundReadsEverySealedSegmentAndTheNewestSnapshotOnce() throws IOException {
+  void roundReadsSealedSegmentsAndLatestSnapshotOnce() throws IOException {
     try (SegmentedLog log = SnapshotsTest.log(disk, SETTINGS, ENTRIES);
         Scrub scrub = log.scrub()) {
       int sealed = segments().size() - 1;
@@ -76,7 +75,7 @@ class ScrubTest {
   }
 
   @Test
-  void anEmptyLogIsARoundOfNothing() throws IOException {
+  void emptyLogYieldsEmptyRound() throws IOException {
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS);
         Scrub scrub = log.scrub()) {
       assertThat(scrub.step(1000)).isZero();
@@ -85,7 +84,7 @@ class ScrubTest {
   }
 
   @Test
-  void aFlippedBitInASealedSegmentIsNamedExactlyIfAStartWouldRefuseIt() throws IOException {
+  void reportsSameBitFlipsAsRecovery() throws IOException {
     int found = 0;
     try (SegmentedLog log = SnapshotsTest.log(disk, SETTINGS, ENTRIES)) {
       String second = segments().get(1);
@@ -112,7 +111,7 @@ class ScrubTest {
   }
 
   @Test
-  void aDamagedSnapshotIsWorseWhenTheLogBeginsAfterIt() throws IOException {
+  void corruptSnapshotIsFatalOnceLogIsCompacted() throws IOException {
     try (SegmentedLog log = SnapshotsTest.log(disk, SETTINGS, ENTRIES)) {
       SnapshotsTest.take(log, SnapshotsTest.meta(50, 1), SnapshotsTest.content(50, CONTENT_BYTES));
       String file =
@@ -129,13 +128,13 @@ class ScrubTest {
         assertThatThrownBy(() -> round(scrub, 1000))
             .isInstanceOf(DamagedLogException.class)
             .hasMessageContaining(file)
-            .hasMessageContaining("this one is damaged");
+            .hasMessageContaining("this one is corrupt");
       }
     }
   }
 
   @Test
-  void segmentsThatAreDeletedMeanwhileAreNoNews() throws IOException {
+  void ignoresConcurrentlyDeletedSegments() throws IOException {
     try (SegmentedLog log = SnapshotsTest.log(disk, SETTINGS, ENTRIES);
         Scrub scrub = log.scrub()) {
       SnapshotsTest.take(log, SnapshotsTest.meta(50, 1), SnapshotsTest.content(50, CONTENT_BYTES));
@@ -148,7 +147,7 @@ class ScrubTest {
   }
 
   @Test
-  void aSegmentThatIsGoneIsNamed() throws IOException {
+  void reportsMissingSegment() throws IOException {
     try (SegmentedLog log = SnapshotsTest.log(disk, SETTINGS, ENTRIES);
         Scrub scrub = log.scrub()) {
       String second = segments().get(1);

@@ -17,13 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checking a sealed segment a piece at a time says what checking all of it at once says. */
+/** Incremental verification of a sealed segment must agree with whole-file verification. */
 class SealedScanTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS;
 
   private byte[] segment = new byte[0];
 
-  /** A sealed segment with batches of many records, payloads of all lengths, and every kind. */
+  /**
+   * Writes a sealed segment with multi-record batches, varied payload sizes, and every record kind.
+   */
   @BeforeEach
   void writeASegment() throws IOException {
     MemoryDisk disk = new MemoryDisk();
@@ -69,12 +71,12 @@ class SealedScanTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 7, 36, 512, 1000, 1 << 20})
-  void whatWasWrittenIsSoundWhereverItIsCut(int pieceBytes) {
+  void acceptsIntactSegmentWithAnyBufferSize(int pieceBytes) {
     assertThat(isSound(segment, pieceBytes)).isTrue();
   }
 
   @Test
-  void everyFlippedBitIsSeenExactlyIfTheWholeFileShowsIt() {
+  void detectsSameBitFlipsAsFullScan() {
     int seen = 0;
     for (int at = 0; at < segment.length; at++) {
       segment[at] ^= (byte) (1 << (at % 8));
@@ -87,7 +89,7 @@ class SealedScanTest {
   }
 
   @Test
-  void aFileThatEndsTooSoonIsNotSound() {
+  void rejectsTruncatedFile() {
     List<Integer> sound = new ArrayList<>();
     for (int length = 0; length < segment.length; length++) {
       if (isSound(Arrays.copyOf(segment, length), 512)) {
@@ -101,7 +103,7 @@ class SealedScanTest {
   }
 
   @Test
-  void aSegmentOfAnotherLogIsNotSound() {
+  void rejectsSegmentOfAnotherLog() {
     assertThat(soundFor(SETTINGS, 1)).isTrue();
     assertThat(soundFor(SETTINGS, 2)).isFalse();
     assertThat(soundFor(SETTINGS.withOwner(SETTINGS.owner() + 1), 1)).isFalse();

@@ -23,7 +23,7 @@ public class SegmentedLogTest {
   @TempDir Path directory;
 
   @Test
-  void aNewLogIsEmpty() throws Exception {
+  void newLogIsEmpty() throws Exception {
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), SMALL)) {
       assertThat(log.recovered()).isEqualTo(Recovered.NOTHING);
       assertThat(log.lastIndex()).isZero();
@@ -33,7 +33,7 @@ public class SegmentedLogTest {
   }
 
   @Test
-  void whatWasSyncedIsThereAfterReopening() throws Exception {
+  void syncedEntriesSurviveReopen() throws Exception {
     List<Entry> entries = new ArrayList<>();
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), SMALL)) {
       for (int i = 1; i <= 100; i++) {
@@ -79,7 +79,7 @@ public class SegmentedLogTest {
   }
 
   @Test
-  void whatCannotComeNextIsRefusedAndChangesNothing() throws Exception {
+  void rejectsInvalidAppendWithoutChanges() throws Exception {
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), SMALL)) {
       log.append(new HardState(2, 1), List.of(command(1, 2, "a")));
       log.sync();
@@ -87,8 +87,8 @@ public class SegmentedLogTest {
       assertRefused(log, null, command(2, 1, "old term"), "term 1 after term 2");
       assertRefused(log, new HardState(1, 1), command(2, 2, "b"), "term 1 follows term 2");
       assertRefused(log, new HardState(2, 3), command(2, 2, "b"), "changes from 1 to 3");
-      assertRefused(log, null, command(2, 3, "b"), "has term 3, and the current term is 2");
-      assertRefused(log, null, command(2, 2, "x".repeat(1501)), "1501 bytes, and the most is 1500");
+      assertRefused(log, null, command(2, 3, "b"), "has term 3, but the current term is 2");
+      assertRefused(log, null, command(2, 2, "x".repeat(1501)), "1501 bytes, which exceeds the limit of 1500");
       assertThat(log.lastIndex()).isEqualTo(1);
       log.append(null, List.of(command(2, 2, "x".repeat(1500))));
       log.sync();
@@ -97,7 +97,7 @@ public class SegmentedLogTest {
   }
 
   @Test
-  void aReadEndsWhereItIsToldTo() throws Exception {
+  void readStopsAtToIndex() throws Exception {
     int count = 40;
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), SMALL)) {
       for (int i = 1; i <= count; i++) {
@@ -115,7 +115,7 @@ public class SegmentedLogTest {
       }
       assertThatThrownBy(() -> log.read(2, 1, 100))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("entry 1 does not come after entry 2");
+          .hasMessage("toIndex 1 is less than fromIndex 2");
     }
   }
 

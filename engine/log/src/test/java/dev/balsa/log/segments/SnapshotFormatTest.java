@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Snapshot files of other versions, and such as no program writes. */
+/** Tests snapshot files with other format versions or invalid contents. */
 class SnapshotFormatTest {
   private static final byte[] CONTENT = SnapshotsTest.content(5, 100_000);
 
@@ -49,7 +49,7 @@ class SnapshotFormatTest {
     receiver.close();
   }
 
-  /** The bytes of a file in the order in which they travel. */
+  /** Returns the bytes of a file in transfer order. */
   static byte[] travelling(byte[] file, int tableChunks) {
     int tableBytes = (int) ChunkTable.bytes(tableChunks);
     int end = file.length - SnapshotEnd.BYTES;
@@ -62,14 +62,16 @@ class SnapshotFormatTest {
         .array();
   }
 
-  /** As a program wrote it that knew no table: only the number in its header is another one. */
+  /**
+   * Converts a file without a table to format version 2, which differs only in the version number.
+   */
   private static void makeOld(MemoryDisk disk, SnapshotMeta meta) {
     ByteBuffer file = ByteBuffer.wrap(file(disk, meta));
     file.putInt(12, 2).putInt(8, new Checksum(0, 0).of(file, 12, SnapshotHeader.BYTES_MIN));
   }
 
   @Test
-  void aFileOfFormatVersion2IsReadAndSentWhole() throws IOException {
+  void readsAndSendsFormatVersion2InFull() throws IOException {
     LogSettings old = SETTINGS.withSnapshotFingerprintsMax(0);
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, old, 7)) {
@@ -86,7 +88,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void nothingIsTakenFromAFileOfFormatVersion2() throws IOException {
+  void reusesNoChunksFromFormatVersion2() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog old = log(disk, SETTINGS.withSnapshotFingerprintsMax(0), 7)) {
       take(old, OLD, CONTENT);
@@ -100,18 +102,18 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void aVersionThatIsNotKnownIsNamed() throws IOException {
+  void reportsUnknownVersion() throws IOException {
     take(sender, NEW, CONTENT);
     ByteBuffer file = ByteBuffer.wrap(file(senders, NEW));
     file.putInt(12, 4).putInt(8, new Checksum(0, 0).of(file, 12, SnapshotHeader.BYTES_MIN));
     assertThatThrownBy(() -> sender.snapshots().openNewest())
-        .hasMessageContaining("it has format version 4, and this program reads 2 and 3");
+        .hasMessageContaining("it has format version 4, but this release reads versions 2 and 3");
   }
 
-  /** Lengths that make no file, whole as they are. */
+  /** The chunk lengths have a valid checksum but do not add up to the file size. */
   @ParameterizedTest
   @ValueSource(ints = {0, -1, 1, 4081, Integer.MAX_VALUE})
-  void lengthsThatMakeNoFileAreRefused(int contentBytes) throws IOException {
+  void rejectsInconsistentChunkLengths(int contentBytes) throws IOException {
     take(sender, NEW, CONTENT);
     byte[] file = file(senders, NEW);
     int chunks = ByteBuffer.wrap(file).getInt(file.length - 4);
@@ -128,10 +130,10 @@ class SnapshotFormatTest {
         .isInstanceOf(DamagedSnapshotException.class);
   }
 
-  /** More fingerprints than any file has, or than there is room for. */
+  /** The fingerprint count exceeds the limit or does not fit in the file. */
   @ParameterizedTest
   @ValueSource(ints = {-1, 1, 10_000, LogSettings.SNAPSHOT_FINGERPRINTS_MOST + 1})
-  void aTableOfAnImpossibleLengthIsRefused(int chunks) throws IOException {
+  void rejectsInvalidTableLength(int chunks) throws IOException {
     take(sender, NEW, new byte[100]);
     byte[] file = file(senders, NEW);
     ByteBuffer end = ByteBuffer.wrap(file, file.length - SnapshotEnd.BYTES, 32).slice();

@@ -35,9 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Of a snapshot that another member sends, only what the newest one here lacks has to be sent. */
+/** Tests that a snapshot transfer sends only the chunks that the receiver lacks. */
 class SnapshotReuseTest {
-  /** Most chunks have some 700 bytes. */
+  /** Typical chunks are about 700 bytes. */
   static final LogSettings SETTINGS =
       Workload.SETTINGS.withSnapshotChunkBytes(4096).withSnapshotFingerprintsMax(1 << 20);
 
@@ -81,7 +81,7 @@ class SnapshotReuseTest {
     return disk.bytes(SnapshotHeader.fileName(meta));
   }
 
-  /** Sends the wanted ranges until there are none, and returns the receiver. */
+  /** Sends the missing ranges until none remain, and returns the receiver. */
   static SnapshotReceiver exchange(SegmentedLog from, SegmentedLog to) throws IOException {
     try (SnapshotReader reader = from.snapshots().openNewest()) {
       SnapshotReceiver receiver = to.snapshots().receive(reader.meta(), reader.sizeBytes());
@@ -123,7 +123,7 @@ class SnapshotReuseTest {
     assertThat(receiver.snapshots().newest()).isEqualTo(NEW);
     byte[] sent = file(senders, NEW).clone();
     byte[] got = file(receivers, NEW).clone();
-    // Only the owner differs, and the checksum over it.
+    // Only the owner and the header checksum differ.
     for (int at = 8; at < 24; at++) {
       sent[at] = got[at];
     }
@@ -131,7 +131,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void fewChangesLetFewBytesBeSent() throws IOException {
+  void smallChangeSendsFewBytes() throws IOException {
     take(receiver, OLD, content());
     for (int key = 100; key < PAIRS; key += 400) {
       change(key);
@@ -146,7 +146,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void whatHasNotChangedIsNotSent() throws IOException {
+  void doesNotSendUnchangedChunks() throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     SnapshotReceiver arrived = exchange(sender, receiver);
@@ -158,7 +158,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void withoutAnOlderSnapshotAllIsSent() throws IOException {
+  void sendsEverythingWithoutOlderSnapshot() throws IOException {
     take(sender, NEW, content());
     SnapshotReceiver arrived = exchange(sender, receiver);
     assertThat(arrived.reusedBytes()).isZero();
@@ -166,7 +166,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void nothingIsReusedIfThatIsNotWanted() throws IOException {
+  void reusesNothingWhenDisabled() throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
@@ -177,10 +177,10 @@ class SnapshotReuseTest {
     }
   }
 
-  /** One that was broken off gives what has come of it to the one that takes its place. */
+  /** An interrupted transfer supplies its chunks to the transfer that replaces it. */
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4})
-  void whatHasComeOfAnotherOneIsNotSentAgain(int quarters) throws IOException {
+  void reusesChunksOfInterruptedTransfer(int quarters) throws IOException {
     take(sender, OLD, content());
     SnapshotReceiver brokenOff;
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
@@ -203,7 +203,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void oneThatWasBrokenOffBeforeItsTableCameGivesNothing() throws IOException {
+  void reusesNothingFromTransferInterruptedBeforeTable() throws IOException {
     take(sender, NEW, content());
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
       SnapshotReceiver brokenOff = receiver.snapshots().receive(OLD, reader.sizeBytes());
@@ -219,14 +219,14 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void whoIsClosedClosesTheOneBefore() throws IOException {
+  void closingReceiverClosesReplacedOne() throws IOException {
     SnapshotReceiver brokenOff = receiver.snapshots().receive(OLD, 1000);
     receiver.snapshots().receive(NEW, 1000, true, brokenOff).close();
     assertThat(receivers.list()).noneMatch(SnapshotHeader::isNew);
   }
 
   @Test
-  void whatComesAfterTheLastFingerprintIsSent() throws IOException {
+  void sendsChunksBeyondFingerprintLimit() throws IOException {
     LogSettings few = SETTINGS.withSnapshotFingerprintsMax(10);
     try (SegmentedLog from = log(new MemoryDisk(), few, 7)) {
       take(receiver, OLD, content());
@@ -238,10 +238,10 @@ class SnapshotReuseTest {
     }
   }
 
-  /** A rotten chunk on this disk is not copied; the sender sends it. */
+  /** A corrupt local chunk is transferred instead of copied. */
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 50})
-  void rotFoundWhileCopyingLetsTheChunkBeSent(int chunks) throws IOException {
+  void sendsChunkThatIsCorruptLocally(int chunks) throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
@@ -259,9 +259,11 @@ class SnapshotReuseTest {
     }
   }
 
-  /** The checksum of a chunk is made anew over other content: only its fingerprint tells. */
+  /**
+   * The chunk has different content with a recomputed checksum, so only the fingerprint detects it.
+   */
   @Test
-  void aChecksumOf32BitsIsNotTrusted() throws IOException {
+  void doesNotTrustChecksumAlone() throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
@@ -284,7 +286,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void aSnapshotHereThatCannotBeOpenedIsNotNeeded() throws IOException {
+  void ignoresUnreadableLocalSnapshot() throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     byte[] own = file(receivers, OLD);
@@ -295,7 +297,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void aSnapshotThatIsReplacedWhileItIsCopiedStaysUntilThatIsDone() throws IOException {
+  void keepsReplacedSnapshotUntilCopyingCompletes() throws IOException {
     take(receiver, meta(2, 1), content());
     take(sender, NEW, content());
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
@@ -312,7 +314,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void aReceiverThatIsClosedWhileItCopiesLeavesNothingBehind() throws IOException {
+  void closingDuringCopyLeavesNoFiles() throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
@@ -330,7 +332,7 @@ class SnapshotReuseTest {
   }
 
   @Test
-  void noRoomWhileCopyingIsNoRoom() throws IOException {
+  void reportsFullDiskDuringCopy() throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     int[] left = {40};
@@ -343,9 +345,9 @@ class SnapshotReuseTest {
     assertThat(receiver.snapshots().newest()).isEqualTo(OLD);
   }
 
-  /** A sender with a table that names other chunks than it has. */
+  /** The sender's table does not match its chunks. */
   @Test
-  void aTableThatLiesLetsNothingWrongCount() throws IOException {
+  void rejectsSnapshotWithInconsistentTable() throws IOException {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     try (SnapshotReader reader = sender.snapshots().openNewest()) {

@@ -43,7 +43,7 @@ public class SnapshotsTest {
     return bytes;
   }
 
-  /** A log that holds entries 1 to {@code last} of term 1. */
+  /** Returns a log with entries 1 to {@code last} in term 1. */
   static SegmentedLog log(MemoryDisk disk, LogSettings settings, long last) throws IOException {
     SegmentedLog log = SegmentedLog.open(disk, settings);
     log.append(new HardState(1, 1), List.of());
@@ -74,7 +74,7 @@ public class SnapshotsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 495, 496, 497, 992, 993, 5000})
-  void whatWasWrittenIsThereAfterReopening(int length) throws IOException {
+  void snapshotSurvivesReopen(int length) throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, SETTINGS, 7)) {
       assertThat(log.snapshots().newest()).isNull();
@@ -92,7 +92,7 @@ public class SnapshotsTest {
   }
 
   @Test
-  void bytesOneByOneMakeTheSameFile() throws IOException {
+  void singleByteWritesProduceSameFile() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     byte[] content = content(5, 1200);
     try (SegmentedLog log = log(disk, SETTINGS, 7)) {
@@ -110,7 +110,7 @@ public class SnapshotsTest {
   }
 
   @Test
-  void closingWithoutCommitRemovesIt() throws IOException {
+  void closeWithoutCommitDeletesFile() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, SETTINGS, 7)) {
       SnapshotWriter writer = log.snapshots().create(meta(5, 1));
@@ -120,13 +120,13 @@ public class SnapshotsTest {
       writer.close();
       assertThat(files(disk)).isEmpty();
       assertThat(log.snapshots().newest()).isNull();
-      assertThatThrownBy(() -> writer.write(1)).hasMessageContaining("given up before");
-      assertThatThrownBy(writer::commit).hasMessageContaining("given up before");
+      assertThatThrownBy(() -> writer.write(1)).hasMessageContaining("already committed or aborted");
+      assertThatThrownBy(writer::commit).hasMessageContaining("already committed or aborted");
     }
   }
 
   @Test
-  void aNewerOneTakesThePlaceOfTheOlderWhichStaysWhileItIsRead() throws IOException {
+  void replacedSnapshotIsKeptUntilReadersClose() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, SETTINGS, 9)) {
       Snapshots snapshots = log.snapshots();
@@ -144,7 +144,7 @@ public class SnapshotsTest {
       second.close();
       assertThat(files(disk)).containsExactly(SnapshotHeader.fileName(meta(7, 1)));
       assertThatThrownBy(() -> snapshots.open(meta(3, 1))).isInstanceOf(NoSuchFileException.class);
-      // One that comes too late is dropped.
+      // A snapshot older than the latest one is discarded.
       take(log, meta(6, 1), content(6, 10));
       assertThat(snapshots.newest()).isEqualTo(meta(7, 1));
       assertThat(files(disk)).containsExactly(SnapshotHeader.fileName(meta(7, 1)));
@@ -152,7 +152,7 @@ public class SnapshotsTest {
   }
 
   @Test
-  void leftoversAreRemovedAtTheNextStart() throws IOException {
+  void deletesLeftoversAtNextStart() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, SETTINGS, 9)) {
       take(log, meta(3, 1), content(3, 100));
@@ -168,10 +168,10 @@ public class SnapshotsTest {
     }
   }
 
-  /** Sent in pieces of any length, by a member with another directory and another chunk length. */
+  /** The sender has a different directory ID and chunk size. */
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 511, 512, 513, 700, 4096})
-  void aSnapshotIsReceivedInPieces(int pieceBytes) throws IOException {
+  void receivesSnapshotWithAnyBufferSize(int pieceBytes) throws IOException {
     LogSettings other = SETTINGS.withOwner(99).withSnapshotChunkBytes(700);
     MemoryDisk disk = new MemoryDisk();
     byte[] content = content(5, 3000);
@@ -195,7 +195,7 @@ public class SnapshotsTest {
       assertThat(to.snapshots().newest()).isEqualTo(meta(5, 1));
       assertThat(contentOf(to.snapshots())).isEqualTo(content);
     }
-    // The log has not heard of it: it begins after it now.
+    // The log does not contain the snapshot's last entry, so it now starts after it.
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       assertThat(log.recovered().start()).isEqualTo(meta(5, 1).logStart());
       assertThat(contentOf(log.snapshots())).isEqualTo(content);
@@ -203,7 +203,7 @@ public class SnapshotsTest {
   }
 
   @Test
-  void whatIsReceivedMustBeWhatWasAnnounced() throws IOException {
+  void rejectsSnapshotWithUnexpectedMetadata() throws IOException {
     byte[] sent = travelling(file(SETTINGS, meta(5, 1), 900), 2);
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, SETTINGS, 2)) {
@@ -224,9 +224,9 @@ public class SnapshotsTest {
     }
   }
 
-  /** Each byte of a small snapshot, changed on the way or on the disk, is noticed. */
+  /** Corrupts each byte of a small snapshot, both in transit and on disk. */
   @Test
-  void rotIsFoundWhereverItIs() throws IOException {
+  void detectsCorruptionAtEveryByte() throws IOException {
     LogSettings settings = SETTINGS.withSnapshotFingerprintsMax(3);
     byte[] sound = file(settings, meta(5, 1), 900);
     MemoryDisk disk = new MemoryDisk();
@@ -257,7 +257,7 @@ public class SnapshotsTest {
   }
 
   @Test
-  void aDamagedChunkIsNeverPassedOn() throws IOException {
+  void neverReturnsCorruptChunk() throws IOException {
     LogSettings settings = SETTINGS.withSnapshotFingerprintsMax(0);
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, settings, 7)) {
@@ -279,9 +279,9 @@ public class SnapshotsTest {
     }
   }
 
-  /** No room at any write: a clear error, no file left over, and the log goes on. */
+  /** A full disk at any write gives a clear error, leaves no file, and does not affect the log. */
   @Test
-  void aFullDiskGivesTheSnapshotUpAndNothingElse() throws IOException {
+  void fullDiskAbortsOnlySnapshot() throws IOException {
     int refused = 0;
     for (int at = 0; at < 14; at++) {
       MemoryDisk disk = new MemoryDisk();
@@ -301,7 +301,7 @@ public class SnapshotsTest {
           refused++;
           assertThat(thrown)
               .isInstanceOf(DiskFullException.class)
-              .hasMessageContaining("Free some space");
+              .hasMessageContaining("Free some disk space");
           assertThat(log.snapshots().newest()).isEqualTo(meta(3, 1));
           assertThat(files(disk)).containsExactly(SnapshotHeader.fileName(meta(3, 1)));
           take(log, meta(5, 1), content(5, 3000));
@@ -311,13 +311,13 @@ public class SnapshotsTest {
         log.sync();
       }
     }
-    // Name, header, two chunks with a fingerprint and six without, table and end.
+    // File creation, header, two chunks with a fingerprint and six without, table, and trailer.
     assertThat(refused).isEqualTo(12);
   }
 
-  /** B39: at no point there is less than a whole snapshot, the old one or the new one. */
+  /** B39: a complete snapshot, either the old or the new one, exists at every point. */
   @Test
-  void b39ASnapshotIsNeverOverwrittenInPlace() throws IOException {
+  void b39NeverOverwritesSnapshotInPlace() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     List<Operation> operations = new ArrayList<>();
     MemoryDisk again;
@@ -359,7 +359,7 @@ public class SnapshotsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 300})
-  void aHeaderIsAsLongAsItsConfigurationNeeds(int addressBytes) throws IOException {
+  void headerGrowsWithConfiguration(int addressBytes) throws IOException {
     MemoryDisk disk = new MemoryDisk();
     SnapshotMeta meta = new SnapshotMeta(5, 1, configuration(addressBytes));
     byte[] file;

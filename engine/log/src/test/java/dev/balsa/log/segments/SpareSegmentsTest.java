@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Old segments that become new ones. */
+/** Tests the recycling of old segment files. */
 class SpareSegmentsTest {
   private static final LogSettings SETTINGS = Workload.SETTINGS;
 
@@ -46,7 +46,7 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void aLogThatIsDiscardedNowAndThenMakesNoNewFilesAndFillsNone() throws IOException {
+  void regularCompactionAvoidsCreatingAndFillingFiles() throws IOException {
     try (SegmentedLog log = open()) {
       log.append(new HardState(1, 1), List.of());
       write(log, 6);
@@ -70,7 +70,7 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void aSnapshotWithoutRoomTakesTheirs() throws IOException {
+  void snapshotReclaimsSparesWhenDiskIsFull() throws IOException {
     try (SegmentedLog log = open()) {
       log.append(new HardState(1, 1), List.of());
       write(log, 6);
@@ -89,10 +89,10 @@ class SpareSegmentsTest {
   }
 
   /**
-   * Spares are never read, so rot in one would go unnoticed, and later look like rot of the log.
+   * Spares are not scrubbed, so undetected corruption in one could later appear as log corruption.
    */
   @Test
-  void rotInASpareIsWrittenOver() throws IOException {
+  void overwritesCorruptionInSpare() throws IOException {
     try (SegmentedLog log = open()) {
       log.append(new HardState(1, 1), List.of());
       write(log, 6);
@@ -108,7 +108,7 @@ class SpareSegmentsTest {
   }
 
   @Test
-  void oneOfAnotherLengthOrOfALaterSegmentIsRemoved() throws IOException {
+  void deletesSpareWithWrongSizeOrNumber() throws IOException {
     try (SegmentedLog log = open()) {
       log.append(new HardState(1, 1), List.of());
       write(log, 6);
@@ -124,9 +124,9 @@ class SpareSegmentsTest {
     }
   }
 
-  /** The file is written anew under its hands. */
+  /** The file is recycled during the read. */
   @Test
-  void aReadOfASegmentThatBecomesAnotherFindsNothing() throws IOException {
+  void readOfRecycledSegmentReturnsNothing() throws IOException {
     try (SegmentedLog log = open()) {
       log.append(new HardState(1, 1), List.of());
       write(log, 6);

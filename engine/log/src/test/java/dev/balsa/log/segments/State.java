@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a log holds, and the snapshot beside it: the model that every test compares with. */
+/** The reference model of a log and its snapshot. */
 public record State(
     HardState hardState, @Nullable SnapshotMeta snapshot, LogId start, List<Entry> entries) {
   public static final State EMPTY = new State(HardState.INITIAL, null, LogId.ORIGIN, List.of());
@@ -28,24 +28,25 @@ public record State(
     return start.index() + entries.size();
   }
 
-  /** The term of an entry from the start to the last one. */
+  /** Returns the term at an index from the start to the last entry. */
   long termAt(long index) {
     return index == start.index()
         ? start.term()
         : entries.get((int) (index - start.index() - 1)).term();
   }
 
-  /** Index of the last entry that a snapshot stands for. */
+  /** Returns the last index that the snapshot covers, or 0. */
   long snapshotIndex() {
     return snapshot == null ? 0 : snapshot.index();
   }
 
-  /** With another term and vote. */
   public State with(HardState newHardState) {
     return new State(newHardState, snapshot, start, entries);
   }
 
-  /** With one more entry, after cutting what lies at or beyond its index. */
+  /**
+   * Returns the state after appending an entry, which truncates any entries at or after its index.
+   */
   public State with(Entry entry) {
     List<Entry> more =
         new ArrayList<>(entries.subList(0, (int) (entry.index() - start.index() - 1)));
@@ -53,7 +54,10 @@ public record State(
     return new State(hardState, snapshot, start, more);
   }
 
-  /** With a newer snapshot, after which the log begins if it does not hold its entry. */
+  /**
+   * Returns the state after installing a snapshot. The log is reset unless it contains the
+   * snapshot's last entry.
+   */
   public State with(SnapshotMeta newSnapshot) {
     State state = new State(hardState, newSnapshot, start, entries);
     boolean held =
@@ -68,7 +72,10 @@ public record State(
     return state.with(raised).with(newSnapshot.logStart());
   }
 
-  /** Beginning after another entry, with what comes after it if it is there. */
+  /**
+   * Returns the state after moving the start. Later entries are kept only if the log contains the
+   * new start.
+   */
   public State with(LogId newStart) {
     boolean held = newStart.index() <= lastIndex() && termAt(newStart.index()) == newStart.term();
     int gone = (int) (newStart.index() - start.index());
@@ -76,7 +83,7 @@ public record State(
     return new State(hardState, snapshot, newStart, rest);
   }
 
-  /** All that an open log gives back. */
+  /** Reads the complete state of an open log. */
   public static State of(SegmentedLog log) throws IOException {
     Recovered recovered = log.recovered();
     List<Entry> entries = new ArrayList<>();
@@ -104,7 +111,7 @@ public record State(
     return state;
   }
 
-  /** That what recovery reports beside the entries fits them. */
+  /** Checks that the recovered metadata matches the entries. */
   private void check(Recovered recovered) {
     List<TermRun> runs = new ArrayList<>();
     for (Entry entry : entries) {

@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A run of a log from a seed: appends, cuts, votes, several appends per sync, large and small
- * entries, many segments; with snapshots, if asked for, taken, received and followed by a new start
- * of the log. Notes each operation of the disk, and which states a crash at that point may leave.
+ * A seeded log workload: appends, truncations, votes, batched syncs, and mixed entry sizes across
+ * many segments, optionally with snapshots and compaction. Records each disk operation and the
+ * states that a crash at that point may leave.
  */
 public final class Workload {
-  /** Small segments, small batches, hardly any memory: every path is taken often. */
+  /** Small segments, batches, and cache, so that every code path runs often. */
   public static final LogSettings SETTINGS =
       new LogSettings(4096, 1800, 1024, 400, 3, 7)
           .withSnapshotChunkBytes(512)
           .withSnapshotFingerprintsMax(2);
 
-  /** How much is in each snapshot: two chunks with a fingerprint and two without. */
+  /** The content size of each snapshot: two chunks with a fingerprint and two without. */
   static final int SNAPSHOT_BYTES = 700;
 
   public final MemoryDisk disk = new MemoryDisk();
@@ -44,12 +44,12 @@ public final class Workload {
     this.snapshots = snapshots;
   }
 
-  /** Runs it on a sound disk, without snapshots. */
+  /** Runs a workload on a healthy disk, without snapshots. */
   public static Workload run(long seed, int syncs) throws IOException {
     return run(seed, syncs, false);
   }
 
-  /** Runs it on a sound disk; of even seeds segments are made ahead, if there is time for it. */
+  /** Runs a workload on a healthy disk. For even seeds, most segments are preallocated. */
   public static Workload run(long seed, int syncs, boolean snapshots) throws IOException {
     Workload workload = new Workload(seed, snapshots);
     workload.disk.listen(workload::note);
@@ -68,12 +68,14 @@ public final class Workload {
     return workload;
   }
 
-  /** A run on a disk that may fail: call {@link #step} on a log of the disk. */
+  /**
+   * Creates a workload that the caller drives with {@link #step}, for example on a failing disk.
+   */
   public static Workload on(long seed, boolean snapshots) {
     return new Workload(seed, snapshots);
   }
 
-  /** Some appends and one sync. */
+  /** Performs several appends and one sync. */
   public void step(SegmentedLog log) throws IOException {
     if (snapshots && states.getLast().hardState().term() > 0) {
       switch (random.nextInt(5)) {
@@ -91,23 +93,23 @@ public final class Workload {
     acked = states.size() - 1;
   }
 
-  /** The state that was acknowledged last. */
+  /** Returns the last acknowledged state. */
   public State acked() {
     return states.get(acked);
   }
 
-  /** Whether a log may be in this state now. */
+  /** Returns whether the log may currently be in the given state. */
   public boolean allowed(State state) {
     return states.subList(acked, states.size()).contains(state);
   }
 
-  /** Whether a log may hold these entries now. */
+  /** Returns whether the log may currently contain the given entries. */
   public boolean allowed(List<Entry> entries) {
     return states.subList(acked, states.size()).stream()
         .anyMatch(state -> state.entries().equals(entries));
   }
 
-  /** Whether a log may be in this state after a crash in the middle of an operation. */
+  /** Returns whether a crash during the given operation may leave the log in the given state. */
   public boolean allowed(State state, int operation) {
     int from = operation < ackedAt.size() ? ackedAt.get(operation) : acked;
     int to = operation < ackedAt.size() ? attemptedAt.get(operation) : states.size() - 1;
@@ -119,7 +121,7 @@ public final class Workload {
     return false;
   }
 
-  /** Something is asked of the disk. */
+  /** Records a disk operation. */
   public void note(Operation operation) {
     if (operation.changes()) {
       operations.add(operation);
@@ -144,7 +146,7 @@ public final class Workload {
     log.append(hardState, entries);
   }
 
-  /** A snapshot of the own state. */
+  /** Takes a local snapshot. */
   private void take(SegmentedLog log) throws IOException {
     State state = states.getLast();
     long before = Math.max(state.start().index(), state.snapshotIndex());
@@ -154,7 +156,7 @@ public final class Workload {
     }
   }
 
-  /** The log forgets what a snapshot stands for. */
+  /** Compacts the log up to an entry that the snapshot covers. */
   private void discard(SegmentedLog log) throws IOException {
     State state = states.getLast();
     long most = state.snapshotIndex() - state.start().index();
@@ -164,7 +166,7 @@ public final class Workload {
     }
   }
 
-  /** A snapshot from elsewhere, beyond the log or in conflict with it. */
+  /** Installs a received snapshot that is ahead of the log or conflicts with it. */
   private void install(SegmentedLog log) throws IOException {
     State state = states.getLast();
     HardState hardState = state.hardState();
@@ -181,7 +183,7 @@ public final class Workload {
   private void write(SegmentedLog log, SnapshotMeta meta) throws IOException {
     states.add(states.getLast().with(meta));
     SnapshotsTest.take(log, meta, SnapshotsTest.content(meta.index(), SNAPSHOT_BYTES));
-    // From here on a start finds it.
+    // The snapshot is now durable.
     acked = states.size() - 1;
   }
 

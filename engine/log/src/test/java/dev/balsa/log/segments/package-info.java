@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of log segments, recovery, and snapshots. */
 @NullMarked
 package dev.balsa.log.segments;
 

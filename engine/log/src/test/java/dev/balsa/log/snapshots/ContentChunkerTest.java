@@ -21,7 +21,7 @@ class ContentChunkerTest {
     return bytes;
   }
 
-  /** The chunks of some content that is handed over in pieces. */
+  /** Returns the chunks of content that is fed to the chunker in parts of the given size. */
   private static List<ByteBuffer> chunks(byte[] content, int most, int pieceBytes) {
     ContentChunker chunker = new ContentChunker(most);
     List<ByteBuffer> chunks = new ArrayList<>();
@@ -39,7 +39,7 @@ class ContentChunkerTest {
   }
 
   @Test
-  void chunksKeepTheirBoundsAndMostAreAnEighthOfTheLongest() {
+  void chunkSizesStayWithinLimitsAndAverageNearEighthOfMaximum() {
     List<ByteBuffer> chunks = chunks(random(1, 1 << 20), MOST, 1 << 20);
     List<ByteBuffer> whole = chunks.subList(0, chunks.size() - 1);
     assertThat(whole).allMatch(c -> c.remaining() >= MOST / 16 && c.remaining() <= MOST);
@@ -47,7 +47,7 @@ class ContentChunkerTest {
   }
 
   @Test
-  void contentWithoutAnyChangeIsCutAtTheLongest() {
+  void splitsUniformContentAtMaximumSize() {
     List<ByteBuffer> chunks = chunks(new byte[10 * MOST + 1], MOST, 1 << 20);
     assertThat(chunks).hasSize(11);
     assertThat(chunks.subList(0, 10)).allMatch(chunk -> chunk.remaining() == MOST);
@@ -55,14 +55,14 @@ class ContentChunkerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 7, 1000})
-  void itDoesNotMatterInWhichPiecesItComes(int pieceBytes) {
+  void boundariesAreIndependentOfBufferSize(int pieceBytes) {
     byte[] content = random(2, 100_000);
     assertThat(chunks(content, MOST, pieceBytes)).isEqualTo(chunks(content, MOST, 100_000));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 50_000, 99_999})
-  void aByteMoreMovesOnlyTheCutsNearIt(int at) {
+  void insertionMovesOnlyNearbyBoundaries(int at) {
     byte[] content = random(3, 100_000);
     byte[] more =
         ByteBuffer.allocate(content.length + 1)

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of content-defined chunking. */
 @NullMarked
 package dev.balsa.log.snapshots;
 

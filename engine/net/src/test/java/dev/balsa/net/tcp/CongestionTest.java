@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A peer that reads slowly or not at all: member 2, played by a plain socket. */
+/** Tests sending to a slow or stalled peer. Member 2 is a raw socket. */
 @SystemTest
 class CongestionTest {
   private static final int BULK_BYTES = 100_000;
@@ -37,7 +37,7 @@ class CongestionTest {
     return members.settings(1).withLimits(limits);
   }
 
-  /** Fills the way to member 2 until messages are dropped, and returns how many were taken. */
+  /** Fills the queue to member 2 until messages are dropped, and returns the number accepted. */
   private static int fill(Node one) {
     int sent = 0;
     while (one.link(2).dropped() == 0) {
@@ -47,7 +47,7 @@ class CongestionTest {
     return sent - 1;
   }
 
-  /** Reads so many messages, putting fragments together. */
+  /** Reads the given number of messages, reassembling fragments. */
   private static List<PeerMessage> read(RawPeer two, int count) throws IOException {
     FragmentAssembler assembler = new FragmentAssembler(8 << 20);
     List<PeerMessage> messages = new ArrayList<>();
@@ -71,19 +71,20 @@ class CongestionTest {
   }
 
   @Test
-  void aHeartbeatPassesWhatIsStalled() throws IOException {
+  void heartbeatOvertakesStalledMessages() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(settings(0, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       int taken = fill(one);
-      // Shows that the transport has started to write, however late its thread runs.
+      // Ensures that the transport has started writing, even if its thread is delayed.
       List<PeerMessage> read = read(two, 1);
       PeerMessage heartbeat = Members.heartbeat(1, 2, 4711);
       one.send(2, heartbeat);
       read.addAll(read(two, taken));
       int place = read.indexOf(heartbeat);
-      // Before it may only be what the two kernels held; the rest of the 16 MiB comes after it.
+      // Only data already in the kernel buffers may precede the heartbeat; the rest of the 16 MiB
+      // follows it.
       assertThat(place).isBetween(1, taken / 2);
       read.remove(heartbeat);
       assertThat(read).extracting(Members::round).isSorted().hasSize(taken);
@@ -92,7 +93,7 @@ class CongestionTest {
   }
 
   @Test
-  void aHeartbeatPassesBetweenTheFragmentsOfOneLongMessage() throws IOException {
+  void heartbeatIsSentBetweenFragments() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(settings(0, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
@@ -107,9 +108,9 @@ class CongestionTest {
     }
   }
 
-  /** The rest of the old message would be taken for a part of the next one. */
+  /** Leftover fragments would otherwise be mistaken for part of the next message. */
   @Test
-  void afterAConnectionBreaksInsideALongMessageTheNextOneBeginsWithAWholeMessage()
+  void reconnectDiscardsPartiallySentMessage()
       throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(settings(0, 600_000)).start()) {
@@ -129,7 +130,7 @@ class CongestionTest {
   }
 
   @Test
-  void withPatienceTheOrderIsKept() throws IOException {
+  void keepsOrderWithinOvertakeDelay() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(settings(60_000, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
@@ -142,7 +143,7 @@ class CongestionTest {
   }
 
   @Test
-  void memoryIsBoundedHoweverMuchIsSentToAPeerThatNeverReads() throws IOException {
+  void queueIsBoundedIfPeerNeverReads() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(settings(0, 600_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
@@ -159,21 +160,21 @@ class CongestionTest {
       assertThat(one.link(2).dropped()).isGreaterThan(10_000);
       assertThat(one.link(2).lastDrop()).contains("for member 2 are dropped: more than");
       one.awaitEvent(
-          "overloaded 2: messages with payloads for member 2 are dropped: more than 16777216 bytes"
-              + " are waiting");
+          "overloaded 2: messages with payloads for member 2 are dropped: more than "
+              + "16777216 bytes are queued");
       assertThat(one.count("overloaded")).isEqualTo(1);
       assertThat(read(two, taken)).hasSize(taken);
     }
   }
 
   @Test
-  void aPeerThatReadsSlowlyIsKeptAndOneThatDoesNotIsDropped() throws IOException {
+  void keepsSlowReaderAndDropsStalledOne() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(settings(0, 1_000)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       fill(one);
-      // It never answers a ping, but the network takes bytes all the time.
+      // The peer never responds to pings, but writes keep making progress.
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
       Await.until(
           "three idle timeouts have passed",
@@ -185,9 +186,9 @@ class CongestionTest {
             return System.nanoTime() - end > 0;
           });
       assertThat(one.count("disconnected 2")).isZero();
-      one.awaitEvent("disconnected 2 OUTBOUND: nothing heard from member 2 for 1000 ms");
+      one.awaitEvent("disconnected 2 OUTBOUND: no data received from member 2 for 1000 ms");
       one.awaitEvent("receiver lost 2");
-      one.await("what waited to be dropped", node -> node.link(2).waitingBytes() == 0);
+      one.await("queued messages to be dropped", node -> node.link(2).waitingBytes() == 0);
     }
   }
 }

@@ -11,7 +11,7 @@ class CutOffTest {
   private final Members members = new Members(3);
 
   @Test
-  void whatIsSentToAndFromAMemberThatIsCutOffIsLostUntilItHeals() {
+  void dropsMessagesDuringPartition() {
     try (Node one = patient(1);
         Node two = patient(2);
         Node three = patient(3)) {
@@ -36,10 +36,7 @@ class CutOffTest {
     }
   }
 
-  /**
-   * A member that sends nothing by itself for a minute, so that frames can be told apart by
-   * counting.
-   */
+  /** Starts a member that sends no pings for a minute, so that frame counts are predictable. */
   private Node patient(long member) {
     return new Node(
             members.settings(member).withLimits(Members.quick(Members.times(60_000, 60_000))))

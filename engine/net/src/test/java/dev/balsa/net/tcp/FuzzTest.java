@@ -22,8 +22,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever bytes come, decoding ends with a value or with {@link WireFormatException}, and
- * allocates in proportion.
+ * For any input, decoding returns a value or throws {@link WireFormatException}, and allocates in
+ * proportion to the input.
  */
 class FuzzTest {
   private static final int ROUNDS = 60_000;
@@ -34,7 +34,6 @@ class FuzzTest {
   private int accepted;
   private int refused;
 
-  /** Decodes something. */
   private interface Decoding {
     void run(byte[] input) throws WireFormatException, RefusedException;
   }
@@ -140,7 +139,10 @@ class FuzzTest {
     return bytes;
   }
 
-  /** Leaves it, cuts it, lengthens it, flips bits, plants a large number, or replaces all of it. */
+  /**
+   * Returns the input unchanged, truncated, extended, with flipped bits, with a large number, or
+   * fully random.
+   */
   private byte[] spoil(byte[] good) {
     return switch (random.nextInt(6)) {
       case 0 -> good;

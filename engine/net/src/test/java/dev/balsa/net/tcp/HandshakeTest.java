@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A wrong peer is refused, and both sides report the reason in the same words. */
+/** Tests that an invalid peer is rejected and that both sides report the same reason. */
 @SystemTest
 class HandshakeTest {
   private final Members members = new Members(3);
 
-  /** That {@code accepting} refused {@code dialling}, and that both tell it. */
+  /** Asserts that the accepting node rejected the dialing node and that both reported it. */
   private static void assertRefused(
       Node dialling, Node accepting, RefusalReason reason, String text) {
     Refused there = accepting.awaitRefusal(Direction.INBOUND, false, reason);
@@ -39,7 +39,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aMemberOfAnotherCluster() {
+  void rejectsMemberOfAnotherCluster() {
     Identity stranger = new Identity(0xfeed, 2, 0xd02, 1);
     try (Node one = members.node(1).start();
         Node two = new Node(members.settings(stranger)).start()) {
@@ -61,7 +61,7 @@ class HandshakeTest {
   }
 
   @Test
-  void anotherGroup() {
+  void rejectsAnotherGroup() {
     NetSettings ours = members.settings(2);
     NetSettings other =
         new NetSettings(
@@ -84,7 +84,7 @@ class HandshakeTest {
   }
 
   @Test
-  void anotherMemberAtTheAddress() {
+  void rejectsWrongMemberAtAddress() {
     NetSettings wrong =
         NetSettings.of(Members.identity(1, 1), members.address(1), Map.of(2L, members.address(3)))
             .withLimits(Members.QUICK);
@@ -100,7 +100,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aMemberNobodyKnows() {
+  void rejectsUnknownMember() {
     NetSettings alone =
         NetSettings.of(Members.identity(3, 1), members.address(3), Map.of(2L, members.address(2)))
             .withLimits(Members.QUICK);
@@ -116,7 +116,7 @@ class HandshakeTest {
   }
 
   @Test
-  void itself() {
+  void rejectsConnectionToItself() {
     NetSettings loop =
         NetSettings.of(Members.identity(1, 1), members.address(1), Map.of(2L, members.address(1)))
             .withLimits(Members.QUICK);
@@ -130,7 +130,7 @@ class HandshakeTest {
   }
 
   @Test
-  void anotherProcessWithTheSameMemberId() {
+  void rejectsDuplicateMemberId() {
     NetSettings twin =
         NetSettings.of(
                 new Identity(Members.CLUSTER, 1, 0xabc, 1),
@@ -149,7 +149,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aMemberWhoseDirectoryWasReplaced() {
+  void rejectsReplacedDirectory() {
     try (Node one = members.node(1).start()) {
       try (Node two = members.node(2).start()) {
         one.awaitConnected(2);
@@ -174,7 +174,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aMemberWhoseDirectoryWasPutBack() {
+  void rejectsRolledBackDirectory() {
     try (Node one = members.node(1).start()) {
       try (Node two = new Node(members.settings(Members.identity(2, 8))).start()) {
         one.awaitConnected(2);
@@ -193,7 +193,7 @@ class HandshakeTest {
   }
 
   @Test
-  void anotherVersionOfTheProtocol() throws IOException {
+  void rejectsOtherProtocolVersion() throws IOException {
     try (Node one = members.node(1).start();
         RawPeer two = RawPeer.dial(members.address(1))) {
       two.send(FrameType.HELLO, out -> out.writeShort(9).writeBytes(new byte[500]));
@@ -207,7 +207,7 @@ class HandshakeTest {
   }
 
   @Test
-  void whoNeverSaysWhoItIs() throws IOException {
+  void inboundHandshakeTimesOut() throws IOException {
     NetSettings hasty =
         members.settings(1).withLimits(Members.quick(Members.handshakeTimeout(100)));
     try (Node one = new Node(hasty).start();
@@ -218,14 +218,14 @@ class HandshakeTest {
   }
 
   @Test
-  void whoNeverAnswers() throws IOException {
+  void outboundHandshakeTimesOut() throws IOException {
     NetSettings hasty =
         members.settings(1).withLimits(Members.quick(Members.handshakeTimeout(100)));
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(hasty).start();
         RawPeer silent = RawPeer.accept(server)) {
       silent.expect(FrameType.HELLO);
-      assertThat(silent.refusal().text()).isEqualTo("no answer to the handshake within 100 ms");
+      assertThat(silent.refusal().text()).isEqualTo("no handshake response within 100 ms");
       assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.TIMEOUT).member())
           .isEqualTo(2);
       RawPeer.accept(server).close();
@@ -233,7 +233,7 @@ class HandshakeTest {
   }
 
   @Test
-  void whoeverAnswersIsCheckedToo() throws IOException {
+  void dialerVerifiesResponder() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = members.node(1).start()) {
       try (RawPeer three = RawPeer.welcome(server, Members.identity(3, 1), 1)) {
@@ -264,7 +264,7 @@ class HandshakeTest {
   }
 
   @Test
-  void whoeverIsAcceptedMayStillRefuse() throws IOException {
+  void acceptedPeerCanStillReject() throws IOException {
     try (Node one = members.node(1).start();
         RawPeer two = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
       one.awaitEvent("connected 2 INBOUND");
@@ -278,16 +278,16 @@ class HandshakeTest {
   }
 
   @Test
-  void aNewerConnectionTakesThePlaceOfTheOldWhoseBytesCountNoMore() throws IOException {
+  void newConnectionReplacesOldOne() throws IOException {
     try (Node one = members.node(1).start();
         RawPeer old = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
       old.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out));
       one.awaitMessages(1);
       try (RawPeer same = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
-        one.awaitEvent("disconnected 2 INBOUND: member 2 has connected anew");
+        one.awaitEvent("disconnected 2 INBOUND: member 2 has reconnected");
         old.awaitEnd();
         try (RawPeer restarted = connectPatiently(Members.identity(2, 2))) {
-          one.awaitEvent("disconnected 2 INBOUND: member 2 has connected anew", 2);
+          one.awaitEvent("disconnected 2 INBOUND: member 2 has reconnected", 2);
           same.awaitEnd();
           restarted.send(
               FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 2), out));
@@ -304,7 +304,7 @@ class HandshakeTest {
     }
   }
 
-  /** Dials until the earlier incarnation, which does not answer, is given up. */
+  /** Redials until the liveness probe of the earlier incarnation times out. */
   private RawPeer connectPatiently(Identity as) throws IOException {
     while (true) {
       RawPeer peer = RawPeer.dial(members.address(1));
@@ -321,7 +321,7 @@ class HandshakeTest {
   }
 
   @Test
-  void whenAMemberHasRestartedTheConnectionToItsFormerLifeIsGivenUp() throws IOException {
+  void closesConnectionToEarlierIncarnation() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = members.node(1).start();
         RawPeer former = RawPeer.welcome(server, Members.identity(2, 1), 1)) {

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A leader whose disk neither fails nor answers must not lead on (B48). Nodes, threads, sockets and
- * files are real; only the sync of one disk waits until the test releases it.
+ * A leader with a hung disk must step down (B48). Nodes, threads, sockets, and files are real; only
+ * one disk's syncs block until the test releases them.
  */
 @SystemTest
 class HungDiskTest {
@@ -41,7 +41,7 @@ class HungDiskTest {
   private final Members members = new Members(3);
   private final List<Member> all = new ArrayList<>();
 
-  /** A node, its disk, what it has applied, and how often it said that it leads. */
+  /** A node with its disk, its applied commands, and a count of the AppendEntries that it sent. */
   private static final class Member implements NodeObserver {
     final List<String> applied = new ArrayList<>();
     final AtomicInteger appendsSent = new AtomicInteger();
@@ -94,7 +94,7 @@ class HungDiskTest {
   }
 
   @Test
-  void b48ALeaderWhoseDiskHangsIsReplacedAndComesBackAsAFollower() throws Exception {
+  void b48LeaderWithHungDiskIsReplacedAndRejoinsAsFollower() throws Exception {
     try {
       for (long id = 1; id <= 3; id++) {
         all.add(new Member(id, root.resolve("member-" + id), members));
@@ -127,7 +127,7 @@ class HungDiskTest {
 
       old.disk.release();
       assertThat(Await.result(read)).contains("before", "meanwhile");
-      Await.until("the caught command ends", caught::isDone);
+      Await.until("the pending command completes", caught::isDone);
       assertThat(old.node.status().role()).isEqualTo(RoleName.FOLLOWER);
       assertThat(old.node.status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
       old.write("after");

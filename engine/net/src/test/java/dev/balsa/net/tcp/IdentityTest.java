@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The rows of docs/server/identity.md. */
+/** Tests the cases listed in docs/server/identity.md. */
 @SystemTest
 class IdentityTest {
   private final Members members = new Members(3);
 
-  /** Member 2 at the start of its last life; the lives the newest first. */
+  /** Returns the identity of member 2 with the given incarnation IDs, newest first. */
   private static Identity two(long... lives) {
     List<Long> all = java.util.Arrays.stream(lives).boxed().toList();
     return new Identity(Members.CLUSTER, 2, 0xd02, all.size(), all);
@@ -31,7 +31,7 @@ class IdentityTest {
     return new Node(members.settings(identity).withKnown(known));
   }
 
-  /** What member 2 remembers of member 1, so that it believes it. */
+  /** Returns known peers that include member 1, so that member 2 trusts its verdicts. */
   private static List<KnownPeer> knowsOne() {
     return List.of(Members.identity(1, 1).knownPeer());
   }
@@ -55,7 +55,7 @@ class IdentityTest {
   }
 
   @Test
-  void aWipedDirectoryWithTheOldIdIsRefused() {
+  void rejectsWipedDirectoryWithOldId() {
     try (Node one = members.node(1).start()) {
       meet(one, two(7));
       Identity wiped = new Identity(Members.CLUSTER, 2, 0xabc, 1, List.of(9L));
@@ -63,13 +63,13 @@ class IdentityTest {
       try (Node two = node(wiped, List.of()).start()) {
         two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.DIRECTORY_CHANGED);
         two.awaitRefusal(Direction.INBOUND, true, RefusalReason.DIRECTORY_CHANGED);
-        assertThat(two.count("retired")).as("a member without known peers believes none").isZero();
+        assertThat(two.count("retired")).as("a member without known peers cannot be fenced").isZero();
       }
     }
   }
 
   @Test
-  void aSuccessorIsSentAwayUntilItIsNamedAndEverybodyHearsOfIt() {
+  void rejectsReplacementUntilItIsConfigured() {
     Identity successor =
         new Identity(Members.CLUSTER, MemberId.successor(2, () -> 5L << 16), 0xabc, 1, List.of(9L));
     try (Node one = members.node(1).start();
@@ -80,9 +80,12 @@ class IdentityTest {
     }
   }
 
-  /** Its number is known by a later directory only; it may be intact, so it must not stop. */
+  /**
+   * Only a later directory is known for this member number. This one may be intact, so it must not
+   * be fenced.
+   */
   @Test
-  void whoseNumberHasALaterDirectoryIsToldSoAndDoesNotStop() {
+  void rejectsSupersededDirectoryWithoutFencing() {
     long later = MemberId.successor(2, () -> 5L << 16);
     for (long own : new long[] {1, MemberId.successor(1, () -> 7L << 16)}) {
       NetSettings settings =
@@ -105,7 +108,7 @@ class IdentityTest {
   }
 
   @Test
-  void anOldCopyIsRefused() {
+  void rejectsStaleCopy() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
       assertRetired(one, two(99, 11), RefusalReason.BOOT_COUNTER_BACK, "OLD_COPY");
@@ -113,7 +116,7 @@ class IdentityTest {
   }
 
   @Test
-  void anOldCopyThatWasStartedAsOftenIsRefused() {
+  void rejectsStaleCopyWithSameBootCounter() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
       assertRetired(one, two(98, 99, 11), RefusalReason.SECOND_LIFE, "SECOND_LIFE");
@@ -121,7 +124,7 @@ class IdentityTest {
   }
 
   @Test
-  void anOldCopyThatWasStartedMoreOftenIsRefused() {
+  void rejectsStaleCopyWithHigherBootCounter() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
       assertRetired(one, two(96, 97, 98, 99, 11), RefusalReason.SECOND_LIFE, "SECOND_LIFE");
@@ -130,7 +133,7 @@ class IdentityTest {
   }
 
   @Test
-  void aCopyThatIsStartedBesideTheOriginalIsRefused() {
+  void rejectsCloneWhileOriginalIsRunning() {
     Identity original = two(22, 11);
     NetSettings copy =
         NetSettings.of(two(33, 22, 11), members.address(3), Map.of(1L, members.address(1)))
@@ -155,7 +158,7 @@ class IdentityTest {
   }
 
   @Test
-  void aFormerLifeThatDoesNotAnswerMakesWay() throws IOException {
+  void replacesUnresponsiveEarlierIncarnation() throws IOException {
     try (Node one = members.node(1).start();
         RawPeer silent = RawPeer.connect(members.address(1), two(22, 11), 1)) {
       one.awaitEvent("connected 2 INBOUND");
@@ -170,7 +173,7 @@ class IdentityTest {
   }
 
   @Test
-  void aStartThatNobodySawAndOneThatIsUnknownBreakNoChain() {
+  void acceptsUnseenAndUnknownIncarnations() {
     try (Node one = members.node(1).start()) {
       meet(one, two(11));
       meet(one, two(44, 33, 22, 11));
@@ -179,7 +182,7 @@ class IdentityTest {
   }
 
   @Test
-  void whatIsRememberedOutlivesTheProcess() {
+  void knownPeersSurviveRestart() {
     List<KnownPeer> remembered;
     try (Node one = members.node(1).start()) {
       meet(one, two(22, 11));
@@ -193,7 +196,7 @@ class IdentityTest {
   }
 
   @Test
-  void aMemberThatLostItsMemoryIsFooledAndTheOthersAreNot() {
+  void onlyMembersThatKnowOriginalDetectClone() {
     Identity copy = two(99, 11);
     List<KnownPeer> remembered = List.of(new KnownPeer(2, 0xd02, 2, 22));
     try (Node one = node(Members.identity(1, 2), List.of()).start();
@@ -212,9 +215,9 @@ class IdentityTest {
     }
   }
 
-  /** A recycled port, or another cluster of the same name: its word is not believed. */
+  /** Rejections from a reused port or from another cluster with the same name are not trusted. */
   @Test
-  void aStrangerRetiresNobody() {
+  void unknownPeerCannotFence() {
     Identity imposter = new Identity(Members.CLUSTER, 1, 0xfeed, 1, List.of(5L));
     List<KnownPeer> remembered = List.of(new KnownPeer(2, 0xbeef, 9, 1));
     try (Node one = node(imposter, remembered).start();

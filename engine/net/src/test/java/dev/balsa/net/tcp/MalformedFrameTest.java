@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What does not belong into the protocol ends its own connection, with a reason, and no other. */
+/** Tests that a protocol violation closes only its own connection, with a reason. */
 @SystemTest
 class MalformedFrameTest {
   private final Members members = new Members(4);
@@ -52,7 +52,10 @@ class MalformedFrameTest {
     return RawPeer.connect(members.address(1), Members.identity(2, 1), 1);
   }
 
-  /** That bytes after the handshake end the connection with this text on both sides. */
+  /**
+   * Asserts that sending the bytes after the handshake closes the connection with this text on both
+   * sides.
+   */
   private void refusedAfterHandshake(byte[] bytes, String text) throws IOException {
     try (RawPeer two = two()) {
       two.sendBytes(bytes);
@@ -87,37 +90,37 @@ class MalformedFrameTest {
   }
 
   @Test
-  void aFrameOverTheLimitIsRefusedBeforeAnyOfItsBodyCame() throws IOException {
+  void rejectsOversizedFrameFromHeader() throws IOException {
     refusedAfterHandshake(
         header(FrameType.MESSAGE, 1 << 30),
-        "a MESSAGE frame announces 1073741824 bytes; at most 65536 are accepted here");
+        "a MESSAGE frame declares 1073741824 bytes; at most 65536 are accepted");
   }
 
   @Test
-  void aChecksumThatDoesNotMatch() throws IOException {
+  void rejectsChecksumMismatch() throws IOException {
     byte[] bytes = new byte[Frame.HEADER_BYTES + 4];
     System.arraycopy(header(FrameType.MESSAGE, 4), 0, bytes, 0, Frame.HEADER_BYTES);
-    refusedAfterHandshake(bytes, "its header says 00000000");
+    refusedAfterHandshake(bytes, "its header has 00000000");
   }
 
   @Test
-  void anUnknownVersionAndAnUnknownType() throws IOException {
+  void rejectsUnknownVersionAndType() throws IOException {
     byte[] version = header(FrameType.MESSAGE, 0);
     version[4] = 2;
-    refusedAfterHandshake(version, "frame version 2; this member speaks version 1");
+    refusedAfterHandshake(version, "frame version 2; this member supports version 1");
     byte[] type = header(FrameType.MESSAGE, 0);
     type[5] = 99;
-    refusedAfterHandshake(type, "frame type 99 is unknown; this version knows 1 to 10");
+    refusedAfterHandshake(type, "frame type 99 is unknown; this version supports 1 to 10");
   }
 
   @Test
-  void aMessageThatIsNone() throws IOException {
+  void rejectsUnknownMessageKind() throws IOException {
     refusedAfterHandshake(
         FrameType.MESSAGE, 0, out -> out.writeByte(50), "message kind 50 is unknown");
   }
 
   @Test
-  void aMessageOfAnotherGroup() throws IOException {
+  void rejectsMessageForAnotherGroup() throws IOException {
     refusedAfterHandshake(
         FrameType.MESSAGE,
         5,
@@ -126,7 +129,7 @@ class MalformedFrameTest {
   }
 
   @Test
-  void aMessageInTheNameOfAnotherMember() throws IOException {
+  void rejectsMessageWithForgedSender() throws IOException {
     refusedAfterHandshake(
         FrameType.MESSAGE,
         0,
@@ -136,24 +139,23 @@ class MalformedFrameTest {
   }
 
   @Test
-  void aFragmentOfNothing() throws IOException {
+  void rejectsOutOfOrderFragment() throws IOException {
     refusedAfterHandshake(
         FrameType.FRAGMENT,
         0,
         out -> out.writeInt(100).writeInt(50).writeByte(1),
-        "a fragment has 1 bytes at 50 of 100; expected were at least 1 and at most 100 bytes at 0"
-            + " of 100");
+        "a fragment has 1 bytes at 50 of 100; expected 1 to 100 bytes at 0 of 100");
   }
 
   @Test
-  void framesThatOnlyTheOtherSideSends() throws IOException {
+  void rejectsUnexpectedFrames() throws IOException {
     refusedAfterHandshake(FrameType.WELCOME, 0, out -> {}, "a WELCOME frame after the handshake");
     refusedAfterHandshake(
         FrameType.PING, 0, out -> out.writeInt(1), "a PING of 4 bytes; it must have 8");
   }
 
   @Test
-  void aMessageBeforeTheHandshake() throws IOException {
+  void rejectsMessageBeforeHandshake() throws IOException {
     try (RawPeer stranger = RawPeer.dial(members.address(1))) {
       stranger.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out));
       assertThat(stranger.refusal().text())
@@ -164,16 +166,16 @@ class MalformedFrameTest {
   }
 
   @Test
-  void aLongFrameBeforeTheHandshake() throws IOException {
+  void rejectsLargeFrameBeforeHandshake() throws IOException {
     try (RawPeer stranger = RawPeer.dial(members.address(1))) {
       stranger.sendBytes(header(FrameType.HELLO, HelloFrame.BODY_BYTES_MAX + 1));
       assertThat(stranger.refusal().text())
-          .isEqualTo("a HELLO frame announces 2049 bytes; at most 2048 are accepted here");
+          .isEqualTo("a HELLO frame declares 2049 bytes; at most 2048 are accepted");
     }
   }
 
   @Test
-  void whatIsSentAfterABadFrameIsNotLookedAt() throws IOException {
+  void discardsInputAfterBadFrame() throws IOException {
     try (RawPeer two = two()) {
       one.awaitEvent("connected 2 INBOUND");
       two.send(FrameType.MESSAGE, out -> out.writeByte(50));
@@ -184,7 +186,7 @@ class MalformedFrameTest {
   }
 
   @Test
-  void aFloodOfStrangersPushesOutTheOldestAndLetsMembersIn() throws IOException {
+  void connectionFloodEvictsOldestAndAdmitsMembers() throws IOException {
     NetSettings narrow =
         members.settings(2).withLimits(Members.quick(new NetLimits.Handshakes(2, 2)));
     List<RawPeer> strangers = new ArrayList<>();
@@ -196,7 +198,7 @@ class MalformedFrameTest {
       for (int i = 0; i < 2; i++) {
         RefusalFrame refusal = strangers.get(i).refusal();
         assertThat(refusal.reason()).isEqualTo(RefusalReason.TOO_MANY);
-        assertThat(refusal.text()).isEqualTo("more than 2 connections wait for their handshake");
+        assertThat(refusal.text()).isEqualTo("more than 2 connections have a pending handshake");
       }
       two.awaitEvent("refused", 2);
       // A running member would reconnect and replace this connection.
@@ -211,7 +213,7 @@ class MalformedFrameTest {
   }
 
   @Test
-  void garbageOfAllKinds() throws IOException {
+  void survivesRandomInput() throws IOException {
     Random random = new Random(42);
     for (int i = 0; i < 300; i++) {
       byte[] garbage = new byte[random.nextInt(5000)];

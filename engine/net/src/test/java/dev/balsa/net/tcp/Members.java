@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Members of one cluster for tests: identities, addresses on free ports, messages. */
+/** Test fixture with the identities, addresses, and messages of a cluster's members. */
 public final class Members {
   public static final long CLUSTER = 0xba15aL;
 
-  /** The longest value that {@link NetLimits.Times} accepts for most timeouts. */
+  /** The maximum that {@link NetLimits.Times} accepts for most timeouts. */
   static final int MINUTE_MILLIS = 60_000;
 
   static final int ELECTION_TIMEOUT_MILLIS = 5_000;
@@ -41,7 +41,7 @@ public final class Members {
           new NetLimits.Retries(10, 100, 50),
           NetLimits.STANDARD.handshakes());
 
-  /** Returns times in which every timeout has its longest value. */
+  /** Returns times with every timeout at its maximum. */
   public static NetLimits.Times times(int overtakeMillis, int pingMillis) {
     return new NetLimits.Times(
         overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, pingMillis, IDLE_MILLIS, MINUTE_MILLIS);
@@ -58,17 +58,14 @@ public final class Members {
     return new NetLimits.Times(10, MINUTE_MILLIS, millis, 50, IDLE_MILLIS, MINUTE_MILLIS);
   }
 
-  /** {@link #QUICK} with other times. */
   static NetLimits quick(NetLimits.Times times) {
     return new NetLimits(QUICK.sizes(), times, QUICK.retries(), QUICK.handshakes());
   }
 
-  /** {@link #QUICK} with other waits before connecting again. */
   static NetLimits quick(NetLimits.Retries retries) {
     return new NetLimits(QUICK.sizes(), QUICK.times(), retries, QUICK.handshakes());
   }
 
-  /** {@link #QUICK} with other bounds on handshakes. */
   static NetLimits quick(NetLimits.Handshakes handshakes) {
     return new NetLimits(QUICK.sizes(), QUICK.times(), QUICK.retries(), handshakes);
   }
@@ -103,7 +100,7 @@ public final class Members {
     return NetSettings.of(identity, own, addresses).withLimits(QUICK);
   }
 
-  /** Settings of a member that shows a certificate, in a cluster with this name. */
+  /** Returns the TLS settings of a member in the given cluster. */
   public NetSettings settings(long member, TlsFiles files, String cluster) {
     return new NetSettings(
         0,
@@ -137,7 +134,6 @@ public final class Members {
         new AppendEntries(from, to, 1, 0, 0, List.of(entry), 0, round));
   }
 
-  /** The round of an AppendEntries. */
   public static long round(PeerMessage message) {
     return ((AppendEntries) ((PeerMessage.Consensus) message).message()).round();
   }

@@ -17,7 +17,7 @@ class NetSettingsTest {
   }
 
   @Test
-  void everyLimitHasARange() {
+  void rejectsLimitsOutOfRange() {
     refused(
         () -> new NetLimits.Sizes(1023, 1 << 20, 1 << 20, 1 << 20),
         "frameBytesMax is 1023; it must be from 1024 to 16777216");
@@ -64,13 +64,13 @@ class NetSettingsTest {
   }
 
   @Test
-  void theMemberItselfIsLeftOut() {
+  void peersExcludeLocalMember() {
     Members members = new Members(3);
     assertThat(members.settings(2).peers()).containsOnlyKeys(1L, 3L);
   }
 
   @Test
-  void addressesAreChecked() {
+  void rejectsInvalidAddresses() {
     Members members = new Members(2);
     InetSocketAddress two = members.address(2);
     refused(
@@ -78,15 +78,15 @@ class NetSettingsTest {
         "members 2 and 3 share the address " + two);
     refused(
         () -> NetSettings.of(Members.identity(1, 1), members.address(1), Map.of(-2L, two)),
-        "member id -2 at " + two + "; member ids are positive");
+        "invalid member ID -2 at " + two + ": must be positive");
     InetSocketAddress nowhere = InetSocketAddress.createUnresolved("no-such-host.invalid", 1);
     refused(
         () -> NetSettings.of(Members.identity(1, 1), nowhere, Map.of()),
-        "cannot listen on no-such-host.invalid: no such host; give an address of this machine");
+        "cannot listen on no-such-host.invalid: no such host; specify a local address");
   }
 
   @Test
-  void theWaitGrowsToItsLimitAndAboutHalfOfItIsChance() {
+  void backoffDoublesToLimitWithJitter() {
     Backoff backoff = new Backoff(NetLimits.STANDARD, new SplittableRandom(1));
     long doubled = 50;
     for (int i = 0; i < 100; i++) {

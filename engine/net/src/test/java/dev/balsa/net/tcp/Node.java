@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A transport of a test and all it tells. */
+/** A transport under test that records its messages and events. */
 public final class Node implements Transport.Receiver, NetListener, AutoCloseable {
 
   record Received(long from, PeerMessage message) {}
@@ -113,7 +113,7 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
     return received.stream().map(Received::message).toList();
   }
 
-  /** Waits until something holds of what has been told. */
+  /** Waits until a condition on the recorded state holds. */
   void await(String what, Predicate<Node> holds) {
     try {
       Await.until(what, () -> test(holds));
@@ -127,7 +127,7 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
     return condition.test(this);
   }
 
-  /** Waits for an event that begins like this, so often. */
+  /** Waits until the given number of events with this prefix have occurred. */
   void awaitEvent(String beginning, int times) {
     await(beginning, node -> node.count(beginning) >= times);
   }
@@ -144,7 +144,7 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
     await(
         "a connection to " + to,
         node -> {
-          // A member that has just been added is dialled a little later.
+          // A newly added member is dialed asynchronously.
           PeerConnectionStatus link = node.transport.status().get(to);
           return link != null && link.state() == PeerConnectionStatus.State.CONNECTED;
         });
@@ -154,13 +154,13 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
     await(count + " messages", node -> node.received.size() >= count);
   }
 
-  /** The first refusal of this kind, waited for. */
+  /** Waits for and returns the first matching rejection. */
   NetEvent.Refused awaitRefusal(
       NetEvent.Direction direction, boolean byPeer, RefusalReason reason) {
     Predicate<NetEvent.Refused> wanted =
         r -> r.direction() == direction && r.byPeer() == byPeer && r.reason() == reason;
     await(
-        direction + " refusal " + reason + " by peer " + byPeer,
+        direction + " rejection " + reason + " by peer " + byPeer,
         node -> node.refusals.stream().anyMatch(wanted));
     synchronized (this) {
       return refusals.stream().filter(wanted).findFirst().orElseThrow();

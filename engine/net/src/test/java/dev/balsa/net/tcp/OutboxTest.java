@@ -12,7 +12,7 @@ class OutboxTest {
   private static final int EACH = 50_000;
 
   @Test
-  void onlyTheFirstOfABatchWakes() {
+  void onlyFirstPushOfBatchWakesConsumer() {
     Outbox outbox = new Outbox();
     assertThat(outbox.push(message(1, 0))).isTrue();
     assertThat(outbox.push(message(1, 1))).isFalse();
@@ -25,7 +25,7 @@ class OutboxTest {
   }
 
   @Test
-  void manyThreadsLoseNothingAndEachKeepsItsOrder() throws InterruptedException {
+  void concurrentPushesKeepPerThreadOrder() throws InterruptedException {
     Outbox outbox = new Outbox();
     Semaphore wakeUps = new Semaphore(0);
     List<Thread> senders = new ArrayList<>();

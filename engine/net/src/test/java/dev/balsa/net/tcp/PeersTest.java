@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The list of members changes while the transport runs, and no other connection suffers. */
+/** Tests that changing the peers at runtime does not affect other connections. */
 @SystemTest
 class PeersTest {
   private final Members members = new Members(4);
@@ -36,7 +36,7 @@ class PeersTest {
   }
 
   @Test
-  void aMemberIsAdded() {
+  void connectsToAddedMember() {
     try (Node one = node(1, 2).start();
         Node two = node(2, 1).start();
         Node three = node(3, 1).start()) {
@@ -57,7 +57,7 @@ class PeersTest {
   }
 
   @Test
-  void aMemberIsRemovedAndRefusedFromThenOn() {
+  void disconnectsAndRejectsRemovedMember() {
     try (Node one = node(1, 2, 3).start();
         Node two = node(2, 1).start();
         Node three = node(3, 1).start()) {
@@ -84,7 +84,7 @@ class PeersTest {
   }
 
   @Test
-  void aMemberThatMovedIsReachedAtItsNewAddress() {
+  void reachesMovedMemberAtNewAddress() {
     try (Node one = node(1, 2, 3).start();
         Node three = node(3, 1).start()) {
       one.awaitConnected(3);
@@ -108,9 +108,9 @@ class PeersTest {
     }
   }
 
-  /** Its configuration still names the old addresses, and only a leader could change it. */
+  /** The configuration still has the old addresses, and only a leader could change it. */
   @Test
-  void aClusterThatWasStartedElsewhereFindsItselfThere() {
+  void relocatedClusterFallsBackToConfiguredAddresses() {
     Configuration before =
         new Configuration(
             List.of(1L, 2L),
@@ -135,7 +135,7 @@ class PeersTest {
   }
 
   @Test
-  void aConnectionThatWorksOutlivesAMoveAndTheNewAddressIsDialledWhenItEnds() {
+  void addressChangeKeepsConnectionUntilItCloses() {
     try (Node one = node(1, 2).start()) {
       try (Node two = node(2, 1).start()) {
         one.awaitConnected(2);
@@ -157,7 +157,7 @@ class PeersTest {
   }
 
   @Test
-  void whoTheyAreMayBeToldBeforeTheStartAndAfterTheEnd() {
+  void peersCanBeSetBeforeStartAndAfterClose() {
     Node one = node(1, 2);
     one.transport().peers(only(3));
     try (one;
@@ -172,7 +172,7 @@ class PeersTest {
   }
 
   @Test
-  void anAddressServesOneMember() {
+  void rejectsSharedAddress() {
     try (Node one = node(1, 2)) {
       Map<Long, InetSocketAddress> shared = only(2);
       shared.put(3L, members.address(2));

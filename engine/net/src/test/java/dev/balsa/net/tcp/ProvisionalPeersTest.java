@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A replacement reaches members that have not heard of it yet, if its configuration names both, and
- * takes no place from another member; see docs/server/repair.md.
+ * A replacement can connect to members that do not list it yet, if its configuration includes both,
+ * and does not displace another member; see docs/server/repair.md.
  */
 @SystemTest
 class ProvisionalPeersTest {
@@ -37,7 +37,7 @@ class ProvisionalPeersTest {
     return new Identity(Members.CLUSTER, member, 0xabc + member, 1, List.of(9L));
   }
 
-  /** A member that is told where these are, and listens where its number does. */
+  /** Creates a member with the given peers that listens on the address for its member number. */
   private Node node(long member, Map<Long, InetSocketAddress> peers) {
     InetSocketAddress own = members.address(MemberId.number(member));
     return new Node(NetSettings.of(identity(member), own, peers).withLimits(Members.QUICK));
@@ -47,7 +47,7 @@ class ProvisionalPeersTest {
     return node(3, Map.of(1L, members.address(1), two, members.address(2)));
   }
 
-  /** A replacement with a configuration of these voters. */
+  /** Creates a replacement whose configuration has the given voters. */
   private Node returned(long member, Long... voters) {
     Node node = node(member, Map.of(1L, members.address(1), 3L, members.address(3)));
     node.transport().members(new Configuration(List.of(voters)));
@@ -71,7 +71,7 @@ class ProvisionalPeersTest {
     return address.getHostString() + ":" + address.getPort();
   }
 
-  /** One that was added, and goes by a configuration that says where it is. */
+  /** Creates a newly added member whose configuration includes its address. */
   private Node added(long member) {
     Node node = node(member, Map.of(3L, members.address(3)));
     Configuration.Address own = new Configuration.Address(member, text((int) member));
@@ -84,7 +84,7 @@ class ProvisionalPeersTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 6L << 16})
-  void whoIsNamedByANewerConfigurationIsTalkedToBesideTheMemberThatIsKnown(long random) {
+  void admitsReplacementAlongsideKnownMember(long random) {
     long known = random == 0 ? 2 : SECOND;
     try (Node three = three(known).start();
         Node two = returned(FIRST, 1L, 3L, FIRST).start()) {
@@ -102,7 +102,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void itIsAMemberLikeOthersAsSoonAsItIsNamed() {
+  void provisionalPeerBecomesRegularOnceConfigured() {
     try (Node three = three(2).start();
         Node two = returned(FIRST, 1L, 3L, FIRST).start()) {
       two.awaitConnected(3);
@@ -118,7 +118,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void besideAMemberThatHasLeftNobodyIsAGuest() throws IOException {
+  void disconnectsProvisionalPeerWhenKnownMemberIsRemoved() throws IOException {
     try (Node three = three(2).start();
         RawPeer first = provisional(FIRST)) {
       three.awaitEvent("connected " + FIRST + " INBOUND");
@@ -134,9 +134,9 @@ class ProvisionalPeersTest {
     }
   }
 
-  /** A configuration must name both: a blank directory has none. */
+  /** The configuration must include both members; a blank directory has no configuration. */
   @Test
-  void whoIsNotNamedTogetherWithTheOtherIsSentAway() {
+  void rejectsPeerWhoseConfigurationLacksEitherMember() {
     for (List<Long> voters : List.of(List.of(1L, FIRST), List.of(1L, 3L), List.of(1L, 2L, 3L))) {
       try (Node three = three(2).start();
           Node two = returned(FIRST, voters.toArray(Long[]::new)).start()) {
@@ -148,7 +148,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void whoMeansAnotherDirectoryOfThisMemberIsSentAway() throws IOException {
+  void rejectsPeerThatExpectsAnotherDirectory() throws IOException {
     long later = MemberId.successor(3, () -> 8L << 16);
     try (Node three = node(later, Map.of(2L, members.address(2))).start();
         RawPeer first = RawPeer.dial(members.address(3))) {
@@ -160,7 +160,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void aGuestTakesNothingFromTheMemberThatHasItsNumber() {
+  void provisionalPeerDoesNotDisplaceKnownMember() {
     try (Node three = three(2).start();
         Node two = node(2, Map.of(3L, members.address(3))).start()) {
       three.awaitConnected(2);
@@ -187,7 +187,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void ofTwoWithOneNumberTheLaterStays() throws IOException {
+  void laterProvisionalPeerReplacesEarlierWithSameNumber() throws IOException {
     try (Node three = three(2).start();
         RawPeer one = provisional(OF_ONE);
         RawPeer first = provisional(FIRST)) {
@@ -208,7 +208,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void whoConnectsAnewStays() throws IOException {
+  void provisionalPeerCanReconnect() throws IOException {
     try (Node three = three(2).start();
         RawPeer first = provisional(FIRST);
         RawPeer again = provisional(FIRST)) {
@@ -220,9 +220,9 @@ class ProvisionalPeersTest {
     }
   }
 
-  /** Its leader may have lost its place before any other member had that configuration. */
+  /** The leader may have been deposed before any other member received that configuration. */
   @Test
-  void itIsToldOfAsLongAsItStaysAndForgottenWhenItHasGone() throws IOException {
+  void repeatsJoinRequestUntilProvisionalPeerDisconnects() throws IOException {
     try (Node three = three(2).start()) {
       try (RawPeer first = provisional(FIRST)) {
         three.awaitEvent("joinRequested 2~00000005", 3);
@@ -235,7 +235,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void whoWasAddedMeanwhileIsTalkedToWhereItsConfigurationSaysThatItIs() {
+  void dialsNewMemberAtAddressFromItsHandshake() {
     try (Node three = node(3, Map.of(1L, members.address(1))).start();
         Node four = added(4).start()) {
       four.awaitConnected(3);
@@ -249,12 +249,12 @@ class ProvisionalPeersTest {
       three.send(4, Members.heartbeat(3, 4, 3));
       four.awaitMessages(2);
       assertThat(three.count("disconnected 4")).isZero();
-      assertThat(three.count("joinRequested")).as("it takes no member's place").isZero();
+      assertThat(three.count("joinRequested")).as("it replaces no member").isZero();
     }
   }
 
   @Test
-  void whoIsNewAndCannotBeDialledBackIsSentAway() throws IOException {
+  void rejectsNewMemberWithoutValidAddress() throws IOException {
     try (Node three = three(2).start()) {
       for (String address : List.of("", "nowhere", "host:port")) {
         try (RawPeer four = knock(4, address)) {
@@ -266,7 +266,7 @@ class ProvisionalPeersTest {
   }
 
   @Test
-  void newNumbersAreLetInUpToALimit() throws IOException {
+  void limitsNumberOfProvisionalPeers() throws IOException {
     List<RawPeer> newcomers = new ArrayList<>();
     Map<Long, InetSocketAddress> peers = Map.of(1L, members.address(1), 2L, members.address(2));
     NetSettings settings =

@@ -18,7 +18,7 @@ import java.net.Socket;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** The other end of a connection, played by hand over a plain socket. */
+/** A manually driven peer on a plain socket. */
 public final class RawPeer implements Closeable {
   private final Socket socket;
   private final ByteBuf received = Unpooled.buffer();
@@ -35,8 +35,7 @@ public final class RawPeer implements Closeable {
   }
 
   /**
-   * Listens in place of a member, with a small buffer, so that a sender soon notices that its
-   * messages are not read.
+   * Listens in place of a member, with a small receive buffer so that backpressure builds quickly.
    */
   public static ServerSocket listen(InetSocketAddress address) throws IOException {
     ServerSocket server = new ServerSocket();
@@ -55,17 +54,17 @@ public final class RawPeer implements Closeable {
     return new HelloFrame(new Hello(from, 0, to, false, ""), 64 << 10, 8 << 20);
   }
 
-  /** The hello of a member with a configuration that names both. */
+  /** Returns the handshake of a member whose configuration includes both sides. */
   static HelloFrame namedHello(Identity from, long to) {
     return namedHello(from, to, "");
   }
 
-  /** The same, with an address in the configuration. */
+  /** Like {@link #namedHello(Identity, long)}, with the sender's configured address. */
   static HelloFrame namedHello(Identity from, long to, String address) {
     return new HelloFrame(new Hello(from, 0, to, true, address), 64 << 10, 8 << 20);
   }
 
-  /** Dials and makes the handshake. */
+  /** Dials and performs the handshake. */
   public static RawPeer connect(InetSocketAddress address, Identity from, long to)
       throws IOException {
     RawPeer peer = dial(address);
@@ -74,7 +73,7 @@ public final class RawPeer implements Closeable {
     return peer;
   }
 
-  /** Takes a connection of a member and makes the handshake. */
+  /** Accepts a member's connection and performs the handshake. */
   public static RawPeer welcome(ServerSocket server, Identity as, long from) throws IOException {
     RawPeer peer = accept(server);
     peer.expect(FrameType.HELLO);
@@ -101,7 +100,7 @@ public final class RawPeer implements Closeable {
     socket.getOutputStream().write(bytes);
   }
 
-  /** The next frame, or null at the end of the stream. */
+  /** Returns the next frame, or null at the end of the stream. */
   public Frame read() throws IOException {
     byte[] chunk = new byte[8192];
     InputStream in = socket.getInputStream();
@@ -126,24 +125,22 @@ public final class RawPeer implements Closeable {
     }
     if (frame == null || frame.type() != type) {
       throw new AssertionError(
-          "expected " + type + ", got " + (frame == null ? "the end" : frame.type()));
+          "expected " + type + ", got " + (frame == null ? "end of stream" : frame.type()));
     }
     return frame;
   }
 
-  /**
-   * The refusal with which the other side ends the connection; other frames before it are skipped.
-   */
+  /** Returns the rejection that closes the connection, skipping earlier frames. */
   public RefusalFrame refusal() throws IOException {
     for (Frame frame = read(); frame != null; frame = read()) {
       if (frame.type() == FrameType.REFUSED) {
         return RefusalFrame.decode(frame.body());
       }
     }
-    throw new AssertionError("the connection ended without a refusal");
+    throw new AssertionError("the connection closed without a rejection");
   }
 
-  /** Reads until the end of the stream, which a reset counts as. */
+  /** Reads until the end of the stream or a connection reset. */
   void awaitEnd() {
     try {
       while (read() != null) {

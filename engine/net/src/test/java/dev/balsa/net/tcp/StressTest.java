@@ -21,7 +21,9 @@ class StressTest {
   private static final int EACH = 100_000;
   private static final int AHEAD = 2_000;
 
-  /** One end: counts what arrives, in order, and lets the other end go on. */
+  /**
+   * One endpoint. Checks the order of received messages and provides flow control for the sender.
+   */
   private static final class End {
     private final AtomicLong expected = new AtomicLong();
     private final AtomicReference<String> wrong = new AtomicReference<>();
@@ -41,7 +43,7 @@ class StressTest {
   }
 
   @Test
-  void aHundredThousandMessagesEachWayArriveInOrder() throws InterruptedException {
+  void manyMessagesArriveInOrderInBothDirections() throws InterruptedException {
     Members members = new Members(2);
     NetLimits patient = Members.quick(Members.times(60_000, 500));
     TcpTransport one = TcpTransport.of(members.settings(1).withLimits(patient));
@@ -80,7 +82,7 @@ class StressTest {
   }
 
   @Test
-  void closingUnderTrafficIsQuickAndQuiet() throws InterruptedException {
+  void closesPromptlyAndCleanlyUnderLoad() throws InterruptedException {
     Members members = new Members(2);
     for (int round = 0; round < 5; round++) {
       Node one = members.node(1).start();
@@ -119,9 +121,11 @@ class StressTest {
     }
   }
 
-  /** The thread that sends is overtaken by the close between finding room and handing over. */
+  /**
+   * The transport closes after the sender reserves capacity but before it enqueues the message.
+   */
   @Test
-  void whatIsSentWhileTheLastThreadEndsGivesItsRoomBack() {
+  void sendRacingWithCloseReleasesCapacity() {
     Members members = new Members(2);
     try (Node one = members.node(1).start();
         Node two = members.node(2).start()) {

@@ -24,7 +24,7 @@ class TcpTransportTest {
   private final Members members = new Members(3);
 
   @Test
-  void messagesArriveInTheOrderInWhichTheyWereSent() {
+  void messagesArriveInSendOrder() {
     NetSettings patient = members.settings(1).withLimits(Members.quick(Members.times(60_000, 50)));
     try (Node one = new Node(patient).start();
         Node two = members.node(2).start()) {
@@ -40,7 +40,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aMessageLongerThanAFrameArrivesWhole() {
+  void reassemblesMessageLargerThanFrame() {
     try (Node one = members.node(1).start();
         Node two = members.node(2).start()) {
       one.awaitConnected(2);
@@ -58,7 +58,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aRestartedMemberIsReachedAgainAndBothNoticeTheLoss() {
+  void reconnectsToRestartedMember() {
     try (Node one = members.node(1).start()) {
       try (Node two = members.node(2).start()) {
         one.awaitConnected(2);
@@ -77,7 +77,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aMemberThatShowsUpIsDialledAtOnceHoweverLongTheWaitHasBecome() {
+  void inboundConnectionSkipsBackoff() {
     NetSettings settings =
         members
             .settings(1)
@@ -94,7 +94,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aBusyPortIsNamedTogetherWithWhatToDo() {
+  void reportsPortInUse() {
     try (Node one = members.node(1).start();
         Node copy = members.node(1)) {
       String where =
@@ -104,12 +104,12 @@ class TcpTransportTest {
       assertThatThrownBy(copy::start)
           .isInstanceOf(UncheckedIOException.class)
           .hasCauseInstanceOf(BindException.class)
-          .hasMessageContaining("another process listens on " + where + "; stop it");
+          .hasMessageContaining("another process is listening on " + where + "; stop it");
     }
   }
 
   @Test
-  void anAddressOfAnotherMachineIsNamedAsSuch() {
+  void reportsNonLocalAddress() {
     InetSocketAddress elsewhere = new InetSocketAddress("192.0.2.1", 0);
     NetSettings settings =
         NetSettings.of(
@@ -117,12 +117,12 @@ class TcpTransportTest {
     try (Node node = new Node(settings)) {
       assertThatThrownBy(node::start)
           .isInstanceOf(UncheckedIOException.class)
-          .hasMessageContaining("cannot listen on 192.0.2.1:0: it is no address of this machine");
+          .hasMessageContaining("cannot listen on 192.0.2.1:0: not a local address");
     }
   }
 
   @Test
-  void theSystemChoosesThePortIfItIsZero() {
+  void portZeroBindsEphemeralPort() {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (Node node = new Node(NetSettings.of(Members.identity(1, 1), any, Map.of())).start()) {
       assertThat(node.transport().boundAddress().getPort()).isPositive();
@@ -130,7 +130,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void closingFreesTheAddressAndMayBeDoneTwice() throws Exception {
+  void closeReleasesAddressAndIsIdempotent() throws Exception {
     Node one = members.node(1).start();
     one.close();
     one.close();
@@ -141,13 +141,13 @@ class TcpTransportTest {
     }
     assertThatThrownBy(one::start)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("closed before");
+        .hasMessageContaining("already closed");
     one.send(2, Members.heartbeat(1, 2, 1));
     assertThat(one.link(2).waitingBytes()).isZero();
   }
 
   @Test
-  void whatIsNeverStartedCanBeClosed() {
+  void unstartedTransportCanBeClosed() {
     Node one = members.node(1);
     one.close();
     assertThat(one.transport().status()).isEmpty();
@@ -158,7 +158,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void closingFromWithinTheReceiverDoesNotWaitForItself() {
+  void closeFromReceiverDoesNotDeadlock() {
     try (Node one = members.node(1).start()) {
       TcpTransport[] self = new TcpTransport[1];
       java.util.concurrent.CountDownLatch done = new java.util.concurrent.CountDownLatch(1);
@@ -175,18 +175,18 @@ class TcpTransportTest {
   }
 
   @Test
-  void aMessageThatCannotGoWhereItIsSentIsRefusedAtOnce() {
+  void rejectsMisaddressedMessage() {
     try (Node one = members.node(1).start()) {
       assertThatThrownBy(() -> one.send(1, Members.heartbeat(1, 1, 1)))
           .isInstanceOf(IllegalArgumentException.class);
       assertThatThrownBy(() -> one.send(2, Members.heartbeat(1, 3, 1)))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("a message from member 1 to 3 cannot go from member 1 to 2");
+          .hasMessage("a message from member 1 to 3 cannot be sent from member 1 to 2");
     }
   }
 
   @Test
-  void whatCannotBeDeliveredIsCountedAsDropped() {
+  void countsUndeliverableMessagesAsDropped() {
     // A message would be queued instead of dropped during another attempt to connect.
     NetLimits rarely = Members.quick(new NetLimits.Retries(60_000, 600_000, 600_000));
     try (Node two = members.node(2).start();
@@ -202,20 +202,20 @@ class TcpTransportTest {
       assertThat(one.link(2).dropped()).isEqualTo(1);
       assertThat(one.link(2).lastDrop())
           .contains("a message of 9000")
-          .contains("the most is 8388608");
+          .contains("the limit is 8388608");
       assertThat(two.messages()).isEmpty();
     }
   }
 
   @Test
-  void theStatusTellsWhatPasses() {
+  void statusReportsTraffic() {
     try (Node one = members.node(1).start();
         Node two = members.node(2).start()) {
       one.awaitConnected(2);
       two.awaitConnected(1);
       one.send(2, Members.bulk(1, 2, 1, 1000));
       two.awaitMessages(1);
-      one.await("an answer to a ping", node -> node.link(2).roundTripMicros() >= 0);
+      one.await("a ping response", node -> node.link(2).roundTripMicros() >= 0);
       PeerConnectionStatus link = one.link(2);
       assertThat(link.member()).isEqualTo(2);
       assertThat(link.address()).isEqualTo(members.address(2));
@@ -231,7 +231,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aReceiverThatThrowsIsReportedAndTheNextMessageArrives() {
+  void reportsReceiverExceptionAndContinues() {
     try (Node one = members.node(1).start()) {
       List<Long> rounds = java.util.Collections.synchronizedList(new ArrayList<>());
       Node two = members.node(2);
@@ -250,14 +250,14 @@ class TcpTransportTest {
         two.awaitMessages(1);
         assertThat(rounds).containsExactly(2L);
         two.awaitEvent(
-            "failed the receiver of messages failed on one from member 1:"
-                + " java.lang.IllegalStateException: broken");
+            "failed the receiver failed to handle a message from member 1: "
+                + "java.lang.IllegalStateException: broken");
       }
     }
   }
 
   @Test
-  void aHostNameIsLookedUpAnewAtEachAttempt() throws Exception {
+  void resolvesHostNameOnEachAttempt() throws Exception {
     InetSocketAddress named =
         InetSocketAddress.createUnresolved("moving.invalid", members.address(2).getPort());
     NetSettings settings =
@@ -277,7 +277,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aHostNameIsLookedUpWhenItIsDialled() {
+  void resolvesHostNameWhenDialing() {
     InetSocketAddress named =
         InetSocketAddress.createUnresolved("localhost", members.address(2).getPort());
     InetSocketAddress unknown = InetSocketAddress.createUnresolved("no-such-host.invalid", 1);
@@ -287,7 +287,7 @@ class TcpTransportTest {
     try (Node one = new Node(settings).start();
         Node two = members.node(2).start()) {
       one.awaitConnected(2);
-      one.awaitEvent("unreachable 3: the host name no-such-host.invalid is unknown");
+      one.awaitEvent("unreachable 3: unknown host no-such-host.invalid");
       assertThat(two.member()).isEqualTo(2);
     }
   }

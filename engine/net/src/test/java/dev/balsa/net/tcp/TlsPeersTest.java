@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers with a TLS that is wrong for a member: its version, its dates, its pace. */
+/** Tests peers with an unsupported TLS version, an expired certificate, or a stalled handshake. */
 @SystemTest
 class TlsPeersTest {
   private static final String TLS_1_2 = "TLSv1.2";
@@ -54,7 +54,7 @@ class TlsPeersTest {
         .start();
   }
 
-  /** Dials a member with plain Java TLS. */
+  /** Dials a member with a JDK TLS socket. */
   private SSLSocket dial(TlsFiles files) throws IOException, CertificateFilesException {
     InetSocketAddress address = members.address(1);
     return secured(
@@ -63,7 +63,7 @@ class TlsPeersTest {
                 .createSocket(address.getAddress(), address.getPort()));
   }
 
-  /** Takes a connection of a member with plain Java TLS. */
+  /** Accepts a member's connection with a JDK TLS socket. */
   private SSLSocket accept(ServerSocket server, TlsFiles files)
       throws IOException, CertificateFilesException {
     Socket plain = server.accept();
@@ -88,14 +88,14 @@ class TlsPeersTest {
     socket.setEnabledProtocols(new String[] {TLS_1_2});
   }
 
-  /** With TLS 1.3 the client's side of the handshake ends before its certificate is checked. */
+  /** With TLS 1.3, the client's handshake completes before its certificate is verified. */
   private static void handshakeAndRead(SSLSocket socket) throws IOException {
     socket.startHandshake();
     assertThat(socket.getInputStream().read()).isNegative();
   }
 
   @Test
-  void whoSpeaksTls12OnlyIsRefusedOnBothSidesWithAReason() throws Exception {
+  void rejectsInboundTls12() throws Exception {
     try (Node one = one(authority.member(1));
         SSLSocket old = dial(authority.member(2))) {
       only12(old);
@@ -103,26 +103,26 @@ class TlsPeersTest {
           .isInstanceOf(SSLHandshakeException.class)
           .hasMessageContaining("protocol_version");
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .startsWith("the two sides have no version of TLS in common (")
+          .startsWith("no common TLS version (")
           .contains(TLS_1_2)
-          .endsWith("it is 1.3, and 1.2 as well only where that was allowed (--tls-min-version)");
+          .endsWith("TLS 1.3 is required unless 1.2 is enabled with --tls-min-version");
     }
   }
 
   @Test
-  void aMemberDoesNotTalkToOneThatSpeaksTls12Only() throws Exception {
+  void rejectsOutboundTls12() throws Exception {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = one(authority.member(1));
         SSLSocket old = accept(server, authority.member(2))) {
       only12(old);
       assertThatThrownBy(old::startHandshake).isInstanceOf(SSLException.class);
       assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .startsWith("the two sides have no version of TLS in common (");
+          .startsWith("no common TLS version (");
     }
   }
 
   @Test
-  void whereTls12IsAllowedBothVersionsAreSpoken() throws Exception {
+  void acceptsBothVersionsIfTls12IsAllowed() throws Exception {
     try (Node one = one(allowing12(authority.member(1)));
         SSLSocket old = dial(authority.member(2));
         SSLSocket now = dial(authority.member(2))) {
@@ -136,41 +136,41 @@ class TlsPeersTest {
   }
 
   @Test
-  void whoDialsWithAnExpiredCertificateIsRefusedWithTheReason() throws Exception {
+  void rejectsExpiredClientCertificate() throws Exception {
     try (Node one = one(authority.member(1));
         SSLSocket late = dial(authority.files(authority.expired(2)))) {
       assertThatThrownBy(() -> handshakeAndRead(late)).isInstanceOf(IOException.class);
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .startsWith("the other side's certificate has expired (")
+          .startsWith("the remote certificate has expired (")
           .endsWith("; renew it");
     }
   }
 
   @Test
-  void whoAnswersWithAnExpiredCertificateIsRefusedWithTheReason() throws Exception {
+  void rejectsExpiredServerCertificate() throws Exception {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = one(authority.member(1));
         SSLSocket late = accept(server, authority.files(authority.expired(2)))) {
       assertThatThrownBy(() -> handshakeAndRead(late)).isInstanceOf(IOException.class);
       assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .startsWith("the other side's certificate has expired (")
+          .startsWith("the remote certificate has expired (")
           .endsWith("; renew it");
     }
   }
 
   @Test
-  void whoIsRefusedLooksAtItsOwnDatesFirst() {
+  void remoteAlertReportsExpiredLocalCertificate() {
     SSLException refused = new SSLHandshakeException("Received fatal alert: certificate_unknown");
     assertThat(TlsFailure.text(refused, authority.expired(2).certificate()))
-        .startsWith("the other side does not accept this side's certificate, which is valid from ")
-        .endsWith(" and not now; renew it, or set the clock");
+        .startsWith("the remote side rejected the local certificate, which is valid only from ")
+        .endsWith("; renew it or check the clock");
     assertThat(TlsFailure.text(refused, authority.issue(2).certificate()))
-        .startsWith("the other side does not accept this side's certificate or its TLS (");
+        .startsWith("the remote side rejected the local certificate or TLS settings (");
     assertThat(TlsFailure.text(refused, null)).contains("certificate_unknown");
   }
 
   @Test
-  void whoDoesNotBeginTlsLosesItsPlaceInTime() throws IOException {
+  void timesOutIfTlsNeverStarts() throws IOException {
     try (Node one = hasty();
         RawPeer silent = RawPeer.dial(members.address(1))) {
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TIMEOUT).text())
@@ -180,10 +180,10 @@ class TlsPeersTest {
   }
 
   @Test
-  void whoStopsInTheMiddleOfTlsLosesItsPlaceInTime() throws IOException {
+  void timesOutIfTlsHandshakeStalls() throws IOException {
     try (Node one = hasty();
         RawPeer slow = RawPeer.dial(members.address(1))) {
-      // The head of a handshake record of 512 bytes, and the first of them.
+      // The header of a 512-byte handshake record, and its first byte.
       slow.sendBytes(new byte[] {0x16, 3, 1, 2, 0, 1});
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TIMEOUT).text())
           .isEqualTo("no handshake within 100 ms");
@@ -192,7 +192,7 @@ class TlsPeersTest {
   }
 
   @Test
-  void oneAddressDoesNotTakeAllPlacesOfThoseWhoWait() throws IOException {
+  void limitsPendingHandshakesPerAddress() throws IOException {
     NetSettings few =
         settings(authority.member(1)).withLimits(Members.quick(new NetLimits.Handshakes(10, 2)));
     try (Node one = new Node(few).start();
@@ -200,7 +200,7 @@ class TlsPeersTest {
         RawPeer second = RawPeer.dial(members.address(1));
         RawPeer third = RawPeer.dial(members.address(1))) {
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TOO_MANY).text())
-          .isEqualTo("more than 2 connections of one address wait for their handshake");
+          .isEqualTo("more than 2 connections from one address have a pending handshake");
       first.awaitEnd();
       assertThat(second).isNotSameAs(third);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members show each other certificates, and both sides say why if one does not count. */
+/** Tests mutual TLS between members, and that both sides report why a certificate is rejected. */
 @SystemTest
 class TlsTest {
   private final Members members = new Members(3);
@@ -57,7 +57,7 @@ class TlsTest {
   }
 
   @Test
-  void membersWithCertificatesTalkToEachOther() {
+  void membersExchangeMessagesOverTls() {
     try (Node one = node(1, authority.member(1));
         Node two = node(2, authority.member(2))) {
       one.awaitConnected(2);
@@ -69,22 +69,22 @@ class TlsTest {
       one.awaitMessages(1);
       assertThat(two.messages())
           .containsExactlyInAnyOrder(Members.heartbeat(1, 2, 1), Members.bulk(1, 2, 2, 3_000_000));
-      one.await("an answer to a ping", node -> node.link(2).roundTripMicros() >= 0);
+      one.await("a ping response", node -> node.link(2).roundTripMicros() >= 0);
     }
   }
 
   @Test
-  void aMemberDoesNotStartWithTheCertificateOfAnother() {
+  void startFailsWithAnotherMembersCertificate() {
     NetSettings asTwo = members.settings(2, authority.member(3), Authority.CLUSTER);
     assertThatThrownBy(() -> new Node(asTwo).start())
         .isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("names [balsa://my%20lab/member/3]")
-        .hasMessageContaining("the certificate of this member must name balsa://my%20lab/member/2");
+        .hasMessageContaining("is issued for [balsa://my%20lab/member/3]")
+        .hasMessageContaining("this member's certificate must be issued for balsa://my%20lab/member/2");
   }
 
-  /** A member with a wrong member id and the right certificate of another member. */
+  /** The peer has a valid certificate, but for a member of another cluster. */
   @Test
-  void theNameInTheCertificateMustBeThatOfTheMemberInTheHandshake() {
+  void certificateMustMatchHandshakeIdentity() {
     TrialAuthority.Issued both =
         authority.trial().issue("2", "balsa://other/member/2", List.of("localhost"));
     TlsFiles files = authority.files(both);
@@ -92,20 +92,20 @@ class TlsTest {
     try (Node one = node(1, authority.member(1));
         Node two = new Node(otherCluster).start()) {
       String text =
-          "expected a certificate that names balsa://my%20lab/member/2, got"
-              + " [balsa://other/member/2]; give member 2 of cluster my lab its own";
+          "expected a certificate for balsa://my%20lab/member/2, got "
+              + "[balsa://other/member/2]; issue a certificate for member 2 of cluster my lab";
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.WRONG_CERTIFICATE).text())
           .isEqualTo(text);
       assertThat(two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.WRONG_CERTIFICATE).text())
           .isEqualTo(text);
       assertThat(one.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.WRONG_CERTIFICATE).text())
-          .contains("expected a certificate that names balsa://other/member/1");
+          .contains("expected a certificate for balsa://other/member/1");
       assertThat(one.transport().isConnected(2)).isFalse();
     }
   }
 
   @Test
-  void anAuthorityThatNobodyTrustsCountsForNothing() throws IOException {
+  void rejectsUntrustedCa() throws IOException {
     Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
     Authority other = new Authority(elsewhere);
     TlsFiles foreign = other.member(2);
@@ -114,18 +114,18 @@ class TlsTest {
         Node two = node(2, files)) {
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
           .isEqualTo(
-              "the other side's certificate does not come from an authority that is trusted here;"
-                  + " compare the files of trusted authorities");
+              "the remote certificate is not signed by a trusted CA; compare the "
+                  + "trusted CA files");
       assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .contains("does not come from an authority that is trusted here");
+          .contains("is not signed by a trusted CA");
       assertThat(two.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .startsWith("the other side does not accept this side's certificate or its TLS (");
+          .startsWith("the remote side rejected the local certificate or TLS settings (");
       assertThat(one.transport().isConnected(2)).isFalse();
     }
   }
 
   @Test
-  void aMemberDoesNotStartWithAnExpiredCertificateAndGoesOnWithWhatItHas() {
+  void expiredCertificateFailsStartButKeepsConnections() {
     TlsFiles good = authority.member(2);
     String name = good.certificate().getFileName().toString().replace(".crt", "");
     try (Node one = node(1, authority.member(1));
@@ -139,25 +139,25 @@ class TlsTest {
     }
     assertThatThrownBy(() -> node(2, good))
         .hasCauseInstanceOf(CertificateFilesException.class)
-        .hasMessageContaining("and not now; renew it, or set the clock");
+        .hasMessageContaining("; renew it or check the clock");
   }
 
   @Test
-  void aMemberWithoutTlsAndOneWithItTellEachOther() {
+  void bothSidesReportTlsMismatch() {
     try (Node one = node(1, authority.member(1));
         Node two = members.node(2).start()) {
       assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .isEqualTo("the other side does not speak TLS; use TLS on both sides, or on neither");
+          .isEqualTo("the remote side does not use TLS; enable TLS on both sides or on neither");
       assertThat(two.awaitRefusal(Direction.INBOUND, false, RefusalReason.MALFORMED).text())
           .isEqualTo(
-              "the other side speaks TLS, and this side was told not to; all members must, or"
-                  + " none");
+              "the remote side uses TLS, but this member does not; enable TLS on all "
+                  + "members or on none");
       assertThat(one.transport().isConnected(2)).isFalse();
     }
   }
 
   @Test
-  void newFilesAreUsedAndNoConnectionIsLost() {
+  void reloadsCertificatesWithoutDisconnecting() {
     TlsFiles files = authority.member(2);
     String name = files.certificate().getFileName().toString().replace(".crt", "");
     try (Node one = node(1, authority.member(1));
@@ -168,7 +168,7 @@ class TlsTest {
       authority.replace(name, renewed);
       try (Node three = node(3, authority.member(3))) {
         three.awaitConnected(2);
-        two.awaitEvent("certificates loaded new certificates are in use; this side's is valid to");
+        two.awaitEvent("certificates loaded loaded new certificates; the local certificate is valid until");
         two.awaitConnected(3);
       }
       one.send(2, Members.heartbeat(1, 2, 1));
@@ -179,7 +179,7 @@ class TlsTest {
   }
 
   @Test
-  void newFilesThatCannotBeUsedLeaveTheOldOnesInUseAndAreToldOnce() throws IOException {
+  void failedReloadKeepsOldCertificatesAndIsReportedOnce() throws IOException {
     TlsFiles files = authority.member(2);
     try (Node two = node(2, files)) {
       replace(files.key(), "nonsense");
@@ -195,13 +195,13 @@ class TlsTest {
           .containsExactly(
               "certificates kept "
                   + files.key()
-                  + " has no private key; it must be PEM, with BEGIN PRIVATE KEY; the former"
-                  + " certificates stay in use");
+                  + " contains no private key; expected PEM with BEGIN PRIVATE KEY; the "
+                      + "previous certificates remain in use");
     }
   }
 
   @Test
-  void aRevokedCertificateCountsNoMore() throws IOException {
+  void rejectsRevokedCertificate() throws IOException {
     TrialAuthority.Issued stolen = authority.issue(2);
     Instant now = Instant.now();
     Path list = authority.file("revoked.pem");
@@ -219,9 +219,9 @@ class TlsTest {
               .revoke(List.of(stolen.certificate()), now.minusSeconds(30), now.plusSeconds(3600)));
       try (Node two = node(2, authority.files(stolen))) {
         assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
-            .startsWith("the other side's certificate was revoked on ");
+            .startsWith("the remote certificate was revoked on ");
         assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
-            .startsWith("the other side's certificate was revoked on ");
+            .startsWith("the remote certificate was revoked on ");
         assertThat(two.transport().isConnected(1)).isFalse();
       }
       try (Node two = node(2, authority.member(2))) {
@@ -232,7 +232,7 @@ class TlsTest {
   }
 
   @Test
-  void aListOfTheRevokedThatIsPastItsTimeStopsEveryHandshake() throws IOException {
+  void expiredRevocationListFailsEveryHandshake() throws IOException {
     Path list = authority.file("revoked.pem");
     Instant now = Instant.now();
     Files.writeString(
@@ -240,13 +240,13 @@ class TlsTest {
     try (Node one = node(1, revoking(authority.member(1), list));
         Node two = node(2, authority.member(2))) {
       assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
-          .startsWith("the list of revoked certificates does not cover");
+          .startsWith("the revocation list does not cover");
       assertThat(two.transport().isConnected(1)).isFalse();
     }
   }
 
   @Test
-  void anUntrustingPeerDoesNotKeepAPlaceAmongThoseWhoWait() throws IOException {
+  void failedTlsHandshakeReleasesPendingSlot() throws IOException {
     NetSettings few =
         settings(1, authority.member(1)).withLimits(Members.quick(new NetLimits.Handshakes(2, 2)));
     try (Node one = new Node(few).start();
@@ -266,26 +266,26 @@ class TlsTest {
   }
 
   @Test
-  void filesThatCannotBeUsedAreRefusedAtTheStart() throws IOException {
+  void rejectsInvalidFilesAtStartup() throws IOException {
     TlsFiles good = authority.member(1);
     TlsFiles other = authority.member(1);
     refused(
-        TlsFiles.of(authority.file("none"), good.key(), authority.file("ca.crt")), "there is no ");
+        TlsFiles.of(authority.file("none"), good.key(), authority.file("ca.crt")), ": no such file");
     refused(
         TlsFiles.of(good.certificate(), other.key(), authority.file("ca.crt")),
-        other.key() + " is not the key of " + good.certificate());
+        other.key() + " does not match the certificate " + good.certificate());
     refused(
         TlsFiles.of(good.key(), good.key(), authority.file("ca.crt")),
-        good.key() + " has no certificate");
+        good.key() + " contains no certificate");
     refused(
         TlsFiles.of(good.certificate(), good.certificate(), authority.file("ca.crt")),
-        good.certificate() + " has no private key");
+        good.certificate() + " contains no private key");
     refused(
         TlsFiles.of(good.certificate(), good.key(), good.key()),
-        good.key() + " has no certificate");
+        good.key() + " contains no certificate");
     refused(
         revoking(good, good.certificate()),
-        good.certificate() + " has no list of revoked certificates");
+        good.certificate() + " contains no revocation list");
     Path old = authority.file("old.key");
     Files.writeString(
         old, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
@@ -296,7 +296,7 @@ class TlsTest {
     Files.write(huge, new byte[TlsFiles.FILE_BYTES_MAX + 1]);
     refused(
         TlsFiles.of(huge, good.key(), authority.file("ca.crt")),
-        huge + " is longer than 1048576 bytes");
+        huge + " is larger than 1048576 bytes");
   }
 
   private void refused(TlsFiles files, String text) {
@@ -307,7 +307,7 @@ class TlsTest {
   }
 
   @Test
-  void keysAreWrittenForTheirUserOnly() throws IOException {
+  void keyFilesAreOwnerOnly() throws IOException {
     TlsFiles files = authority.member(1);
     if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(files.key())))
@@ -318,11 +318,11 @@ class TlsTest {
   }
 
   @Test
-  void otherMachinesAreNotListenedToWithoutTlsUnlessItIsCalledUnsafe() {
+  void nonLoopbackAddressRequiresTlsOrUnsafePlaintext() {
     InetSocketAddress everywhere = new InetSocketAddress(0);
     assertThatThrownBy(() -> NetSettings.of(Members.identity(1, 1), everywhere, Map.of()))
         .isInstanceOf(InsecureListenException.class)
-        .hasMessageContaining("will not listen for the other members on 0.0.0.0:0");
+        .hasMessageContaining("cannot listen for peers on 0.0.0.0:0");
     NetSettings unsafe =
         NetSettings.of(
             Members.identity(1, 1), everywhere, Map.of(), new Security.UnsafePlaintext(), "c");
@@ -343,15 +343,15 @@ class TlsTest {
     }
     TlsFiles oneSided = new TlsFiles(folder, folder, null, null, false);
     assertThatThrownBy(() -> members.settings(1, oneSided, "c"))
-        .hasMessageContaining("name the file of trusted authorities");
+        .hasMessageContaining("specify a trusted CA file");
     assertThatThrownBy(() -> members.settings(1, authority.member(1), ""))
-        .hasMessageContaining("needs the name of the cluster");
+        .hasMessageContaining("requires the cluster name");
     assertThatThrownBy(() -> new TlsFiles(folder, folder, null, folder, false))
-        .hasMessageContaining("needs the authority that issued it");
+        .hasMessageContaining("requires the CA that issued it");
   }
 
   @Test
-  void datesOfTheTrialAuthorityReachPast2050() {
+  void selfSignedCaSupportsDatesAfter2050() {
     Instant far = Instant.parse("2060-01-02T03:04:05Z");
     TrialAuthority old = TrialAuthority.create("old", Instant.now().minus(Duration.ofDays(1)), far);
     assertThat(old.certificate().getNotAfter().toInstant()).isEqualTo(far);
@@ -360,7 +360,7 @@ class TlsTest {
         .satisfies(issued -> assertThat(issued.getSubjectAlternativeNames()).hasSize(3));
   }
 
-  /** A running member reads its files at any time, so it must not see one half written. */
+  /** Replaces a file atomically, because a running member may read it at any time. */
   private static void replace(Path file, String content) throws IOException {
     Path next = Files.writeString(file.resolveSibling(file.getFileName() + ".next"), content);
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

@@ -8,9 +8,9 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.Semaphore;
 
 /**
- * Prints how many AppendEntries two transports in one process exchange in a second, each answered,
- * and the CPU that one costs both sides together. Run with the test class path; arguments: seconds
- * for each row.
+ * Prints the AppendEntries round trips per second between two transports in one process, and the
+ * total CPU time per round trip. Run it with the test class path; the argument is the number of
+ * seconds per row.
  */
 final class TransportBench {
   private TransportBench() {}

@@ -12,7 +12,7 @@ class CertificateNamesTest {
   }
 
   @Test
-  void aCertificateCountsForItsOwnMemberOnly() {
+  void certificateMatchesOnlyItsOwnMember() {
     assertThat(objection("c", 1, 1)).isNull();
     assertThat(objection("c", 10, 10)).isNull();
     assertThat(objection("c", 10, 1)).as("its name begins with that of member 1").isNotNull();

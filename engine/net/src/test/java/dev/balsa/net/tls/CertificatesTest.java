@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of certificates in use as time goes by. The test turns the time. */
+/** Tests loaded certificates over time, using a manual clock. */
 class CertificatesTest {
   private final List<String> told = Collections.synchronizedList(new ArrayList<>());
   @TempDir Path folder;
@@ -36,7 +36,7 @@ class CertificatesTest {
         }
       };
 
-  /** Does what a handshake does, and waits for it. */
+  /** Reloads the files as a handshake would, and waits for the result. */
   private static void handshake(Certificates certificates) {
     CompletableFuture<CurrentCertificates> done = new CompletableFuture<>();
     certificates.fresh(done::complete);
@@ -44,7 +44,7 @@ class CertificatesTest {
   }
 
   @Test
-  void aCertificateThatRunsOutWhileItIsInUseIsToldOnce() throws Exception {
+  void reportsExpiryOfLoadedCertificateOnce() throws Exception {
     Instant start = now;
     TrialAuthority authority =
         TrialAuthority.create(
@@ -64,8 +64,8 @@ class CertificatesTest {
       handshake(certificates);
       assertThat(told).hasSize(1);
       assertThat(told.getFirst())
-          .startsWith("kept: " + files.certificate() + " is valid from ")
-          .endsWith(" and not now; renew it, or set the clock");
+          .startsWith("kept: " + files.certificate() + " is valid only from ")
+          .endsWith("; renew it or check the clock");
 
       Files.delete(files.certificate());
       Files.delete(files.key());
@@ -73,14 +73,14 @@ class CertificatesTest {
       handshake(certificates);
       handshake(certificates);
       assertThat(told).hasSize(2);
-      assertThat(told.getLast()).startsWith("loaded: new certificates are in use");
+      assertThat(told.getLast()).startsWith("loaded: loaded new certificates");
     }
   }
 
-  /** A pipe without a writer is a file on a volume that hangs: opening it does not come back. */
+  /** Opening a named pipe without a writer blocks, like a file on a hung volume. */
   @Test
   @SystemTest
-  void aVolumeThatHangsHoldsUpNoHandshake() throws Exception {
+  void hungVolumeDoesNotBlockHandshakes() throws Exception {
     TrialAuthority authority =
         TrialAuthority.create("ca", now.minusSeconds(60), now.plusSeconds(86_400));
     Path trusted = folder.resolve("ca.crt");
@@ -101,7 +101,7 @@ class CertificatesTest {
       assertThat(told).hasSize(1);
       assertThat(told.getFirst()).startsWith("kept: ").contains("not be read within");
 
-      // The reader stays blocked until the pipe is closed, so it never sees half of the change.
+      // The reader stays blocked until the pipe is closed, so it never sees a partial update.
       try (OutputStream pipe = Files.newOutputStream(trusted)) {
         Files.delete(trusted);
         Files.write(trusted, authorities);
@@ -122,7 +122,7 @@ class CertificatesTest {
           .filteredOn(text -> !text.contains("not be read within"))
           .singleElement()
           .asString()
-          .startsWith("loaded: new certificates are in use");
+          .startsWith("loaded: loaded new certificates");
     }
   }
 }

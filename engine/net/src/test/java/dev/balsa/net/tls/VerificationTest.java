@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Handshakes in memory, in each role that verifies a certificate. */
+/** Tests certificate verification in each role, using in-memory handshakes. */
 class VerificationTest {
   private static final String ACCEPTED = "accepted";
   private static final Certificates.Watcher SILENT =
@@ -56,7 +56,7 @@ class VerificationTest {
   }
 
   @Test
-  void anExpiredRootIsRejectedUntilItIsRenewed() throws Exception {
+  void rejectsExpiredRootUntilRenewed() throws Exception {
     TestCertificate old = trust(issue(null, "old", past, CA));
     TestCertificate leaf = issue(old, "leaf", tomorrow, HOST);
     assertThat(verdicts(leaf)).allMatch(text -> text.contains("'CN=old' has expired"));
@@ -66,14 +66,14 @@ class VerificationTest {
   }
 
   @Test
-  void aRootThatIsNotYetValidIsRejected() throws Exception {
+  void rejectsRootThatIsNotYetValid() throws Exception {
     TestCertificate early = trust(issue(null, "early", start.plusSeconds(9 * 86_400), CA));
     assertThat(verdicts(issue(early, "leaf", tomorrow, HOST)))
         .allMatch(text -> text.contains("not yet valid"));
   }
 
   @Test
-  void anIntermediateMustBeValidWhetherItIsPresentedOrTrusted() throws Exception {
+  void rejectsExpiredIntermediate() throws Exception {
     TestCertificate valid = issue(root, "valid", tomorrow, CA);
     assertThat(verdicts(issue(valid, "leaf", tomorrow, HOST))).containsOnly(ACCEPTED);
 
@@ -85,7 +85,7 @@ class VerificationTest {
   }
 
   @Test
-  void aLeafInTheTrustedFileExpires() throws Exception {
+  void rejectsExpiredLeafInTrustedFile() throws Exception {
     TestCertificate leaf = trust(issue(null, "leaf", start.plusSeconds(3600), HOST));
     assertThat(verdicts(leaf)).containsOnly(ACCEPTED);
 
@@ -96,7 +96,7 @@ class VerificationTest {
   }
 
   @Test
-  void aTrustedCertificateIssuesOnlyWhatItsConstraintsAllow() throws Exception {
+  void enforcesBasicConstraintsOfTrustAnchor() throws Exception {
     TestCertificate notCa = trust(issue(null, "not a CA", tomorrow, HOST));
     assertThat(verdicts(issue(notCa, "leaf", tomorrow, HOST))).doesNotContain(ACCEPTED);
 
@@ -141,7 +141,7 @@ class VerificationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {TlsRules.TLS_1_2, TlsRules.TLS_1_3})
-  void aClientCannotResumeASessionAfterItsRootHasExpired(String protocol) throws Exception {
+  void clientCannotResumeSessionAfterRootExpires(String protocol) throws Exception {
     TestCertificate brief = trust(issue(null, "brief", start.plusSeconds(3600), CA));
     CurrentCertificates server =
         load(issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(protocol)));
@@ -155,7 +155,7 @@ class VerificationTest {
   }
 
   @Test
-  void aClientCannotRenegotiate() throws Exception {
+  void clientCannotRenegotiate() throws Exception {
     TlsFiles files =
         issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(TlsRules.TLS_1_2));
     SslHandler client = handler(client(files));
@@ -168,7 +168,7 @@ class VerificationTest {
   }
 
   @Test
-  void noHandshakeUsesARevocationListThatHasBeenReplaced() throws Exception {
+  void neverUsesStaleRevocationList() throws Exception {
     TlsFiles files = withRevocationList();
     Path list = folder.resolve("crl");
     String valid = Files.readString(list);
@@ -184,7 +184,7 @@ class VerificationTest {
     }
   }
 
-  /** Opening a named pipe blocks until it has a writer, like a file on a volume that hangs. */
+  /** Opening a named pipe without a writer blocks, like a file on a hung volume. */
   @Test
   @SystemTest
   void handshakesAreRejectedWhileReadingTheRevocationListHangs() throws Exception {

@@ -14,7 +14,7 @@ class FragmentAssemblerTest {
   }
 
   @Test
-  void partsBecomeTheMessageWhateverTheirSizes() throws WireFormatException {
+  void reassemblesFragmentsOfAnySize() throws WireFormatException {
     Random random = new Random(3);
     FragmentAssembler assembler = new FragmentAssembler(3_000_000);
     for (int round = 0; round < 30; round++) {
@@ -32,12 +32,12 @@ class FragmentAssemblerTest {
   }
 
   @Test
-  void whatDoesNotFitIsRefused() throws WireFormatException {
+  void rejectsInvalidFragments() throws WireFormatException {
     FragmentAssembler assembler = new FragmentAssembler(100);
     assertThatThrownBy(() -> assembler.add(part(101, 0, new byte[1])))
-        .hasMessage("a fragmented message announces 101 bytes; at most 100 are accepted");
+        .hasMessage("a fragmented message declares 101 bytes; at most 100 are accepted");
     assertThat(assembler.add(part(10, 0, new byte[4]))).isNull();
-    String expected = "expected were at least 1 and at most 6 bytes at 4 of 10";
+    String expected = "expected 1 to 6 bytes at 4 of 10";
     assertThatThrownBy(() -> assembler.add(part(10, 5, new byte[1])))
         .hasMessage("a fragment has 1 bytes at 5 of 10; " + expected);
     assertThatThrownBy(() -> assembler.add(part(11, 4, new byte[1])))

@@ -29,7 +29,7 @@ class FrameTest {
   }
 
   @Test
-  void aFrameComesBackAsItWent() throws WireFormatException {
+  void frameRoundTrips() throws WireFormatException {
     for (FrameType type : FrameType.values()) {
       Frame frame = read(frame(type, -7, "body"), 100);
       assertThat(frame.type()).isEqualTo(type);
@@ -39,7 +39,7 @@ class FrameTest {
   }
 
   @Test
-  void aFrameInTwoBuffersIsTheSameFrame() throws WireFormatException {
+  void frameSplitAcrossBuffersRoundTrips() throws WireFormatException {
     ByteBuf header = Unpooled.directBuffer();
     ByteBuf rest = Unpooled.directBuffer();
     int start = Frame.open(header, FrameType.FRAGMENT, 1);
@@ -53,7 +53,7 @@ class FrameTest {
   }
 
   @Test
-  void aPartOfAFrameIsWaitedForAndNothingIsTaken() throws WireFormatException {
+  void incompleteFrameIsNotConsumed() throws WireFormatException {
     byte[] whole = frame(FrameType.MESSAGE, 1, "body");
     for (int length = 0; length < whole.length; length++) {
       ByteBuf part = Unpooled.wrappedBuffer(whole, 0, length);
@@ -63,7 +63,7 @@ class FrameTest {
   }
 
   @Test
-  void everyFlippedBitIsNoticed() {
+  void detectsEveryBitFlip() {
     byte[] good = frame(FrameType.MESSAGE, 1, "some body");
     for (int bit = 0; bit < good.length * 8; bit++) {
       byte[] bad = good.clone();
@@ -74,38 +74,38 @@ class FrameTest {
       } catch (WireFormatException expected) {
         assertThat(expected).hasMessageNotContaining("null");
       }
-      // A changed length may also announce a frame that is longer than the received bytes.
+      // A corrupt length may instead make the frame appear incomplete.
       assertThat(frame).as("bit %d", bit).isNull();
     }
   }
 
   @Test
-  void whatIsWrongIsNamedWithWhatWasExpected() {
+  void errorsIncludeExpectedAndActualValues() {
     byte[] good = frame(FrameType.MESSAGE, 1, "some body");
     refused(
         "GET / HTTP".getBytes(java.nio.charset.StandardCharsets.UTF_8),
         "byte 0 of a frame is 47, not 42");
-    refused(with(good, 4, 9), "frame version 9; this member speaks version 1");
-    refused(with(good, 5, 11), "frame type 11 is unknown; this version knows 1 to 10");
+    refused(with(good, 4, 9), "frame version 9; this member supports version 1");
+    refused(with(good, 5, 11), "frame type 11 is unknown; this version supports 1 to 10");
     refused(with(good, 5, 0), "frame type 0 is unknown");
-    refused(with(good, 7, 1), "frame flags are 1; this version knows only 0");
+    refused(with(good, 7, 1), "frame flags are 1; this version supports only 0");
     refused(with(good, 26, 0), "the CRC32C of a MESSAGE frame of 9 bytes is ");
   }
 
   @Test
-  void aStrangerIsToldFromTheFirstByte() {
+  void rejectsWrongMagicEarly() {
     refused(new byte[] {0x42, 0x4d}, "byte 1 of a frame is 4d, not 4c");
   }
 
   @Test
-  void aLengthOverTheLimitIsRefusedFromTheHeaderAlone() {
+  void rejectsOversizedFrameFromHeader() {
     byte[] header = Arrays.copyOf(frame(FrameType.MESSAGE, 1, "123456789"), Frame.HEADER_BYTES);
     assertThatThrownBy(() -> read(header, 8))
         .isInstanceOf(WireFormatException.class)
-        .hasMessage("a MESSAGE frame announces 9 bytes; at most 8 are accepted here");
+        .hasMessage("a MESSAGE frame declares 9 bytes; at most 8 are accepted");
     assertThatThrownBy(() -> read(with(header, 16, 0xff), 8))
         .isInstanceOf(WireFormatException.class)
-        .hasMessage("a MESSAGE frame announces 4278190089 bytes; at most 8 are accepted here");
+        .hasMessage("a MESSAGE frame declares 4278190089 bytes; at most 8 are accepted");
   }
 
   private static byte[] with(byte[] bytes, int at, int value) {

@@ -32,7 +32,7 @@ public class MessageCodecTest {
   }
 
   @Test
-  void everyKindComesBackAsItWent() throws WireFormatException {
+  void everyKindRoundTrips() throws WireFormatException {
     for (int kind = 0; kind < RandomMessages.KINDS; kind++) {
       for (long seed = 0; seed < 300; seed++) {
         PeerMessage message = new RandomMessages(seed).of(kind);
@@ -46,7 +46,7 @@ public class MessageCodecTest {
   }
 
   @Test
-  void theGeneratorLeavesNoKindOut() {
+  void generatorCoversEveryKind() {
     Set<Class<?>> drawn = new HashSet<>();
     for (int kind = 0; kind < RandomMessages.KINDS; kind++) {
       PeerMessage message = new RandomMessages(1).of(kind);
@@ -62,7 +62,7 @@ public class MessageCodecTest {
   }
 
   @Test
-  void payloadsArePartsOfOneArray() throws WireFormatException {
+  void payloadsShareOneArray() throws WireFormatException {
     List<Entry> entries =
         List.of(
             new Entry(8, 2, EntryKind.COMMAND, Bytes.utf8("one")),
@@ -77,7 +77,7 @@ public class MessageCodecTest {
   }
 
   @Test
-  void theBytesOfAMessageStayWhatTheyAre() {
+  void encodingIsStable() {
     PeerMessage vote = new PeerMessage.Consensus(new Message.RequestVote(1, 2, 3, 4, 5));
     assertThat(encode(vote))
         .asHexString()
@@ -124,7 +124,7 @@ public class MessageCodecTest {
   }
 
   @Test
-  void whatIsWrongIsNamed() {
+  void reportsMalformedMessages() {
     refused(
         "05"
             + "0000000000000001"
@@ -159,7 +159,7 @@ public class MessageCodecTest {
         "commands announces 2147483647 elements of at least 4 bytes; 4 bytes are left");
     refused(
         "20" + "0000000000000001" + "FFFFFFFF", "commands is 4294967295; the most is 2147483647");
-    refused("23" + "0000000000000001" + "63", "refusal 99 is unknown to this version");
+    refused("23" + "0000000000000001" + "63", "rejection reason 99 is unknown to this version");
     refused("06" + "0000000000000001".repeat(4) + "04", "flags 4 are unknown to this version");
     refused(
         "27" + "0000000000000002".repeat(2) + "01" + "0000000000000007" + "00000000",

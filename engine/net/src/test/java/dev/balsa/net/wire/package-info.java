@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of the wire format. */
 @NullMarked
 package dev.balsa.net.wire;
 

@@ -55,7 +55,7 @@ class ScrubTest {
       flip(directory.resolve("member-" + rotten.id()).resolve(FIRST_SEGMENT), 20_000);
       cluster.until("the corruption is detected", () -> rotten.failure() != null);
       assertThat(rotten.failure())
-          .hasMessageStartingWith("scrubbing found corrupt data: The log is damaged")
+          .hasMessageStartingWith("scrubbing found corrupt data: The log is corrupt")
           .hasMessageContaining(FIRST_SEGMENT)
           .cause()
           .isInstanceOfSatisfying(

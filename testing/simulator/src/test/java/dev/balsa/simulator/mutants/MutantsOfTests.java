@@ -50,7 +50,7 @@ final class MutantsOfTests {
                   "batch.finished(checksum, sectors, syncedBytes)",
                   "batch.finished(checksum, sectors, writtenBytes)"),
               "engine/log/src/test/java/dev/balsa/log/segments/DurabilityRulesTest.java",
-              "d2APowerCutBetweenTheBatchesOfOneSyncLeavesATornTail"),
+              "d2PowerFailureWithinOneSyncLeavesTornTail"),
           new Tested(
               usual(
                   "U2",
@@ -59,7 +59,7 @@ final class MutantsOfTests {
                   "later.syncedBytes() > offset",
                   "later.syncedBytes() >= offset"),
               "engine/log/src/test/java/dev/balsa/log/segments/DurabilityRulesTest.java",
-              "d2APowerCutBetweenTheBatchesOfOneSyncLeavesATornTail"),
+              "d2PowerFailureWithinOneSyncLeavesTornTail"),
           new Tested(
               usual(
                   "U3",
@@ -68,7 +68,7 @@ final class MutantsOfTests {
                   "resets || each.index() <= next.index()",
                   "each.index() <= next.index()"),
               "engine/log/src/test/java/dev/balsa/log/segments/LogConfigurationsTest.java",
-              "aSnapshotInThePlaceOfTheLogTakesLaterConfigurationsAway"),
+              "conflictingSnapshotDiscardsLaterConfigurations"),
           new Tested(
               usual(
                   "U4",
@@ -155,7 +155,7 @@ final class MutantsOfTests {
                   "names.contains(name)",
                   "names.stream().anyMatch(each -> each.startsWith(name))"),
               "engine/net/src/test/java/dev/balsa/net/tls/CertificateNamesTest.java",
-              "aCertificateCountsForItsOwnMemberOnly"),
+              "certificateMatchesOnlyItsOwnMember"),
           new Tested(
               usual(
                   "U12",
@@ -169,7 +169,7 @@ final class MutantsOfTests {
                   """,
                   ""),
               "engine/net/src/test/java/dev/balsa/net/tcp/CongestionTest.java",
-              "afterAConnectionBreaksInsideALongMessageTheNextOneBeginsWithAWholeMessage"),
+              "reconnectDiscardsPartiallySentMessage"),
           new Tested(
               usual(
                   "U13",
