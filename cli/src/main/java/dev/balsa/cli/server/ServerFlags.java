@@ -110,7 +110,7 @@ public final class ServerFlags {
           "--listen-peer-urls mixes http and https; either all members or none must use TLS");
     }
     Security security = kinds.iterator().next();
-    urls.forEach(url -> security.check(url.resolve(), "the other members"));
+    urls.forEach(url -> security.check(url.resolve(), "peers"));
     if (security instanceof Security.Tls tls) {
       // Load the files now, so that a problem with them is not reported as unresponsive peers.
       TlsSockets.forMember(tls.files()).close();

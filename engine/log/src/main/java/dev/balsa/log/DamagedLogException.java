@@ -26,9 +26,9 @@ public final class DamagedLogException extends IOException {
             + ": "
             + why
             + ". Acknowledged entries may be lost, so this member cannot continue. If "
-                + "other members are healthy, move this data directory aside and rejoin as a "
-                + "new member; if this is the only member, restore a backup. Run 'balsa log "
-                + "verify' to see which data is intact.");
+            + "other members are healthy, move this data directory aside and rejoin as a "
+            + "new member; if this is the only member, restore a backup. Run 'balsa log "
+            + "verify' to see which data is intact.");
     this.file = file;
     this.offset = offset;
     this.index = index;

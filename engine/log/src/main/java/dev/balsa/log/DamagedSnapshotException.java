@@ -22,7 +22,7 @@ public final class DamagedSnapshotException extends IOException {
             + ": "
             + why
             + ". It will not be used. Take a new snapshot, or let this member receive "
-                + "one from the leader.");
+            + "one from the leader.");
     this.file = file;
     this.offset = offset;
     this.why = why;

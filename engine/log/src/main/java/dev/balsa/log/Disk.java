@@ -108,7 +108,7 @@ public interface Disk {
      * Makes all writes to this file durable.
      *
      * @throws IOException if the sync fails. A successful retry does not imply durability, because
-     * the operating system reports a failed write only once and then marks the page clean
+     *     the operating system reports a failed write only once and then marks the page clean
      */
     void sync() throws IOException;
 

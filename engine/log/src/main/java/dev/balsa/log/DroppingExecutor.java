@@ -31,9 +31,9 @@ public final class DroppingExecutor {
    * Creates an executor.
    *
    * @param weightMax the maximum total weight of queued tasks, in any unit; a single task may
-   * exceed it
+   *     exceed it
    * @param gap called on the executor's thread with the number of dropped tasks, at the point where
-   * they would have run
+   *     they would have run
    */
   public DroppingExecutor(String threadName, long weightMax, LongConsumer gap) {
     this.threadName = threadName;

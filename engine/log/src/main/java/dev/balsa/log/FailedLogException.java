@@ -14,7 +14,7 @@ public final class FailedLogException extends IOException {
         "The log is rejecting writes after a disk error ("
             + first
             + "). Check the disk, then restart this member to recover the data that was "
-                + "written.",
+            + "written.",
         first);
   }
 }

@@ -7,22 +7,22 @@ import dev.balsa.core.Check;
  * {@code owner} and {@code group} may change between restarts.
  *
  * @param segmentBytes the preallocated size of a segment file; a multiple of 512 from 4 KiB to 1
- * GiB; the default is 16 MiB
+ *     GiB; the default is 16 MiB
  * @param recordBytesMax the maximum payload size of an entry; 1 byte to {@link #recordBytesMost};
- * the default is 8 MiB
+ *     the default is 8 MiB
  * @param batchBytesMax the maximum size of a disk write, which a single record may exceed; 512
- * bytes to 64 MiB; the default is 1 MiB
+ *     bytes to 64 MiB; the default is 1 MiB
  * @param tailBytesMax the size of the cache of unapplied entries, which saves the applier from
- * reading the disk; applied entries may use 1/32 of it. Measured by {@link
- * dev.balsa.core.Entry#sizeBytes()}; 0 to 4 GiB; the default is 32 MiB
+ *     reading the disk; applied entries may use 1/32 of it. Measured by {@link
+ *     dev.balsa.core.Entry#sizeBytes()}; 0 to 4 GiB; the default is 32 MiB
  * @param group the Raft group of the log; not negative
  * @param owner the ID of the data directory; files with a different ID are rejected
  * @param snapshotChunkBytes the maximum size of a checksummed snapshot chunk; the average size is
- * 1/8 of this; 512 bytes to 1 MiB; the default is 64 KiB
+ *     1/8 of this; 512 bytes to 1 MiB; the default is 64 KiB
  * @param snapshotFingerprintsMax the maximum number of fingerprinted chunks per snapshot. A
- * fingerprinted chunk is not sent if the receiver already has it; chunks beyond this limit are
- * always sent. Each fingerprint uses up to 44 bytes of memory while the snapshot is read; 0 to 4
- * Mi; the default is 1 Mi, which covers about 8 GiB
+ *     fingerprinted chunk is not sent if the receiver already has it; chunks beyond this limit are
+ *     always sent. Each fingerprint uses up to 44 bytes of memory while the snapshot is read; 0 to
+ *     4 Mi; the default is 1 Mi, which covers about 8 GiB
  */
 public record LogSettings(
     int segmentBytes,

@@ -19,7 +19,7 @@ public final class UnsupportedFormatException extends IOException {
   public UnsupportedFormatException(String what, long found, long supported) {
     super(
         ("%s has format %d, but this version reads format %d. It was written by %s "
-            + "version of Balsa: use the version that wrote it")
+                + "version of Balsa: use the version that wrote it")
             .formatted(what, found, supported, found < supported ? "an older" : "a newer"));
   }
 

@@ -56,8 +56,7 @@ class AsyncLoggerTest {
     assertThat(console.lines)
         .startsWith("line 0", "line 1")
         .hasSize(11)
-        .endsWith(
-            "line 9", "dropped 15 log lines: logger is blocked");
+        .endsWith("line 9", "dropped 15 log lines: logger is blocked");
     logger.log(Level.ERROR, "later", new IllegalStateException());
     assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
     assertThat(console.lines).hasSize(12).endsWith("later");

@@ -15,6 +15,6 @@ public final class InsecureListenException extends IllegalArgumentException {
             + ":"
             + address.getPort()
             + ": other machines could connect without authentication; configure TLS "
-                + "certificates, use a loopback address, or explicitly allow unsafe plaintext");
+            + "certificates, use a loopback address, or explicitly allow unsafe plaintext");
   }
 }

@@ -25,13 +25,13 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
    * Size limits for frames, messages, and send queues.
    *
    * @param frameBytesMax the maximum size of a frame body; larger messages are fragmented, and
-   * small messages may be sent between the fragments; 1 KiB to 16 MiB; the default is 64 KiB
+   *     small messages may be sent between the fragments; 1 KiB to 16 MiB; the default is 64 KiB
    * @param messageBytesMax the maximum message size; {@code frameBytesMax} to 256 MiB; the default
-   * is 8 MiB
+   *     is 8 MiB
    * @param bulkBytesMax the per-member queue limit for messages with payloads, beyond which they
-   * are dropped; {@code messageBytesMax} to 4 GiB; the default is 32 MiB
+   *     are dropped; {@code messageBytesMax} to 4 GiB; the default is 32 MiB
    * @param urgentBytesMax the per-member queue limit for messages without payloads (heartbeats,
-   * votes, responses); 4 KiB to 1 GiB; the default is 1 MiB
+   *     votes, responses); 4 KiB to 1 GiB; the default is 1 MiB
    */
   public record Sizes(
       int frameBytesMax, int messageBytesMax, long bulkBytesMax, long urgentBytesMax) {
@@ -48,14 +48,14 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
    * The timeouts and intervals of the transport.
    *
    * @param overtakeMillis how long an urgent message waits behind messages with payloads before it
-   * overtakes them; 0 to 60,000; the default is 10
+   *     overtakes them; 0 to 60,000; the default is 10
    * @param connectMillis the TCP connect timeout; 10 to 60,000; the default is 1,000
    * @param handshakeMillis the handshake timeout; 10 to 60,000; the default is 5,000
    * @param pingMillis the keepalive interval; 5 to 60,000; the default is 500
    * @param idleMillis the time without incoming data after which a connection is closed; twice
-   * {@code pingMillis} to 600,000; the default is 3,000
+   *     {@code pingMillis} to 600,000; the default is 3,000
    * @param closeMillis the timeout for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 60,000;
-   * the default is 2,000
+   *     the default is 2,000
    */
   public record Times(
       int overtakeMillis,
@@ -79,11 +79,11 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
    * Reconnect delays.
    *
    * @param reconnectMillisMin the initial delay, doubled after each failure; 1 to 60,000; the
-   * default is 50
+   *     default is 50
    * @param reconnectMillisMax the maximum delay; {@code reconnectMillisMin} to 600,000; the default
-   * is 1,000
+   *     is 1,000
    * @param refusedRetryMillis the delay after a rejected handshake, which requires operator action;
-   * {@code reconnectMillisMin} to 3,600,000; the default is 5,000
+   *     {@code reconnectMillisMin} to 3,600,000; the default is 5,000
    */
   public record Retries(int reconnectMillisMin, int reconnectMillisMax, int refusedRetryMillis) {
     /** Validates the ranges. */
@@ -99,9 +99,9 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
    * established inbound connection, they bound the total number.
    *
    * @param handshakesMax the overall limit, beyond which the oldest connection is closed; 1 to
-   * 10,000; the default is 64
+   *     10,000; the default is 64
    * @param handshakesPerAddressMax the limit per remote address, which keeps one address from
-   * evicting the others; 1 to {@code handshakesMax}; the default is 16
+   *     evicting the others; 1 to {@code handshakesMax}; the default is 16
    */
   public record Handshakes(int handshakesMax, int handshakesPerAddressMax) {
     /** Validates the ranges. */

@@ -17,13 +17,13 @@ import java.util.TreeMap;
  * @param groupId the Raft group to serve; must be the same on all members of the group
  * @param identity this member's identity
  * @param bind the address to listen on; port 0 selects an ephemeral port (see {@link
- * dev.balsa.net.tcp.TcpTransport#boundAddress()})
+ *     dev.balsa.net.tcp.TcpTransport#boundAddress()})
  * @param peers the addresses of the other members. An entry for this member is ignored, so all
- * members can share one list. An unresolved address is resolved on every dial
+ *     members can share one list. An unresolved address is resolved on every dial
  * @param limits the limits and timeouts
  * @param security how members authenticate each other
  * @param cluster the cluster name used in certificates (see {@link CertificateNames#member});
- * ignored without TLS
+ *     ignored without TLS
  * @param known the known peers
  */
 public record NetSettings(
@@ -39,16 +39,14 @@ public record NetSettings(
    * Validates the settings without accessing the network.
    *
    * @throws IllegalArgumentException if the bind address is unresolved, a member ID is not
-   * positive, two members share an address, or TLS is configured without a cluster name or a
-   * trusted CA file
+   *     positive, two members share an address, or TLS is configured without a cluster name or a
+   *     trusted CA file
    * @throws InsecureListenException if the security setting does not permit the bind address
    */
   public NetSettings {
     if (bind.isUnresolved()) {
       throw new IllegalArgumentException(
-          "cannot listen on "
-              + bind.getHostString()
-              + ": no such host; specify a local address");
+          "cannot listen on " + bind.getHostString() + ": no such host; specify a local address");
     }
     security.check(bind, "peers");
     if (security instanceof Security.Tls tls && tls.namesMembers()) {

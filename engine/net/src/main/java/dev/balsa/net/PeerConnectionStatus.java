@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param inbound whether there is an inbound connection from the member
  * @param lastError why the last connection or attempt failed, or null if none has
  * @param lastDrop why a message was last dropped because of its size or a full queue, or null if
- * none was
+ *     none was
  * @param framesOut the number of frames written since startup
  * @param bytesOut the number of bytes written
  * @param framesIn the number of frames received on both connections
  * @param bytesIn the number of bytes received
  * @param dropped the number of messages dropped because the member was unreachable or its queue was
- * full
+ *     full
  * @param waitingBytes the number of queued bytes
  * @param roundTripMicros the round-trip time of the last ping, or -1 if there is none yet
  * @param roundTrips a live histogram of all ping round-trip times

@@ -46,7 +46,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
    * Like {@link #PeerStore(DataDirectory)}, for a member that may be replacing a lost directory.
    *
    * @param believesAnyone whether the directory is blank, so that the member is fenced if any peer
-   * reports an earlier directory
+   *     reports an earlier directory
    */
   public PeerStore(DataDirectory directory, boolean believesAnyone) {
     this.directory = directory;
@@ -74,9 +74,9 @@ public final class PeerStore implements NetListener, AutoCloseable {
               + " is missing: "
               + directory.path()
               + ", or its log, was deleted, renamed, replaced, or unmounted while the "
-                  + "member was running. The member has stopped to avoid losing acknowledged "
-                  + "writes. Restore the directory and restart the member; if that is not "
-                  + "possible, start it with --rejoin or add it as a new member.";
+              + "member was running. The member has stopped to avoid losing acknowledged "
+              + "writes. Restore the directory and restart the member; if that is not "
+              + "possible, start it with --rejoin or add it as a new member.";
       LOG.log(Level.ERROR, text);
       fenced.complete(new FencedException(text, true));
     }

@@ -24,8 +24,7 @@ class PeerStoreTest {
 
   @ParameterizedTest
   @EnumSource(names = {"DIRECTORY_CHANGED", "PLACE_TAKEN"})
-  void blankDirectoryIsFencedByAnyPeer(RefusalReason reason)
-      throws Exception {
+  void blankDirectoryIsFencedByAnyPeer(RefusalReason reason) throws Exception {
     try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING);
         PeerStore keeper = new PeerStore(directory, true)) {
       keeper.on(refusal(reason, false));

@@ -34,7 +34,7 @@ import java.util.Properties;
  * @param id a random ID of the backup
  * @param time the creation time, according to the clock of the machine that created it
  * @param snapshotIndex the last index in the snapshot, or 0 if there is none; the earliest index
- * that can be restored
+ *     that can be restored
  * @param lastIndex the index of the last entry; the last entries may be uncommitted
  * @param voterAddresses the peer addresses (host:port) of the voters at the time of the backup
  */
@@ -73,9 +73,7 @@ public record LogBackup(
     FileFormats.check(directory);
     if (segments(directory).isEmpty()) {
       throw new IllegalArgumentException(
-          "no log found in "
-              + directory
-              + "; specify the data directory of a single-group member");
+          "no log found in " + directory + "; specify the data directory of a single-group member");
     }
     for (int attempt = 1; ; attempt++) {
       try (StagedFolder staged = new StagedFolder(folder)) {

@@ -11,11 +11,11 @@ import java.util.List;
  * by later member lists.
  *
  * @param id distinguishes clusters that were bootstrapped differently, even if they have the same
- * name. All members of a cluster share it, and members with different IDs must reject each other.
- * It is 0 while a member waits to join (see {@link #JOINING}) and negative until a restored cluster
- * has formed (see {@link #unformed})
+ *     name. All members of a cluster share it, and members with different IDs must reject each
+ *     other. It is 0 while a member waits to join (see {@link #JOINING}) and negative until a
+ *     restored cluster has formed (see {@link #unformed})
  * @param voters the initial voters in ascending order; empty if this member joined later, in which
- * case the voters are only in the log
+ *     case the voters are only in the log
  */
 public record Bootstrap(long id, List<Long> voters) {
   /** The value for a member that joins an existing cluster. */
@@ -28,12 +28,13 @@ public record Bootstrap(long id, List<Long> voters) {
    * Validates the arguments.
    *
    * @throws IllegalArgumentException if there are voters but no ID, or the voters do not form a
-   * valid {@link Configuration}
+   *     valid {@link Configuration}
    */
   public Bootstrap {
     voters = voters.isEmpty() ? List.of() : new Configuration(voters).voters();
     if (id == 0 && !voters.isEmpty()) {
-      throw new IllegalArgumentException("the bootstrap ID must not be 0 if there are initial voters");
+      throw new IllegalArgumentException(
+          "the bootstrap ID must not be 0 if there are initial voters");
     }
   }
 
@@ -63,9 +64,7 @@ public record Bootstrap(long id, List<Long> voters) {
     return (id & ~ORIGIN_BITS) == Long.MIN_VALUE;
   }
 
-  /**
-   * Returns the ID of a newly formed cluster, derived from its placeholder and a random number.
-   */
+  /** Returns the ID of a newly formed cluster, derived from its placeholder and a random number. */
   public static long formed(long placeholder, long random) {
     return positive((placeholder & ORIGIN_BITS) | (random & ~ORIGIN_BITS));
   }

@@ -46,11 +46,11 @@ public final class DataDirectory implements AutoCloseable {
    *
    * @param memberId the member number; {@link #identity} may return the ID of a replacement
    * @param bootstrap the value to store if the directory is new: {@link Bootstrap#of} or {@link
-   * Bootstrap#JOINING}. A replacement always joins. For an existing directory, {@link #bootstrap}
-   * returns the stored value
+   *     Bootstrap#JOINING}. A replacement always joins. For an existing directory, {@link
+   *     #bootstrap} returns the stored value
    * @throws DataDirectoryException if the directory is in use, belongs to another cluster or
-   * member, has missing or corrupt data, or is not writable; see {@link
-   * DataDirectoryException#problem}
+   *     member, has missing or corrupt data, or is not writable; see {@link
+   *     DataDirectoryException#problem}
    */
   public static DataDirectory open(
       Path directory, long clusterId, long memberId, Bootstrap bootstrap)
@@ -174,7 +174,7 @@ public final class DataDirectory implements AutoCloseable {
    * the next start. Thread-safe.
    *
    * @throws IOException if an I/O error occurs; the member then belongs to either the old or the
-   * new cluster
+   *     new cluster
    */
   public void recover(long newClusterId) throws IOException {
     identityFile.recover(newClusterId, new SecureRandom()::nextLong);

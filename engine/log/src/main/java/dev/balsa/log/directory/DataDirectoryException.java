@@ -111,7 +111,7 @@ public final class DataDirectoryException extends IOException {
           "contains a log ("
               + missing.logFile()
               + ") but no identity. Restore the two identity files, or move the "
-                  + "directory aside and rejoin as a new member.";
+              + "directory aside and rejoin as a new member.";
       case Problem.LogMissing() ->
           "has lost its log: the member has run before, but no segment files remain, "
               + "so it cannot vote safely. Restore the segments, or move the directory aside "

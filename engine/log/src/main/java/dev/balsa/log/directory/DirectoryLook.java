@@ -53,7 +53,7 @@ public record DirectoryLook(
    *
    * @param memberId the member number
    * @throws DataDirectoryException if the directory contains no member data, or for the same
-   * reasons as {@link DataDirectory#open}
+   *     reasons as {@link DataDirectory#open}
    * @throws DamagedLogException if the log is corrupt
    * @throws IOException if a file cannot be read
    */

@@ -47,6 +47,6 @@ public record FencedDirectory(Cause cause, long by) {
         + ": "
         + cause.text
         + ", so votes or entries may be lost. Move it aside and rejoin as a new member; "
-            + "another process that runs as this member can continue.";
+        + "another process that runs as this member can continue.";
   }
 }

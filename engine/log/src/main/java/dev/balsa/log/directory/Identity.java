@@ -9,10 +9,10 @@ import java.util.List;
  * @param clusterId the cluster ID; see {@code Cluster.clusterId()}
  * @param memberId the member ID
  * @param directoryId a random ID assigned when the directory is created; detects a new directory
- * with an existing member ID
+ *     with an existing member ID
  * @param bootCounter the number of starts of this directory; detects a stale copy
  * @param lives a random incarnation ID for each of the last {@value #LIVES_MAX} starts, newest
- * first, or 0 if unknown; detects a clone with the same boot counter
+ *     first, or 0 if unknown; detects a clone with the same boot counter
  * @param bootstrapId the cluster's {@link Bootstrap#id}, or 0 until this member joins a cluster
  */
 public record Identity(
@@ -29,7 +29,8 @@ public record Identity(
   public Identity {
     lives = List.copyOf(lives);
     if (lives.size() > LIVES_MAX) {
-      throw new IllegalArgumentException(lives.size() + " incarnation IDs exceed the limit of " + LIVES_MAX);
+      throw new IllegalArgumentException(
+          lives.size() + " incarnation IDs exceed the limit of " + LIVES_MAX);
     }
   }
 

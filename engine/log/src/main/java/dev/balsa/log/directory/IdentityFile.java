@@ -141,7 +141,8 @@ final class IdentityFile {
     if (own != 0 && !Bootstrap.isUnformed(own)) {
       throw new IllegalStateException(
           String.format(
-              "this member belongs to the cluster with bootstrap ID %016x, not %016x", own, bootstrapId));
+              "this member belongs to the cluster with bootstrap ID %016x, not %016x",
+              own, bootstrapId));
     }
     writeBoth(newest.with(in(newest.identity(), newest.identity().clusterId(), bootstrapId)));
   }

@@ -22,7 +22,7 @@ public record StoredMember(
    *
    * @return null if the directory does not exist or has never been used
    * @throws DataDirectoryException if the identity is corrupt or unreadable, or is missing although
-   * a log exists
+   *     a log exists
    */
   public static @Nullable StoredMember at(Path directory) throws DataDirectoryException {
     if (!Files.isDirectory(directory)) {

@@ -48,7 +48,7 @@ final class SpareFiles {
    * read its files, so this method blocks if the reserve is empty.
    *
    * @throws DiskFullException if no descriptor becomes available within {@value #WAIT_SECONDS_MAX}
-   * seconds
+   *     seconds
    */
   <T> T open(Opening<T> opening) throws IOException {
     return open(opening, TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX));
@@ -67,8 +67,7 @@ final class SpareFiles {
         if (!giveUpOne()) {
           if (System.nanoTime() - begun >= waitNanos) {
             throw new DiskFullException(
-                e.getMessage() + "; raise the open file limit (ulimit -n)",
-                e);
+                e.getMessage() + "; raise the open file limit (ulimit -n)", e);
           }
           LockSupport.parkNanos(PAUSE_NANOS);
         }

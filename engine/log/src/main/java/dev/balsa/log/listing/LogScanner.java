@@ -116,7 +116,7 @@ public final class LogScanner {
    * the snapshots.
    *
    * @throws NoSuchFileException if a running member deleted a file concurrently; the call may be
-   * retried
+   *     retried
    * @throws IOException if a file cannot be read
    */
   public void cat(Consumer<LogItem> consumer) throws IOException {

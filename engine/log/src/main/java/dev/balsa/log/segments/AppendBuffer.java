@@ -103,7 +103,7 @@ final class AppendBuffer {
    * null.
    *
    * @throws IllegalArgumentException if they are inconsistent with the log or too large; nothing is
-   * appended
+   *     appended
    */
   public void append(@Nullable HardState newHardState, @Nullable LogId start, List<Entry> entries) {
     check(newHardState, start, entries);

@@ -37,9 +37,9 @@ public final class Batch {
    * Creates an empty batch.
    *
    * @param opens the header of the segment that this batch starts, or null to continue the open
-   * segment
+   *     segment
    * @param buffer the encoding buffer; a whole number of sectors, large enough for the frame and
-   * all records
+   *     all records
    */
   Batch(
       @Nullable SegmentHeader opens,

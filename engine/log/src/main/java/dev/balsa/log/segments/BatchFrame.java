@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the sequence number of the batch, starting at 1
  * @param recordsBytes the length of the records that follow the header
  * @param syncedBytes the durable length of the segment when the batch was written (the sync mark of
- * rule D2)
+ *     rule D2)
  * @param previous the checksum of the last record before the batch
  */
 public record BatchFrame(

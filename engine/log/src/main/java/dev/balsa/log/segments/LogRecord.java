@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param previous the checksum of the preceding record
  * @param kind one of the kinds below, or an unrecognized value
  * @param entryKind the number of an {@link EntryKind}; {@link #KEEPS} or {@link #RESETS} in a start
- * record
+ *     record
  * @param group the Raft group
  * @param term the term of the entry, hard state, or start
  * @param index the index of the entry or start, the vote of the hard state, or the number of the
- * next segment
+ *     next segment
  * @param payloadBytes the length of the payload that follows the header
  */
 public record LogRecord(

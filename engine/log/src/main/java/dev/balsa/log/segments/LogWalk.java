@@ -62,8 +62,8 @@ public final class LogWalk {
    * @param file the contents of the file
    * @param visitor called with each record after it is replayed
    * @throws DamagedLogException if a segment is missing, corrupt, or does not continue the previous
-   * one. The cause is an {@link UnsupportedFormatException} if the segment is intact but contains
-   * an unknown record
+   *     one. The cause is an {@link UnsupportedFormatException} if the segment is intact but
+   *     contains an unknown record
    */
   public Segment next(long id, long lastId, SegmentImage file, SegmentScan.Visitor visitor)
       throws DamagedLogException {

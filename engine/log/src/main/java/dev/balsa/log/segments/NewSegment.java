@@ -137,9 +137,7 @@ public final class NewSegment {
     file.sync();
   }
 
-  /**
-   * Stamps whole sectors of content and writes them to the filled file, before it is completed.
-   */
+  /** Stamps whole sectors of content and writes them to the filled file, before it is completed. */
   void write(int offset, ByteBuffer content) throws IOException {
     int length = content.remaining();
     ByteBuffer sectors = ByteBuffer.allocate(Sectors.position(length)).put(content);

@@ -76,7 +76,7 @@ public final class Replay implements SegmentScan.Visitor {
    * Starts a segment.
    *
    * @param newKeepsEntries whether to cache its entries; false for old segments, whose entries
-   * would be evicted anyway
+   *     would be evicted anyway
    */
   void begin(long segmentId, boolean newKeepsEntries) {
     index.begin(segmentId);

@@ -65,11 +65,11 @@ public final class Scrub implements AutoCloseable {
    * Reads the next bytes and verifies each completed part.
    *
    * @param bytesMax the maximum number of bytes to read; at least 1, and capped at {@link
-   * #BUFFER_BYTES}
+   *     #BUFFER_BYTES}
    * @return the number of bytes read; 0 at the end of a round
    * @throws DamagedLogException if data that the log requires is corrupt
    * @throws DamagedSnapshotException if the snapshot is corrupt but the log still has all of its
-   * entries
+   *     entries
    * @throws IOException if an I/O error occurs
    */
   public int step(int bytesMax) throws IOException {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the sequence number of the segment's first batch
  * @param chain the checksum of the last record before the segment
  * @param start the start of the log at that time; if the log was empty, it shows that earlier
- * segments are obsolete
+ *     segments are obsolete
  */
 public record SegmentHeader(
     long id,
@@ -138,7 +138,10 @@ public record SegmentHeader(
     }
     int version = file.getInt(12);
     if (version != VERSION) {
-      return "the segment has format version " + version + ", but this release reads version " + VERSION;
+      return "the segment has format version "
+          + version
+          + ", but this release reads version "
+          + VERSION;
     }
     if (!startFits(file)) {
       return "the log start in the header is inconsistent with the first entry";

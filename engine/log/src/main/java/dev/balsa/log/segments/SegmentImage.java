@@ -50,7 +50,7 @@ public final class SegmentImage {
     return fileBytes;
   }
 
-mps. */
+  /** Returns the content without the stamps. */
   public ByteBuffer content() {
     return content;
   }

@@ -98,7 +98,8 @@ final class SegmentWriter {
     file.sync();
   }
 
-id close() throws IOException {
+  /** Closes the files without syncing them. */
+  public void close() throws IOException {
     file.close();
     next.close();
   }

@@ -82,9 +82,10 @@ public final class SegmentedLog implements AutoCloseable {
    * log.
    *
    * @throws dev.balsa.log.DamagedLogException if durable data is corrupt, or no snapshot covers the
-   * entries before the start of the log; nothing is modified
+   *     entries before the start of the log; nothing is modified
    * @throws DiskFullException if there is neither space for a segment nor a reserve; no data is
-   * lost. The reserve is created at the first start so that the log can be opened on a full disk
+   *     lost. The reserve is created at the first start so that the log can be opened on a full
+   *     disk
    * @throws IOException if an I/O error occurs
    */
   public static SegmentedLog open(Disk disk, LogSettings settings) throws IOException {
@@ -146,13 +147,13 @@ public final class SegmentedLog implements AutoCloseable {
    * memory until {@link #sync}.
    *
    * @param hardState the term and vote, or null if unchanged. The term must not decrease, and a
-   * vote must not change within a term
+   *     vote must not change within a term
    * @param start the new start of the log, or null if unchanged. It must advance and be covered by
-   * a durable snapshot. If the log contains this entry, later entries are retained; otherwise the
-   * log is emptied. Obsolete segments are deleted once the start is durable
+   *     a durable snapshot. If the log contains this entry, later entries are retained; otherwise
+   *     the log is emptied. Obsolete segments are deleted once the start is durable
    * @param entries contiguous entries; existing entries at or after the first index are truncated
    * @throws IllegalArgumentException if the arguments are inconsistent with the log, or a payload
-   * exceeds {@link LogSettings#recordBytesMax}; nothing is appended
+   *     exceeds {@link LogSettings#recordBytesMax}; nothing is appended
    * @throws FailedLogException if an earlier write failed
    */
   public void append(@Nullable HardState hardState, @Nullable LogId start, List<Entry> entries)
@@ -169,9 +170,10 @@ public final class SegmentedLog implements AutoCloseable {
    * segments.
    *
    * @throws DiskFullException if there is no space for a new segment or, on some file systems, for
-   * a write to an allocated one. The unwritten data stays in memory, and the call may be retried
+   *     a write to an allocated one. The unwritten data stays in memory, and the call may be
+   *     retried
    * @throws IOException if an I/O error occurs. It is then unknown which data is durable until the
-   * log is reopened, and all later calls fail (rule D5)
+   *     log is reopened, and all later calls fail (rule D5)
    */
   public void sync() throws IOException {
     refuseIfFailed();
@@ -245,7 +247,7 @@ public final class SegmentedLog implements AutoCloseable {
    * @param fromIndex the first index to read, at least 1
    * @param toIndex the last index to read, at least {@code fromIndex}
    * @param bytesMax the limit on the total {@link Entry#sizeBytes()}; the first entry is always
-   * returned. Fewer entries may be returned, for example at the end of a segment
+   *     returned. Fewer entries may be returned, for example at the end of a segment
    * @return the entries, or an empty list if the first entry does not exist or was compacted
    * @throws dev.balsa.log.DamagedLogException if the data on disk is corrupt
    * @throws FailedLogException if an earlier write failed
@@ -279,9 +281,9 @@ public final class SegmentedLog implements AutoCloseable {
    *
    * @param upToIndex the last index of the snapshot
    * @param bytesKept the number of file bytes to retain before {@code upToIndex}; up to one extra
-   * entry per segment may be retained
+   *     entry per segment may be retained
    * @return an index no greater than {@code upToIndex}; if the log is no larger than {@code
-   * bytesKept}, the lower of its current start and {@code upToIndex}
+   *     bytesKept}, the lower of its current start and {@code upToIndex}
    */
   public long discardableIndex(long upToIndex, long bytesKept) {
     return durable.discardableIndex(upToIndex, bytesKept);

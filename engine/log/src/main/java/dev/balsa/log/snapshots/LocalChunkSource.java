@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks up chunks by fingerprint in a local snapshot, which may be incomplete. Not thread-safe.
- */
+/** Looks up chunks by fingerprint in a local snapshot, which may be incomplete. Not thread-safe. */
 final class LocalChunkSource implements Closeable {
   /*
    * Local chunks are only an optimization: a chunk that is unreadable or does not match its

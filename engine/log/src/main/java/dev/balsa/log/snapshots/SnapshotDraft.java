@@ -109,7 +109,7 @@ public final class SnapshotDraft {
             + ": only "
             + writtenBytes
             + " bytes could be written. Free some disk space; no durable data was lost, "
-                + "and the snapshot will be retried.",
+            + "and the snapshot will be retried.",
         full);
   }
 }

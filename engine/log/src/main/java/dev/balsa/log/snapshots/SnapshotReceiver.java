@@ -52,7 +52,7 @@ public final class SnapshotReceiver implements Closeable {
    *
    * @param reused the local snapshots, whose latest one supplies chunks, or null
    * @param before an incomplete snapshot that this one replaces and that also supplies chunks, or
-   * null
+   *     null
    */
   public SnapshotReceiver(
       SnapshotDraft draft,
@@ -126,7 +126,7 @@ public final class SnapshotReceiver implements Closeable {
    *
    * @param at the transfer offset of the buffer's first byte; must equal {@link #position}
    * @throws IllegalArgumentException if the offset is wrong or the bytes extend past the end of the
-   * file
+   *     file
    * @throws IllegalStateException if {@link #isTaking} is true
    * @throws DamagedSnapshotException if the bytes are the start of a different snapshot
    * @throws DiskFullException if the disk is full; the snapshot is aborted and its file deleted
@@ -281,7 +281,7 @@ public final class SnapshotReceiver implements Closeable {
    * @throws IllegalStateException if bytes are missing
    * @throws DamagedSnapshotException if the file is corrupt; the transfer must be restarted
    * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
-   * restart
+   *     restart
    */
   public void commit() throws IOException {
     draft.refuseIfClosed();

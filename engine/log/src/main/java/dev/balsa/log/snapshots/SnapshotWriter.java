@@ -101,7 +101,7 @@ public final class SnapshotWriter extends OutputStream {
    * @throws DiskFullException see {@link #write(byte[], int, int)}
    * @throws DamagedSnapshotException if verification fails; the snapshot does not take effect
    * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
-   * restart
+   *     restart
    */
   public void commit() throws IOException {
     draft.refuseIfClosed();

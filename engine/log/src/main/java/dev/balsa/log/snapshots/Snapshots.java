@@ -117,7 +117,7 @@ public final class Snapshots {
    *
    * @param reuses whether to copy chunks from the latest local snapshot
    * @param before an incomplete snapshot whose chunks are also copied; it is closed after copying
-   * or with the new receiver
+   *     or with the new receiver
    */
   public SnapshotReceiver receive(
       SnapshotMeta meta, long sizeBytes, boolean reuses, @Nullable SnapshotReceiver before)

@@ -143,7 +143,8 @@ class LogBackupTest {
                 restore(backup(), 1).bootstrapId(),
                 Bootstrap.of(1, List.of(1L)).id()))
         .noneMatch(other -> Bootstrap.haveSameOrigin(earlier.bootstrapId(), other));
-    assertThatThrownBy(() -> restore(backup, 3)).hasMessageContaining("from 0 to 2 for this backup, but is 3");
+    assertThatThrownBy(() -> restore(backup, 3))
+        .hasMessageContaining("from 0 to 2 for this backup, but is 3");
   }
 
   @Test

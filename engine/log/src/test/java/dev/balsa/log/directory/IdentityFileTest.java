@@ -281,9 +281,7 @@ class IdentityFileTest {
     assertThat(refused).hasMessageContaining("was written by " + which + " version of Balsa");
   }
 
-  /**
-   * A slot that is corrupted after every start never holds the only copy of the latest counter.
-   */
+  /** A slot that is corrupted after every start never holds the only copy of the latest counter. */
   @Test
   void bootCounterNeverRepeatsUnderRepeatedCorruption() throws IOException {
     for (String slot : List.of("identity.a", "identity.b")) {

@@ -106,9 +106,7 @@ class LogScannerTest {
         .contains("0000000002.segment", "0000000003.segment");
   }
 
-  /**
-   * P9: arbitrary file contents cause at most a clean rejection, in both recovery and scanning.
-   */
+  /** P9: arbitrary file contents cause at most a clean rejection, in both recovery and scanning. */
   @Test
   void randomCorruptionIsRejectedCleanly() throws IOException {
     Workload workload = Workload.run(2, 30);

@@ -102,7 +102,8 @@ public class CrashPointsTest {
         MemoryDisk second = first.before;
         for (int j = 0; j < first.operations.size(); j++) {
           recovers(workload, second.powerCut(Fate.random(j)), i, "power failure in recovery, " + j);
-          recovers(workload, second.powerCut(Fate.NAMES_LOST), i, "power failure in recovery, " + j);
+          recovers(
+              workload, second.powerCut(Fate.NAMES_LOST), i, "power failure in recovery, " + j);
           second.redo(first.operations.get(j));
         }
       }

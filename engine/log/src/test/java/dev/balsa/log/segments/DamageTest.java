@@ -78,8 +78,7 @@ public class DamageTest {
   }
 
   @Test
-  void rejectsLostWriteUnlessItLooksLikeTornTail()
-      throws IOException {
+  void rejectsLostWriteUnlessItLooksLikeTornTail() throws IOException {
     List<String> names = segments(workload.disk);
     for (String name : names) {
       boolean last = name.equals(names.getLast());

@@ -41,9 +41,7 @@ class LogConfigurationsTest {
     assertThat(found(1, new LogId(4, 1))).containsExactly(new ConfigurationAt(6, LATER));
   }
 
-  /**
-   * The snapshot conflicts with the log, so the tail containing the configuration is discarded.
-   */
+  /** The snapshot conflicts with the log, so the tail containing the configuration is discarded. */
   @Test
   void conflictingSnapshotDiscardsLaterConfigurations() throws IOException {
     assertThat(found(2, new LogId(4, 2))).isEmpty();

@@ -34,7 +34,9 @@ final class LogSpeed {
       for (int round = 0; round < 3; round++) {
         for (boolean ahead : List.of(false, true)) {
           System.out.println(
-              ahead ? "segments preallocated by another thread" : "segments preallocated by the log thread");
+              ahead
+                  ? "segments preallocated by another thread"
+                  : "segments preallocated by the log thread");
           print(directory.resolve("a" + round), syncs, 1, 300, ahead);
           print(directory.resolve("b" + round), syncs, 1, 4096, ahead);
           print(directory.resolve("c" + round), syncs, 64, 300, ahead);

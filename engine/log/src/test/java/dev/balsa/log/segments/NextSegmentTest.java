@@ -119,9 +119,7 @@ class NextSegmentTest {
     }
   }
 
-  /**
-   * Monitors are unfair: the releasing thread can reacquire one repeatedly and starve a waiter.
-   */
+  /** Monitors are unfair: the releasing thread can reacquire one repeatedly and starve a waiter. */
   @Test
   void logWaitsForAtMostOneChunk() throws Exception {
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS.withSizes(12 << 20, 1800))) {

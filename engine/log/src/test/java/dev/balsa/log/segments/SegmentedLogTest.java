@@ -88,7 +88,11 @@ public class SegmentedLogTest {
       assertRefused(log, new HardState(1, 1), command(2, 2, "b"), "term 1 follows term 2");
       assertRefused(log, new HardState(2, 3), command(2, 2, "b"), "changes from 1 to 3");
       assertRefused(log, null, command(2, 3, "b"), "has term 3, but the current term is 2");
-      assertRefused(log, null, command(2, 2, "x".repeat(1501)), "1501 bytes, which exceeds the limit of 1500");
+      assertRefused(
+          log,
+          null,
+          command(2, 2, "x".repeat(1501)),
+          "1501 bytes, which exceeds the limit of 1500");
       assertThat(log.lastIndex()).isEqualTo(1);
       log.append(null, List.of(command(2, 2, "x".repeat(1500))));
       log.sync();

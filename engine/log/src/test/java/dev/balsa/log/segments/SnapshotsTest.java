@@ -120,7 +120,8 @@ public class SnapshotsTest {
       writer.close();
       assertThat(files(disk)).isEmpty();
       assertThat(log.snapshots().newest()).isNull();
-      assertThatThrownBy(() -> writer.write(1)).hasMessageContaining("already committed or aborted");
+      assertThatThrownBy(() -> writer.write(1))
+          .hasMessageContaining("already committed or aborted");
       assertThatThrownBy(writer::commit).hasMessageContaining("already committed or aborted");
     }
   }
@@ -144,7 +145,6 @@ public class SnapshotsTest {
       second.close();
       assertThat(files(disk)).containsExactly(SnapshotHeader.fileName(meta(7, 1)));
       assertThatThrownBy(() -> snapshots.open(meta(3, 1))).isInstanceOf(NoSuchFileException.class);
-      // A snapshot older than the latest one is discarded.
       take(log, meta(6, 1), content(6, 10));
       assertThat(snapshots.newest()).isEqualTo(meta(7, 1));
       assertThat(files(disk)).containsExactly(SnapshotHeader.fileName(meta(7, 1)));

@@ -78,8 +78,7 @@ final class Acceptor {
     bound
         .channel()
         .pipeline()
-        .addLast(
-            new AcceptErrors(cause -> net.failed("cannot accept connections", cause)));
+        .addLast(new AcceptErrors(cause -> net.failed("cannot accept connections", cause)));
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
@@ -118,9 +117,7 @@ final class Acceptor {
     }
     if (cause.contains("ssign")) {
       return new BindException(
-          "cannot listen on "
-              + where
-              + ": not a local address; use one that 'ip address' lists");
+          "cannot listen on " + where + ": not a local address; use one that 'ip address' lists");
     }
     return new BindException("cannot listen on " + where + ": " + cause);
   }
@@ -138,9 +135,7 @@ final class Acceptor {
     refuseOldest(strangers, limits.handshakes().handshakesMax(), "connections");
   }
 
-  /**
-   * A legitimate handshake takes one round trip, so the oldest pending one is the most suspect.
-   */
+  /** A legitimate handshake takes one round trip, so the oldest pending one is the most suspect. */
   private void refuseOldest(Collection<Inbound> waiting, int most, String what) {
     if (waiting.size() > most) {
       Inbound oldest = waiting.iterator().next();

@@ -55,9 +55,7 @@ final class Connection extends ByteToMessageDecoder {
     /** Called once when the connection is closed. */
     void closed(Connection connection, String reason);
 
-    /**
-     * Called with a human-readable reason when TLS fails, just before the connection is closed.
-     */
+    /** Called with a human-readable reason when TLS fails, just before the connection is closed. */
     void untrusted(Connection connection, String text);
 
     /** Called on an internal error, just before the connection is closed. */

@@ -20,7 +20,7 @@ final class FrameRules {
               + " frame of "
               + frame.body().length
               + " bytes is unexpected; a dialed member sends only WELCOME, REFUSED, and "
-                  + "8-byte PING and PONG");
+              + "8-byte PING and PONG");
     }
   }
 
@@ -35,7 +35,7 @@ final class FrameRules {
           "a NO_GROUP frame of "
               + frame.body().length
               + " bytes is unexpected; it must be empty and is valid only between "
-                  + "multi-group members");
+              + "multi-group members");
     }
   }
 }

@@ -45,7 +45,10 @@ final class Groups {
     }
     if (receivers.size() >= most) {
       throw new IllegalStateException(
-          most + " groups are served, and groupsMax is " + most + "; close some groups or raise the limit");
+          most
+              + " groups are served, and groupsMax is "
+              + most
+              + "; close some groups or raise the limit");
     }
     receivers.put(group, receiver);
   }

@@ -128,7 +128,8 @@ final class Inbound implements Connection.Owner {
   /** The connection remains pending, so the handshake limits also apply to calls. */
   private void call(Bytes body) throws WireFormatException {
     if (body.length() < Long.BYTES) {
-      throw new WireFormatException("a CALL of " + body.length() + " bytes is too short for a caller ID");
+      throw new WireFormatException(
+          "a CALL of " + body.length() + " bytes is too short for a caller ID");
     }
     called = true;
     ByteReader in = new ByteReader("a call", body);
@@ -299,9 +300,7 @@ final class Inbound implements Connection.Owner {
     net.failed(text, cause);
   }
 
-  /**
-   * Closes the connection if it is idle. The dialer sends pings, so a live connection never is.
-   */
+  /** Closes the connection if it is idle. The dialer sends pings, so a live connection never is. */
   void tick(long nowNanos) {
     if (!connection.isClosing()
         && connection.silentNanos(nowNanos)

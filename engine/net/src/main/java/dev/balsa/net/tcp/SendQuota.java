@@ -45,7 +45,11 @@ final class SendQuota {
     GroupSendQuota groupQuota = message.groupQuota;
     if (groupQuota != null && !groupQuota.take(message)) {
       lastDrop =
-          "messages of group " + message.groupId() + " for member " + member + " exceed the group's queue share";
+          "messages of group "
+              + message.groupId()
+              + " for member "
+              + member
+              + " exceed the group's queue share";
       return false;
     }
     if (waiting.take(message.weight())) {

@@ -107,7 +107,7 @@ public final class TcpTransport implements Transport {
    *
    * @throws UncheckedIOException caused by a {@link BindException} if the address cannot be bound
    * @throws UncheckedIOException caused by a {@link CertificateFilesException} if the certificates
-   * cannot be loaded
+   *     cannot be loaded
    * @throws IllegalStateException if the transport was already started or closed
    */
   @Override
@@ -184,9 +184,7 @@ public final class TcpTransport implements Transport {
     }
   }
 
-  /**
-   * Returns the peer port's certificates (see {@link Certificates#poll}), or empty without TLS.
-   */
+  /** Returns the peer port's certificates (see {@link Certificates#poll}), or empty without TLS. */
   public Optional<CurrentCertificates> pollCertificates() {
     return Optional.ofNullable(running)
         .map(now -> now.net().certificates())
@@ -305,7 +303,7 @@ public final class TcpTransport implements Transport {
    * {@inheritDoc} Messages to a member without an address, such as a removed one, are dropped.
    *
    * @throws IllegalArgumentException if the recipient is this member, or the message has a
-   * different sender or recipient
+   *     different sender or recipient
    * @throws IllegalStateException if the transport has not been started
    */
   @Override
@@ -390,7 +388,7 @@ public final class TcpTransport implements Transport {
    *
    * @throws BindException if the address cannot be bound
    * @throws dev.balsa.net.InsecureListenException if the security setting does not permit the
-   * address
+   *     address
    * @throws IllegalStateException if the transport has not been started
    */
   public void listen(InetSocketAddress address) throws BindException {

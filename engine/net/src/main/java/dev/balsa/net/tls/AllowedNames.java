@@ -27,7 +27,10 @@ record AllowedNames(X509TrustManager authorities, TlsRules rules) implements X50
     }
     if (!rules.hosts().isEmpty() && !namesAllowedHost(chain[0])) {
       throw new CertificateException(
-          "the certificate of '" + name + "' is not valid for any of the allowed hosts " + rules.hosts());
+          "the certificate of '"
+              + name
+              + "' is not valid for any of the allowed hosts "
+              + rules.hosts());
     }
   }
 

@@ -63,8 +63,7 @@ final class CertificateContents {
       byte[] bytes = in.readNBytes(TlsFiles.FILE_BYTES_MAX + 1);
       if (bytes.length > TlsFiles.FILE_BYTES_MAX) {
         throw new CertificateFilesException(
-            file + " is larger than " + TlsFiles.FILE_BYTES_MAX + " bytes; check the path",
-            null);
+            file + " is larger than " + TlsFiles.FILE_BYTES_MAX + " bytes; check the path", null);
       }
       return bytes;
     } catch (NoSuchFileException e) {
@@ -183,7 +182,10 @@ final class CertificateContents {
       verifying.update(probe);
       if (!verifying.verify(signed)) {
         throw new CertificateFilesException(
-            files.key() + " does not match the certificate " + files.certificate() + "; specify a matching key pair",
+            files.key()
+                + " does not match the certificate "
+                + files.certificate()
+                + "; specify a matching key pair",
             null);
       }
     } catch (GeneralSecurityException e) {

@@ -48,7 +48,11 @@ final class Pem {
         blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
       } catch (IllegalArgumentException e) {
         throw new CertificateFilesException(
-            file + " contains a " + matcher.group(1) + " block with invalid Base64; regenerate the file", e);
+            file
+                + " contains a "
+                + matcher.group(1)
+                + " block with invalid Base64; regenerate the file",
+            e);
       }
     }
     return blocks;
@@ -90,7 +94,8 @@ final class Pem {
                   .generateCRL(new ByteArrayInputStream(block.bytes));
           lists.add((X509CRL) list);
         } catch (GeneralSecurityException e) {
-          throw new CertificateFilesException(file + " contains a malformed revocation list: " + e, e);
+          throw new CertificateFilesException(
+              file + " contains a malformed revocation list: " + e, e);
         }
       }
     }
@@ -126,7 +131,7 @@ final class Pem {
                 + " contains a key in the unsupported format "
                 + block.label
                 + "; convert it to unencrypted PKCS #8: openssl pkcs8 -topk8 -nocrypt "
-                    + "-in OLD -out NEW",
+                + "-in OLD -out NEW",
             null);
       }
     }
@@ -150,7 +155,8 @@ final class Pem {
           return KeyFactory.getInstance(algorithm)
               .generatePublic(new X509EncodedKeySpec(block.bytes));
         } catch (GeneralSecurityException e) {
-          throw new CertificateFilesException(file + " contains no public " + algorithm + " key", e);
+          throw new CertificateFilesException(
+              file + " contains no public " + algorithm + " key", e);
         }
       }
     }

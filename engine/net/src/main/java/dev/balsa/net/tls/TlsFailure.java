@@ -30,7 +30,7 @@ public final class TlsFailure {
    * Returns the problem and its remedy, or null if the cause is unrelated to TLS.
    *
    * @param own the local certificate, if any. A rejected side gets little detail, and the most
-   * common cause is that its own certificate has expired
+   *     common cause is that its own certificate has expired
    */
   public static @Nullable String text(Throwable thrown, @Nullable X509Certificate own) {
     SSLException tls = null;
@@ -56,9 +56,7 @@ public final class TlsFailure {
       case CertificateExpiredException expired ->
           "the remote certificate has expired (" + expired.getMessage() + "); renew it";
       case CertificateNotYetValidException early ->
-          "the remote certificate is not yet valid ("
-              + early.getMessage()
-              + "); check the clocks";
+          "the remote certificate is not yet valid (" + early.getMessage() + "); check the clocks";
       case CertificateRevokedException revoked ->
           "the remote certificate was revoked on "
               + revoked.getRevocationDate().toInstant()
@@ -96,7 +94,7 @@ public final class TlsFailure {
       return "the remote side rejected the local certificate or TLS settings ("
           + message.substring(alert + ALERT.length())
           + "); see its log, and check that the local certificate is valid and that the "
-              + "remote side trusts its CA";
+          + "remote side trusts its CA";
     }
     if (message.contains("Empty client certificate chain")) {
       return "the remote side presented no certificate; configure one";

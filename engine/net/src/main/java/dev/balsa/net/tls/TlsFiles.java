@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param certificate the local certificate, followed by its chain to the CA
  * @param key the unencrypted private key (PKCS #8, PKCS #1, or SEC 1); should be readable only by
- * the process owner
+ *     the process owner
  * @param trusted the CA certificates for verifying the remote certificate, or null if none is
- * required
+ *     required
  * @param revoked the revocation lists, one per CA, or null. A list that is past its next update
- * fails every handshake
+ *     fails every handshake
  * @param rules the protocol versions, cipher suites, and allowed names
  */
 public record TlsFiles(
@@ -29,7 +29,7 @@ public record TlsFiles(
    * Validates the combination of files.
    *
    * @throws IllegalArgumentException if there is a revocation list or a name restriction but no
-   * trusted CA file
+   *     trusted CA file
    */
   public TlsFiles {
     if (revoked != null && trusted == null) {

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param protocols {@link #TLS_1_3}, {@link #TLS_1_2}, or both
  * @param cipherSuites the IANA names of the TLS 1.2 cipher suites, or empty for the defaults. TLS
- * 1.3 suites are always enabled
+ *     1.3 suites are always enabled
  * @param peerName what a peer's certificate must identify
  * @param commonNames if not empty, the common names allowed in a client certificate
  * @param hosts if not empty, the host names or addresses for one of which a client certificate must
- * be valid
+ *     be valid
  * @param revocation how revocation lists are applied, if there are any
  */
 public record TlsRules(

@@ -96,7 +96,7 @@ public final class TrialAuthority {
    *
    * @param subject the common name
    * @param uri a URI subject alternative name, such as {@link CertificateNames#member}, or empty
-   * for none
+   *     for none
    * @param hosts the host names and addresses to include as subject alternative names
    */
   public Issued issue(String subject, String uri, List<String> hosts) {

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param text one human-readable line of at most {@value #TEXT_BYTES_MAX} UTF-8 bytes
  * @param directoryId the sender's directory ID, so that only a known peer's verdict is trusted; 0
- * until the frame is sent
+ *     until the frame is sent
  */
 public record RefusalFrame(RefusalReason reason, String text, long directoryId) {
   static final int TEXT_BYTES_MAX = 1000;

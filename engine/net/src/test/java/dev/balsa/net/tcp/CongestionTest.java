@@ -110,8 +110,7 @@ class CongestionTest {
 
   /** Leftover fragments would otherwise be mistaken for part of the next message. */
   @Test
-  void reconnectDiscardsPartiallySentMessage()
-      throws IOException {
+  void reconnectDiscardsPartiallySentMessage() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = new Node(settings(0, 600_000)).start()) {
       try (RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {

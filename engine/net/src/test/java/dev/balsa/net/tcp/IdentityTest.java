@@ -63,7 +63,9 @@ class IdentityTest {
       try (Node two = node(wiped, List.of()).start()) {
         two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.DIRECTORY_CHANGED);
         two.awaitRefusal(Direction.INBOUND, true, RefusalReason.DIRECTORY_CHANGED);
-        assertThat(two.count("retired")).as("a member without known peers cannot be fenced").isZero();
+        assertThat(two.count("retired"))
+            .as("a member without known peers cannot be fenced")
+            .isZero();
       }
     }
   }

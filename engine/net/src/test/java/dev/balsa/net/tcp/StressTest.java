@@ -121,9 +121,7 @@ class StressTest {
     }
   }
 
-  /**
-   * The transport closes after the sender reserves capacity but before it enqueues the message.
-   */
+  /** The transport closes after the sender reserves capacity but before it enqueues the message. */
   @Test
   void sendRacingWithCloseReleasesCapacity() {
     Members members = new Members(2);

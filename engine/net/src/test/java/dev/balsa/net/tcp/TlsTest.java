@@ -79,7 +79,8 @@ class TlsTest {
     assertThatThrownBy(() -> new Node(asTwo).start())
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("is issued for [balsa://my%20lab/member/3]")
-        .hasMessageContaining("this member's certificate must be issued for balsa://my%20lab/member/2");
+        .hasMessageContaining(
+            "this member's certificate must be issued for balsa://my%20lab/member/2");
   }
 
   /** The peer has a valid certificate, but for a member of another cluster. */
@@ -168,7 +169,8 @@ class TlsTest {
       authority.replace(name, renewed);
       try (Node three = node(3, authority.member(3))) {
         three.awaitConnected(2);
-        two.awaitEvent("certificates loaded loaded new certificates; the local certificate is valid until");
+        two.awaitEvent(
+            "certificates loaded loaded new certificates; the local certificate is valid until");
         two.awaitConnected(3);
       }
       one.send(2, Members.heartbeat(1, 2, 1));
@@ -196,7 +198,7 @@ class TlsTest {
               "certificates kept "
                   + files.key()
                   + " contains no private key; expected PEM with BEGIN PRIVATE KEY; the "
-                      + "previous certificates remain in use");
+                  + "previous certificates remain in use");
     }
   }
 
@@ -270,7 +272,8 @@ class TlsTest {
     TlsFiles good = authority.member(1);
     TlsFiles other = authority.member(1);
     refused(
-        TlsFiles.of(authority.file("none"), good.key(), authority.file("ca.crt")), ": no such file");
+        TlsFiles.of(authority.file("none"), good.key(), authority.file("ca.crt")),
+        ": no such file");
     refused(
         TlsFiles.of(good.certificate(), other.key(), authority.file("ca.crt")),
         other.key() + " does not match the certificate " + good.certificate());
@@ -284,8 +287,7 @@ class TlsTest {
         TlsFiles.of(good.certificate(), good.key(), good.key()),
         good.key() + " contains no certificate");
     refused(
-        revoking(good, good.certificate()),
-        good.certificate() + " contains no revocation list");
+        revoking(good, good.certificate()), good.certificate() + " contains no revocation list");
     Path old = authority.file("old.key");
     Files.writeString(
         old, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
