@@ -23,6 +23,7 @@ import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.PeerStore;
+import dev.balsa.net.tcp.AddressInUseException;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.EntriesLostException;
@@ -119,7 +120,8 @@ public record MemberAssembly(
         throw new BalsaStartException(
             Kind.CERTIFICATES_UNUSABLE, "Member " + member + " cannot start: " + what, e);
       }
-      Kind kind = what.contains("another process") ? Kind.ADDRESS_BUSY : Kind.ADDRESS_UNUSABLE;
+      Kind kind =
+          e.getCause() instanceof AddressInUseException ? Kind.ADDRESS_BUSY : Kind.ADDRESS_UNUSABLE;
       throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
     }
   }

@@ -110,7 +110,7 @@ final class Acceptor {
   private static BindException bindException(InetSocketAddress address, String cause) {
     String where = address.getAddress().getHostAddress() + ":" + address.getPort();
     if (cause.contains("in use")) {
-      return new BindException(
+      return new AddressInUseException(
           "another process is listening on "
               + where
               + "; stop it (ss -ltnp shows the process) or use a different address");
