@@ -11,5 +11,5 @@
 
   <artifactId>balsa-core</artifactId>
   <name>Balsa core</name>
-  <description>Raft itself: events in, effects out; no I/O, threads, clock or logger.</description>
+  <description>The deterministic Raft core: events in, effects out, with no I/O, threads, clock or logger.</description>
 </project>

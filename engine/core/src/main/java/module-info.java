@@ -1,4 +1,4 @@
-/** Raft as a pure function of events. */
+/** The Raft consensus algorithm as a deterministic function of events. */
 module dev.balsa.core {
   requires static org.jspecify;
 

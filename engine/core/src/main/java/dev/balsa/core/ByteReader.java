@@ -1,10 +1,10 @@
 package dev.balsa.core;
 
 /**
- * Reads bytes from front to end, as {@link ByteWriter} wrote them. For any bytes, a method returns
- * a value inside its range or throws {@link MalformedBytesException}; an announced length is
- * compared with the remaining bytes before anything is allocated. Each method takes the name of the
- * value, for the text of the error.
+ * Reads values in the format that {@link ByteWriter} writes. For any input, each method either
+ * returns a value in its range or throws {@link MalformedBytesException}; a declared length is
+ * checked against the remaining bytes before anything is allocated. Each method takes the name of
+ * the value for use in error messages.
  */
 public final class ByteReader {
   private final String subject;
@@ -14,9 +14,9 @@ public final class ByteReader {
   private int position;
 
   /**
-   * Begins with the first byte.
+   * Creates a reader positioned at the first byte.
    *
-   * @param subject names the whole in errors, for example "a configuration"
+   * @param subject the name of the input in error messages, for example "a configuration"
    */
   public ByteReader(String subject, Bytes from) {
     this.subject = subject;
@@ -29,7 +29,7 @@ public final class ByteReader {
     return from.length() - position;
   }
 
-  /** One byte, from 0 to 255. */
+  /** Reads an unsigned byte. */
   public int octet(String name) {
     return array[take(name, 1)] & 0xff;
   }
@@ -42,29 +42,29 @@ public final class ByteReader {
     return value == 1;
   }
 
-  /** Two bytes, from 0 to 65535. */
+  /** Reads an unsigned two-byte integer. */
   public int unsignedShort(String name) {
     int at = take(name, 2);
     return (array[at] & 0xff) << 8 | (array[at + 1] & 0xff);
   }
 
-  /** Four bytes: a length or limit, from 0. */
+  /** Reads a non-negative four-byte length or limit. */
   public int size(String name) {
     int value = bigEndian(take(name, Integer.BYTES));
     if (value < 0) {
       throw new MalformedBytesException(
-          name + " is " + Integer.toUnsignedString(value) + "; the most is " + Integer.MAX_VALUE);
+          name + " is " + Integer.toUnsignedString(value) + "; the maximum is " + Integer.MAX_VALUE);
     }
     return value;
   }
 
-  /** Eight bytes. */
+  /** Reads a signed eight-byte integer. */
   public long anyLong(String name) {
     int at = take(name, Long.BYTES);
     return (long) bigEndian(at) << 32 | (bigEndian(at + 4) & 0xffffffffL);
   }
 
-  /** Eight bytes: a term, an index or another number that is never negative. */
+  /** Reads a non-negative eight-byte integer, such as a term or an index. */
   public long count(String name) {
     long value = anyLong(name);
     if (value < 0) {
@@ -73,33 +73,33 @@ public final class ByteReader {
     return value;
   }
 
-  /** Eight bytes: a member id. */
+  /** Reads an eight-byte member ID. */
   public long member(String name) {
     long value = anyLong(name);
     if (value <= 0) {
-      throw new MalformedBytesException(name + " is " + value + "; member ids are positive");
+      throw new MalformedBytesException(name + " is " + value + "; member IDs must be positive");
     }
     return value;
   }
 
-  /** Four bytes: the number of elements that follow, each of at least {@code elementBytesMin}. */
+  /** Reads a four-byte count of elements, each at least {@code elementBytesMin} bytes long. */
   public int elements(String name, int elementBytesMin) {
     int value = size(name);
     if (value > remaining() / elementBytesMin) {
       throw new MalformedBytesException(
           name
-              + " announces "
+              + " declares "
               + value
               + " elements of at least "
               + elementBytesMin
               + " bytes; "
               + remaining()
-              + " bytes are left");
+              + " bytes remain");
     }
     return value;
   }
 
-  /** Seven bits to a byte, lowest first. */
+  /** Reads a varint: seven bits per byte, least significant group first. */
   public long varint(String name) {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
@@ -115,40 +115,40 @@ public final class ByteReader {
     throw malformed("has more than 64 bits for " + name);
   }
 
-  /** A varint: the number of elements that follow, each of at least one byte. */
+  /** Reads a varint count of elements, each at least one byte long. */
   public int elements(String name) {
     long value = varint(name);
     if (value < 0 || value > remaining()) {
       throw malformed(
-          "announces " + Long.toUnsignedString(value) + " for " + name + " where less is left");
+          "declares " + Long.toUnsignedString(value) + " for " + name + ", which exceeds the remaining bytes");
     }
     return (int) value;
   }
 
-  /** A varint and then as many bytes, which are shared. */
+  /** Reads a varint length and that many bytes, without copying them. */
   public Bytes bytes(String name) {
     return bytes(name, elements(name));
   }
 
-  /** Bytes of a given length, which are shared. */
+  /** Reads the given number of bytes without copying them. */
   public Bytes bytes(String name, int length) {
     take(name, length);
     return from.slice(position - length, position);
   }
 
-  /** Everything up to the end, which is shared. */
+  /** Reads all remaining bytes without copying them. */
   public Bytes rest() {
     return bytes("the rest", remaining());
   }
 
-  /** Checks that nothing is left. */
+  /** Checks that no bytes remain. */
   public void end() {
     if (remaining() > 0) {
-      throw malformed("goes on for " + remaining() + " bytes after its end");
+      throw malformed("has " + remaining() + " trailing bytes");
     }
   }
 
-  /** An error that also says where the reader stands. */
+  /** Returns an exception whose message includes the current position. */
   public MalformedBytesException malformed(String what) {
     return new MalformedBytesException(
         subject + " of " + from.length() + " bytes " + what + ", at byte " + position);
@@ -156,7 +156,7 @@ public final class ByteReader {
 
   private int take(String name, int bytes) {
     if (bytes > remaining()) {
-      throw malformed("ends in the middle of " + name);
+      throw malformed("is truncated in " + name);
     }
     int at = offset + position;
     position += bytes;

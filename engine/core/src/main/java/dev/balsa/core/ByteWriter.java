@@ -2,9 +2,9 @@ package dev.balsa.core;
 
 import java.util.Arrays;
 
-/** Writes numbers and strings of bytes one after the other, for {@link ByteReader}. */
+/** Writes numbers and byte strings sequentially, in the format that {@link ByteReader} reads. */
 public final class ByteWriter {
-  /** The most bytes that {@link #varint} writes. */
+  /** The maximum number of bytes that {@link #varint} writes. */
   public static final int VARINT_BYTES_MAX = 10;
 
   private byte[] array;
@@ -14,19 +14,19 @@ public final class ByteWriter {
     array = new byte[Math.max(sizeHint, 16)];
   }
 
-  /** One byte. */
+  /** Writes one byte. */
   public ByteWriter octet(int value) {
     reserve(1);
     array[length++] = (byte) value;
     return this;
   }
 
-  /** Two bytes, big-endian. */
+  /** Writes two bytes, big-endian. */
   public ByteWriter unsignedShort(int value) {
     return octet(value >>> 8).octet(value);
   }
 
-  /** Eight bytes, big-endian. */
+  /** Writes eight bytes, big-endian. */
   public ByteWriter anyLong(long value) {
     reserve(Long.BYTES);
     for (int shift = Long.SIZE - 8; shift >= 0; shift -= 8) {
@@ -35,7 +35,9 @@ public final class ByteWriter {
     return this;
   }
 
-  /** Seven bits to a byte, lowest first; a negative number takes ten bytes. */
+  /**
+   * Writes seven bits per byte, least significant group first. A negative number takes ten bytes.
+   */
   public ByteWriter varint(long value) {
     reserve(VARINT_BYTES_MAX);
     long rest = value;
@@ -47,17 +49,17 @@ public final class ByteWriter {
     return this;
   }
 
-  /** The number of bytes that {@link #varint} writes. */
+  /** Returns the number of bytes that {@link #varint} writes for the value. */
   public static int varintBytes(long value) {
     return Math.max(1, (Long.SIZE - Long.numberOfLeadingZeros(value) + 6) / 7);
   }
 
-  /** The length as a varint, and the bytes. */
+  /** Writes the length as a varint, followed by the bytes. */
   public ByteWriter bytes(Bytes value) {
     return varint(value.length()).raw(value);
   }
 
-  /** The bytes without their length. */
+  /** Writes the bytes without a length prefix. */
   public ByteWriter raw(Bytes value) {
     reserve(value.length());
     System.arraycopy(value.sharedArray(), value.sharedOffset(), array, length, value.length());
@@ -69,12 +71,12 @@ public final class ByteWriter {
     return length;
   }
 
-  /** Shares the array, so it must be done with before {@link #clear}. */
+  /** Returns a view of the bytes written. The view must not be used after {@link #clear}. */
   public Bytes written() {
     return Bytes.wrap(array, 0, length);
   }
 
-  /** Starts again at the beginning of the same array. */
+  /** Resets this writer, reusing its array. */
   public void clear() {
     length = 0;
   }

@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An immutable string of bytes that compares by content, in unsigned lexicographic order.
+ * An immutable byte string that is compared by content, in unsigned lexicographic order.
  *
- * <p>Arrays compare by identity and can change; commands, keys and values must do neither. An
- * instance may be a view of a part of a larger array, so that a payload travels from the wire to
- * the disk without a copy. Safe for use by many threads.
+ * <p>Commands, keys and values use this class because arrays are mutable and compared by identity.
+ * An instance may be a view of a larger array, so a payload can pass from the network to the disk
+ * without being copied. Thread-safe.
  */
 public final class Bytes implements Comparable<Bytes> {
-  /** The empty string of bytes. */
+  /** The empty byte string. */
   public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
   private final byte[] array;
@@ -24,35 +24,35 @@ public final class Bytes implements Comparable<Bytes> {
     this.length = length;
   }
 
-  /** Takes the array over without a copy; the caller must not change it afterwards. */
+  /** Wraps an array without copying it. The caller must not modify the array afterward. */
   public static Bytes wrap(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
   }
 
   /**
-   * Takes a part of an array over without a copy; the caller must not change that part afterwards.
+   * Wraps a range of an array without copying it. The caller must not modify that range afterward.
    *
-   * @throws IndexOutOfBoundsException if the part is not inside the array
+   * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public static Bytes wrap(byte[] array, int offset, int length) {
     if (offset < 0 || length < 0 || offset > array.length - length) {
       throw new IndexOutOfBoundsException(
-          "offset " + offset + " and length " + length + " in an array of " + array.length);
+          "offset " + offset + " and length " + length + " out of bounds for length " + array.length);
     }
     return length == 0 ? EMPTY : new Bytes(array, offset, length);
   }
 
-  /** A copy of the array. */
+  /** Returns a byte string that contains a copy of the array. */
   public static Bytes copyOf(byte[] array) {
     return wrap(array.clone());
   }
 
-  /** The UTF-8 encoding of a text. */
+  /** Returns the UTF-8 encoding of the string. */
   public static Bytes utf8(String text) {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The number of bytes. */
+  /** Returns the number of bytes. */
   public int length() {
     return length;
   }
@@ -62,42 +62,42 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * The byte at a position.
+   * Returns the byte at the given position.
    *
    * @throws IndexOutOfBoundsException unless {@code 0 <= position < length()}
    */
   public byte at(int position) {
     if (position < 0 || position >= length) {
-      throw new IndexOutOfBoundsException("position " + position + " in " + length + " bytes");
+      throw new IndexOutOfBoundsException("position " + position + " out of bounds for " + length + " bytes");
     }
     return array[offset + position];
   }
 
-  /** The part from {@code from} (inclusive) to {@code to} (exclusive), sharing these bytes. */
+  /** Returns a view of the range from {@code from} (inclusive) to {@code to} (exclusive). */
   public Bytes slice(int from, int to) {
     if (from < 0 || to < from || to > length) {
       throw new IndexOutOfBoundsException(
-          "from " + from + " to " + to + " in " + length + " bytes");
+          "range from " + from + " to " + to + " out of bounds for " + length + " bytes");
     }
     return wrap(array, offset + from, to - from);
   }
 
-  /** A copy as an array. */
+  /** Returns a copy of the bytes as an array. */
   public byte[] toArray() {
     return Arrays.copyOfRange(array, offset, offset + length);
   }
 
-  /** The array behind these bytes, for writing them out without a copy; it must not be changed. */
+  /** Returns the backing array, for writing without a copy. The caller must not modify it. */
   public byte[] sharedArray() {
     return array;
   }
 
-  /** Where these bytes start in {@link #sharedArray()}. */
+  /** Returns the offset of the first byte in {@link #sharedArray()}. */
   public int sharedOffset() {
     return offset;
   }
 
-  /** These bytes read as UTF-8; malformed parts become the replacement character. */
+  /** Decodes the bytes as UTF-8, substituting the replacement character for malformed input. */
   public String utf8() {
     return new String(array, offset, length, StandardCharsets.UTF_8);
   }
@@ -135,7 +135,7 @@ public final class Bytes implements Comparable<Bytes> {
     return hash;
   }
 
-  /** Printable ASCII as it is, everything else as {@code \xx}; at most 40 bytes are shown. */
+  /** Returns at most the first 40 bytes, with all but printable ASCII escaped as {@code \xx}. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

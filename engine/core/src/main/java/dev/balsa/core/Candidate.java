@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Rules for Servers, "Candidates (§5.2)", and the step before them, in which a server only asks
- * whether it could win (dissertation §9.6).
+ * Implements Rules for Servers, "Candidates (§5.2)", and the preceding Pre-Vote phase, in which a
+ * server checks whether it could win an election (dissertation §9.6).
  */
 final class Candidate implements Role {
   private final State state;
@@ -14,10 +14,10 @@ final class Candidate implements Role {
   private long electionDeadlineNanos;
   private long retryDeadlineNanos;
 
-  /** How long the slowest disk takes of those that would vote for this server. */
+  /** The highest write latency among the servers that granted a pre-vote. */
   private long votersDiskNanos;
 
-  /** Members, so that a repeated answer counts once. */
+  /** A set of member IDs, so that a duplicate response counts only once. */
   private final Set<Long> granted = new TreeSet<>();
 
   private final Set<Long> answered = new TreeSet<>();
@@ -34,7 +34,7 @@ final class Candidate implements Role {
     }
   }
 
-  /** Starts with the question whether an election would be won; a lone voter knows. */
+  /** Starts the Pre-Vote phase. A sole voter skips it and starts the election. */
   static Candidate campaign(State state) {
     state.forgetLeader();
     if (state.membership().isAlone()) {
@@ -49,16 +49,16 @@ final class Candidate implements Role {
   }
 
   /**
-   * Begins an election that the leader wants (dissertation §3.10): there is nothing to ask first.
+   * Starts an election without a Pre-Vote phase, for a leadership transfer (dissertation §3.10).
    */
   static Candidate takeOver(State state) {
     return elect(state, true, 0);
   }
 
   /**
-   * Begins an election: increments currentTerm, votes for itself, requests votes (§5.2). It cannot
-   * be won before two disks, one after the other, have written a vote down, so it lasts as much
-   * longer: a new term would only make them write again.
+   * Starts an election: increments currentTerm, votes for itself and requests votes (§5.2). Winning
+   * requires two sequential disk writes, the candidate's and a voter's, so the election timeout is
+   * extended by their latency. Starting a new term earlier would only repeat the writes.
    */
   private static Candidate elect(State state, boolean byTransfer, long votersDiskNanos) {
     state.enterTerm(state.term() + 1);
@@ -72,7 +72,7 @@ final class Candidate implements Role {
     return candidate;
   }
 
-  /** Asks every voter that has not answered. */
+  /** Sends a request to every voter that has not responded. */
   private void ask() {
     long lastIndex = state.log().lastIndex();
     long lastTerm = state.log().lastTerm();
@@ -148,7 +148,7 @@ final class Candidate implements Role {
     if (!preVote && state.hardStateDurable()) {
       granted.add(state.id());
     }
-    // Only voters count: not this server if it has no vote, nor an answer from outside.
+    // Only voters count, which excludes this server if it is not a voter.
     if (state.configuration().isQuorum(granted::contains)) {
       return preVote ? elect(state, false, votersDiskNanos) : new Leader(state);
     }
@@ -197,7 +197,8 @@ final class Candidate implements Role {
   }
 
   /**
-   * A candidate keeps the log it campaigns with; a leader that it may find sends missing entries.
+   * Ignores the snapshot: a candidate's log must not change. A later leader sends any missing
+   * entries.
    */
   @Override
   public void snapshotReceived(SnapshotMeta meta) {

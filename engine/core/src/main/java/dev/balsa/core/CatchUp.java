@@ -1,10 +1,10 @@
 package dev.balsa.core;
 
 /**
- * Decides whether a future voter has caught up (dissertation §4.2.1): in rounds, each of which
- * sends the entries that the log had when it began. While rounds are short the server is not far
- * behind, however fast the log grows; once the last one was shorter than an election timeout,
- * giving it a vote holds commits up for no longer than that.
+ * Determines whether a future voter has caught up (dissertation §4.2.1). Replication is divided
+ * into rounds, each covering the entries that were in the log when the round began. Short rounds
+ * mean that the server is not far behind, however fast the log grows. If the last round took less
+ * than an election timeout, promoting the server delays commits by no more than that.
  */
 final class CatchUp {
   private final Progress follower;
@@ -22,7 +22,10 @@ final class CatchUp {
     return follower.member();
   }
 
-  /** Ends a completed round, and returns whether the server is ready and alive. */
+  /**
+   * Starts a new round if the current one is complete, and returns whether the server is caught up
+   * and responsive.
+   */
   boolean isReady(long lastIndex, long nowNanos, long electionNanos) {
     if (follower.matchIndex() >= roundEndIndex) {
       lastWasShort = nowNanos - roundStartNanos < electionNanos;

@@ -1,14 +1,13 @@
 package dev.balsa.core;
 
-/** Checks that are always on. */
+/** Assertions that are always enabled. */
 public final class Check {
   private Check() {}
 
   /**
-   * Asserts an invariant. A server that finds its own invariants broken must stop, not go on
-   * guessing.
+   * Asserts an invariant. A server that detects a violated invariant must stop.
    *
-   * @throws IllegalStateException with the message if the condition does not hold
+   * @throws IllegalStateException with the given message if the condition is false
    */
   public static void that(boolean condition, String message) {
     if (!condition) {
@@ -17,9 +16,10 @@ public final class Check {
   }
 
   /**
-   * Checks a setting.
+   * Checks that a setting is within its range.
    *
-   * @throws IllegalArgumentException naming the setting, its value and its range
+   * @throws IllegalArgumentException if it is not; the message names the setting, its value and the
+   * range
    */
   public static void range(String name, long value, long least, long most) {
     if (value < least || value > most) {

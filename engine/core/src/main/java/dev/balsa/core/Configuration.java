@@ -6,26 +6,26 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * The voters, the learners, and their addresses (Figure 2 speaks of "servers"; dissertation chapter
- * 4). A configuration stands in the log and is in force at a server as soon as it is appended there
- * (§6).
+ * A cluster configuration: the voters, the learners and their addresses ("servers" in Figure 2;
+ * dissertation chapter 4). A configuration is stored in the log and takes effect on a server as
+ * soon as it is appended there (§6).
  *
- * <p>An arbitrary change goes through these phases: staging, in which the new voters catch up while
- * only the old voters count; joint, in which majorities of the old and of the new voters are needed
- * (C_old,new of the paper); and stable again. If one new voter catches up long after the others,
- * the others vote first: the joint phase then leads back to staging.
+ * <p>A membership change has three phases: staging, in which the new voters catch up and only the
+ * old voters count; joint consensus, which requires majorities of both the old and the new voters
+ * (C_old,new in the paper); and stable. If one new voter lags far behind the others, the others are
+ * promoted first, and the joint phase leads back to staging.
  *
- * <p>Member ids are above {@link HardState#NONE}, ascending and distinct in each list. The id of a
- * member that was removed must not be given to another one.
+ * <p>In each list, member IDs are greater than {@link HardState#NONE}, ascending and distinct. The
+ * ID of a removed member must not be reused.
  *
- * @param voters at most {@value #VOTERS_MAX}, none only in {@link #NONE}
- * @param outgoing while joint, the voters of the old configuration; a majority of them is needed as
- *     well
- * @param learners members without a vote, as they will be when the change that is going on ends; at
- *     most {@value #LEARNERS_MAX}
- * @param next the voters that the change leads to, as long as some of them must catch up; those
- *     that do not vote yet get the log like learners (dissertation §4.2.1)
- * @param addresses ascending by member; a member that is missing here has no known address
+ * @param voters at most {@value #VOTERS_MAX} voters; empty only in {@link #NONE}
+ * @param outgoing during joint consensus, the voters of the old configuration, of which a majority
+ * is also required
+ * @param learners the non-voting members after the current change completes; at most {@value
+ * #LEARNERS_MAX}
+ * @param next the target voters, while some of them are catching up; those that do not yet vote
+ * receive the log as learners do (dissertation §4.2.1)
+ * @param addresses the known addresses, in ascending order of member ID
  */
 public record Configuration(
     List<Long> voters,
@@ -34,32 +34,34 @@ public record Configuration(
     List<Long> next,
     List<Address> addresses) {
   /*
-   * Implementation note: learners may overlap with outgoing, or while staging with voters: a voter
-   * that becomes a learner votes until the change is complete. They never overlap with the voters
-   * that the change leads to.
+   * Implementation note: learners may overlap with outgoing, or with voters during staging, because
+   * a demoted voter votes until the change completes. Learners never overlap with the target
+   * voters.
    */
 
-  /** The most voters a cluster may have. */
+  /** The maximum number of voters. */
   public static final int VOTERS_MAX = 9;
 
-  /** The most learners a cluster may have. */
+  /** The maximum number of learners. */
   public static final int LEARNERS_MAX = 16;
 
-  /** The longest address, in bytes of UTF-8: a host name, a colon and a port fit. */
+  /**
+   * The maximum length of an address in UTF-8 bytes, enough for a host name, a colon and a port.
+   */
   public static final int ADDRESS_BYTES_MAX = 300;
 
-  /** The configuration of a server that waits to be made a member: it has no voters. */
+  /** The empty configuration, used by a server that is waiting to be added to a cluster. */
   public static final Configuration NONE =
       new Configuration(List.of(), List.of(), List.of(), List.of(), List.of());
 
   /**
-   * Where a member is.
+   * The network address of a member.
    *
-   * @param address for the network alone; 1 to {@value Configuration#ADDRESS_BYTES_MAX} bytes
+   * @param address opaque to the core; 1 to {@value Configuration#ADDRESS_BYTES_MAX} bytes
    */
   public record Address(long member, String address) {
     /**
-     * Checks the length.
+     * Validates the length.
      *
      * @throws IllegalArgumentException if the address is empty or too long
      */
@@ -78,9 +80,9 @@ public record Configuration(
   }
 
   /**
-   * Checks the members.
+   * Validates the members.
    *
-   * @throws IllegalArgumentException naming the members that do not fit
+   * @throws IllegalArgumentException if the lists are invalid or inconsistent
    */
   public Configuration {
     voters = ascending("voters", voters, VOTERS_MAX);
@@ -90,10 +92,10 @@ public record Configuration(
     addresses = List.copyOf(addresses);
     if (voters.isEmpty()
         && !(outgoing.isEmpty() && learners.isEmpty() && next.isEmpty() && addresses.isEmpty())) {
-      throw new IllegalArgumentException("a cluster has 1 to " + VOTERS_MAX + " voters, not 0");
+      throw new IllegalArgumentException("a cluster must have 1 to " + VOTERS_MAX + " voters, not 0");
     }
     if (!next.isEmpty() && voters.containsAll(next)) {
-      throw new IllegalArgumentException("no member has to catch up for the voters " + next);
+      throw new IllegalArgumentException("all target voters are already voters: " + next);
     }
     for (long voter : next.isEmpty() ? voters : next) {
       if (learners.contains(voter)) {
@@ -104,35 +106,35 @@ public record Configuration(
     for (Address address : addresses) {
       long member = address.member();
       if (member <= before) {
-        throw new IllegalArgumentException("addresses must be ascending by member: " + addresses);
+        throw new IllegalArgumentException("addresses must be sorted by member ID: " + addresses);
       }
       before = member;
       if (!(voters.contains(member)
           || outgoing.contains(member)
           || learners.contains(member)
           || next.contains(member))) {
-        throw new IllegalArgumentException("member " + member + " has an address and no place");
+        throw new IllegalArgumentException("member " + member + " has an address but is not in the configuration");
       }
     }
   }
 
   /**
-   * A stable configuration without learners, of members without addresses: the driver knows them
-   * otherwise.
+   * Creates a stable configuration without learners or addresses, for drivers that resolve
+   * addresses themselves.
    *
-   * @throws IllegalArgumentException if there is no voter, or they do not fit
+   * @throws IllegalArgumentException if the list of voters is empty or invalid
    */
   public Configuration(List<Long> voters) {
     this(voters, List.of(), List.of(), List.of(), List.of());
     if (voters.isEmpty()) {
-      throw new IllegalArgumentException("a cluster has 1 to " + VOTERS_MAX + " voters, not 0");
+      throw new IllegalArgumentException("a cluster must have 1 to " + VOTERS_MAX + " voters, not 0");
     }
   }
 
   private static List<Long> ascending(String what, List<Long> members, int most) {
     if (members.size() > most) {
       throw new IllegalArgumentException(
-          what + " may be " + most + " at most, not " + members.size() + ": " + members);
+          what + " must have at most " + most + " members, not " + members.size() + ": " + members);
     }
     long before = HardState.NONE;
     for (long member : members) {
@@ -145,42 +147,42 @@ public record Configuration(
     return List.copyOf(members);
   }
 
-  /** Whether there are no voters: this is {@link #NONE}. */
+  /** Returns whether this is {@link #NONE}, which has no voters. */
   public boolean isNone() {
     return voters.isEmpty();
   }
 
-  /** Whether majorities of two sets of voters are needed (§6). */
+  /** Returns whether this is a joint configuration, which requires two majorities (§6). */
   public boolean isJoint() {
     return !outgoing.isEmpty();
   }
 
-  /** Whether future voters are catching up. */
+  /** Returns whether future voters are catching up. */
   public boolean isStaging() {
     return !next.isEmpty();
   }
 
-  /** Whether no change is going on. */
+  /** Returns whether no membership change is in progress. */
   public boolean isStable() {
     return !isJoint() && !isStaging();
   }
 
-  /** Whether a member votes, be it in one half of a joint configuration. */
+  /** Returns whether the member is a voter, in either half if the configuration is joint. */
   public boolean votes(long member) {
     return voters.contains(member) || outgoing.contains(member);
   }
 
-  /** Whether a member gets the log. */
+  /** Returns whether the given ID is a voter, a future voter or a learner. */
   public boolean isMember(long member) {
     return votes(member) || learners.contains(member) || next.contains(member);
   }
 
-  /** All voters, also the outgoing ones, ascending. */
+  /** Returns all voters, including outgoing ones, in ascending order. */
   public List<Long> electorate() {
     return outgoing.isEmpty() ? voters : union(voters, outgoing);
   }
 
-  /** All members, ascending: each gets the log. */
+  /** Returns all members that receive the log, in ascending order. */
   public List<Long> members() {
     return union(electorate(), union(learners, next));
   }
@@ -191,12 +193,14 @@ public record Configuration(
     return List.copyOf(all);
   }
 
-  /** The voters that the change leads to, or that vote already if there is none. */
+  /**
+   * Returns the target voters of the change in progress, or the current voters if there is none.
+   */
   public List<Long> targetVoters() {
     return isStaging() ? next : voters;
   }
 
-  /** Where a member is; empty if that is not known. */
+  /** Returns the member's address, or an empty string if it is unknown. */
   public String address(long member) {
     for (Address address : addresses) {
       if (address.member() == member) {
@@ -206,19 +210,22 @@ public record Configuration(
     return "";
   }
 
-  /** How many of {@link #voters} make a majority of them; see {@link #isQuorum} while joint. */
+  /**
+   * Returns the size of a majority of {@link #voters}. For joint configurations, use {@link
+   * #isQuorum}.
+   */
   public int majority() {
     return majorityOf(voters.size());
   }
 
-  /** The smallest majority of a number of voters. */
   static int majorityOf(int voters) {
     return voters / 2 + 1;
   }
 
   /**
-   * Whether those that agree can decide: a majority of the voters, and while joint separately a
-   * majority of the outgoing ones (§6). The predicate is called for voters only.
+   * Returns whether the members that match the predicate form a quorum: a majority of the voters
+   * and, during joint consensus, a majority of the outgoing voters (§6). The predicate is called
+   * only for voters.
    */
   public boolean isQuorum(LongPredicate agrees) {
     return isMajority(voters, agrees) && (outgoing.isEmpty() || isMajority(outgoing, agrees));

@@ -1,9 +1,8 @@
 package dev.balsa.core;
 
 /**
- * A configuration and the entry it stands in.
+ * A configuration and its position in the log.
  *
- * @param index index of the entry, or of the snapshot it is known from; 0 for the one the cluster
- *     began with
+ * @param index the index of the entry or snapshot that contains it; 0 for the initial configuration
  */
 public record ConfigurationAt(long index, Configuration configuration) {}

@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The encoding of a configuration, the same in log entries, snapshots and messages. Decoding is
- * strict: bytes that no version writes are refused.
+ * Encodes configurations for log entries, snapshots and messages. Decoding is strict: input that
+ * the encoder cannot produce is rejected.
  */
 public final class ConfigurationCodec {
   /*
-   * A byte that says which version; then voters, outgoing, learners and next, each as a byte that
-   * counts and eight bytes for each member; then a byte that counts addresses, and for each of them
-   * eight bytes of member, two of length and the address in UTF-8. Numbers are big-endian.
+   * Format: a version byte; the voters, outgoing, learners and next lists, each as a one-byte count
+   * followed by eight bytes per member; and a one-byte count of addresses, each consisting of an
+   * eight-byte member ID, a two-byte length and the address in UTF-8. Numbers are big-endian.
    */
   /** The format version, which is the first byte of every encoded configuration. */
   public static final int VERSION = 1;
 
   private static final int MEMBERS_MAX = 3 * Configuration.VOTERS_MAX + Configuration.LEARNERS_MAX;
 
-  /** No encoding is longer, in bytes. */
+  /** The maximum length of an encoded configuration, in bytes. */
   public static final int BYTES_MAX =
       1 + 5 + MEMBERS_MAX * (8 + 8 + 2 + Configuration.ADDRESS_BYTES_MAX);
 
@@ -48,15 +48,14 @@ public final class ConfigurationCodec {
   /**
    * Decodes a configuration.
    *
-   * @throws IllegalArgumentException naming the fault, if the bytes are not exactly one
-   *     configuration
+   * @throws IllegalArgumentException if the bytes are not exactly one valid configuration
    */
   public static Configuration decode(Bytes bytes) {
     ByteReader in = new ByteReader("a configuration", bytes);
     int version = in.octet("its version");
     if (version != VERSION) {
       throw new MalformedBytesException(
-          "a configuration has format version " + version + ", and this version reads " + VERSION);
+          "unsupported configuration format version " + version + "; expected " + VERSION);
     }
     List<Long> voters = members(in);
     List<Long> outgoing = members(in);
@@ -82,7 +81,7 @@ public final class ConfigurationCodec {
     Bytes bytes = in.bytes("an address", in.unsignedShort("the length of an address"));
     String text = bytes.utf8();
     if (!Bytes.utf8(text).equals(bytes)) {
-      throw new MalformedBytesException("an address in a configuration is not UTF-8");
+      throw new MalformedBytesException("an address in a configuration is not valid UTF-8");
     }
     return text;
   }

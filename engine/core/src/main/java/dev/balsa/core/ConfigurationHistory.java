@@ -4,16 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations of a log. One is in force as soon as it is appended, and no longer when it is
- * truncated (§6). The first one is the configuration before the log's first entry.
+ * The configurations in a log. A configuration takes effect when it is appended and is reverted if
+ * its entry is truncated (§6). The first element is the configuration that precedes the log's first
+ * entry.
  */
 final class ConfigurationHistory {
   private final List<ConfigurationAt> known = new ArrayList<>();
 
   /**
-   * Begins with the recovered configurations.
+   * Creates a history from the recovered configurations.
    *
-   * @param began the first configuration of the cluster, if there is no snapshot
+   * @param began the cluster's initial configuration, used if there is no snapshot
    */
   ConfigurationHistory(Configuration began, Recovered recovered) {
     SnapshotMeta snapshot = recovered.snapshot();
@@ -28,22 +29,20 @@ final class ConfigurationHistory {
     }
   }
 
-  /** The one in force. */
   Configuration latest() {
     return newest().configuration();
   }
 
-  /** Index of the entry that {@link #latest} stands in. */
   long latestIndex() {
     return newest().index();
   }
 
-  /** The one in force, with the entry that it stands in. */
+  /** Returns the latest configuration and its index. */
   ConfigurationAt newest() {
     return known.get(known.size() - 1);
   }
 
-  /** The one as of an entry. */
+  /** Returns the configuration in effect at the given index. */
   ConfigurationAt asOf(long index) {
     int at = known.size() - 1;
     while (at > 0 && known.get(at).index() > index) {
@@ -52,7 +51,9 @@ final class ConfigurationHistory {
     return known.get(at);
   }
 
-  /** Those that stand in entries after one and up to another, ascending. */
+  /**
+   * Returns the configurations in the index range {@code (afterIndex, upToIndex]}, in log order.
+   */
   List<ConfigurationAt> between(long afterIndex, long upToIndex) {
     List<ConfigurationAt> some = new ArrayList<>();
     for (ConfigurationAt each : known) {
@@ -63,7 +64,7 @@ final class ConfigurationHistory {
     return some;
   }
 
-  /** Whether a member votes in the one as of an entry or in a later one. */
+  /** Returns whether the member is a voter in the configuration at the index or in a later one. */
   boolean votesFrom(long index, long member) {
     for (int i = known.size() - 1; i >= 0; i--) {
       if (known.get(i).configuration().votes(member)) {
@@ -76,7 +77,7 @@ final class ConfigurationHistory {
     return false;
   }
 
-  /** Whether a member has a place in one before an entry. */
+  /** Returns whether the member belongs to any configuration that precedes the index. */
   boolean knewBefore(long index, long member) {
     for (ConfigurationAt each : known) {
       if (each.index() < index && each.configuration().isMember(member)) {
@@ -87,33 +88,31 @@ final class ConfigurationHistory {
   }
 
   void append(long index, Configuration configuration) {
-    Check.that(index > latestIndex(), "a configuration follows the one before it");
+    Check.that(index > latestIndex(), "configuration indexes must increase");
     known.add(new ConfigurationAt(index, configuration));
   }
 
-  /** Undoes the configurations from an entry on. */
+  /** Removes the configurations at and after the index. */
   void truncate(long fromIndex) {
     while (known.size() > 1 && latestIndex() >= fromIndex) {
       known.remove(known.size() - 1);
     }
   }
 
-  /** Removes the configurations that only entries up to an index need. */
+  /** Removes the configurations that are superseded at or before the index. */
   void discard(long upToIndex) {
     while (known.size() > 1 && known.get(1).index() <= upToIndex) {
       known.remove(0);
     }
   }
 
-  /**
-   * A snapshot contains the configuration as of an entry; a log that lacks the entry ends there.
-   */
+  /** Replaces the history with the configuration of a snapshot that replaces the entire log. */
   void reset(long index, Configuration configuration) {
     known.clear();
     known.add(new ConfigurationAt(index, configuration));
   }
 
-  /** A snapshot contains the configuration as of an entry that the log has. */
+  /** Records the configuration of a snapshot whose last included entry is in the log. */
   void settle(long index, Configuration configuration) {
     discard(index);
     if (known.get(0).index() < index && known.get(0).configuration().isNone()) {

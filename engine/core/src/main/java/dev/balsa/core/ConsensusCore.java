@@ -3,27 +3,30 @@ package dev.balsa.core;
 import java.util.List;
 
 /**
- * A consensus server as a pure machine: the contract between an algorithm and its driver.
+ * A consensus algorithm as a deterministic state machine: the contract between the algorithm and
+ * its driver.
  *
- * <p>Not safe for use by many threads; one driver owns it. The same construction and the same calls
- * give the same effects.
+ * <p>Not thread-safe; an instance is owned by one driver. The same constructor arguments and calls
+ * always produce the same effects.
  */
 public interface ConsensusCore {
   /**
-   * One turn: takes in all events, then decides.
+   * Runs one turn: processes all events, then applies the rules of the current role.
    *
-   * @param nowNanos monotonic time in nanoseconds; never less than in the call before
-   * @param events in order of arrival; none for a mere tick
-   * @return what to do, in this order
+   * @param nowNanos the monotonic time in nanoseconds; never less than in the previous call
+   * @param events the events in order of arrival; empty for a timer tick
+   * @return the effects to execute, in order
    */
   List<Effect> step(long nowNanos, List<Event> events);
 
   /**
-   * When to call {@link #step} at the latest, on the scale of its {@code nowNanos}; later than the
-   * last one.
+   * Returns the time by which {@link #step} must be called again. It is on the same clock as {@code
+   * nowNanos} and later than its last value.
    */
   long deadlineNanos();
 
-  /** The state of this server after the last call of {@link #step}, or since its creation. */
+  /**
+   * Returns the state of this server after the last call to {@link #step}, or its initial state.
+   */
   CoreStatus status();
 }

@@ -5,20 +5,19 @@ import java.util.List;
 /**
  * The state of a server after a turn.
  *
- * @param votedFor the member that got its vote in this term, or {@link HardState#NONE}
- * @param leader the leader that it knows, or {@link HardState#NONE}
- * @param lastIndex index of the last entry of its log
- * @param durableIndex index of the last durable entry of its log
- * @param commitIndex index of the last entry that is known to be committed and is durable here
- * @param snapshotIndex index of the last entry that the newest snapshot replaces, 0 if there is
- *     none
- * @param configuration the configuration in force; until it is committed, another leader may undo
- *     it (§6)
- * @param configurationIsCommitted whether it is known to be committed
- * @param diskFull whether its disk has no room for more entries
- * @param followers on the leader the followers that have answered it in this term, ascending by
- *     member; else empty. A core may give a list whose elements are read only on access, by any
- *     thread, and have the values of that moment
+ * @param votedFor the candidate that received its vote in this term, or {@link HardState#NONE}
+ * @param leader the current leader, or {@link HardState#NONE} if unknown
+ * @param lastIndex the index of the last log entry
+ * @param durableIndex the index of the last durable log entry
+ * @param commitIndex the index of the last entry that is known to be committed and is durable
+ * locally
+ * @param snapshotIndex the last included index of the latest snapshot, or 0 if there is none
+ * @param configuration the latest configuration; until it is committed, another leader may revert
+ * it (§6)
+ * @param configurationIsCommitted whether the configuration is known to be committed
+ * @param diskFull whether the disk has no space for more entries
+ * @param followers on the leader, the followers that have responded in this term, in order of
+ * member ID; otherwise empty. The list may be a live view that any thread can read
  */
 public record CoreStatus(
     RoleName role,
@@ -33,7 +32,7 @@ public record CoreStatus(
     boolean configurationIsCommitted,
     boolean diskFull,
     List<FollowerStatus> followers) {
-  /** The same with a copy of the followers, which no longer changes. */
+  /** Returns an immutable copy of this status, with the followers' current values. */
   public CoreStatus settled() {
     return new CoreStatus(
         role,

@@ -1,41 +1,45 @@
 package dev.balsa.core;
 
-/** The full disks in the cluster, as a leader knows them, and the leader's rules for them. */
+/** The leader's rules for handling full disks, both its own and its followers'. */
 final class DiskSpaceRules {
-  /** Election timeouts for which a leader elected with a full disk leads before it steps down. */
+  /**
+   * The number of election timeouts before a leader that was elected with a full disk steps down.
+   */
   private static final int GIVE_WAY_TIMEOUTS = 10;
 
   private final State state;
   private final ProgressTracker followers;
 
-  /** Time at which a leader with a full disk begins to look for another leader. */
+  /** The earliest time at which a leader with a full disk may step down. */
   private final long givesWayNanos;
 
-  /** For a leader that begins. */
   DiskSpaceRules(State state, ProgressTracker followers) {
     this.state = state;
     this.followers = followers;
-    // A leader with a full disk was elected because no other server was; if it gave way at once,
-    // there might never be a leader.
+    // A server with a full disk is elected only if no other server was. If it stepped down
+    // immediately, the cluster might never have a leader.
     this.givesWayNanos =
         state.nowNanos()
             + (state.diskFull() ? GIVE_WAY_TIMEOUTS * state.timeouts().electionNanos() : 0);
   }
 
-  /** Whether a new entry could be committed; the leader's own disk must have room. */
+  /** Returns whether both the leader and a quorum have disk space for a new entry. */
   boolean takesProposals() {
     return !state.diskFull() && followers.quorumHasRoom();
   }
 
   /**
-   * Whether entries may go to a follower now. The last room of a full disk is only for entries that
-   * cannot be committed without it, one message at a time.
+   * Returns whether entries may be sent to the follower now. The reserve of a full disk is used
+   * only for entries that cannot be committed without it, one message at a time.
    */
   boolean mayStream(Progress follower) {
     return !follower.diskFull() || (!takesProposals() && follower.nothingInFlight());
   }
 
-  /** Whether the leader's disk is full and a follower has room, has all entries and answers. */
+  /**
+   * Returns whether the leader should step down because its disk is full and a responsive,
+   * up-to-date voter has space.
+   */
   boolean givesWay() {
     if (!state.diskFull() || state.nowNanos() - givesWayNanos < 0) {
       return false;

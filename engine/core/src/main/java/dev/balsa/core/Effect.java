@@ -4,35 +4,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server wants done: the output of {@link ConsensusCore#step}, grouped by the part of the
- * driver that does it.
+ * An action that the core requests from its driver. Effects are the output of {@link
+ * ConsensusCore#step} and are grouped by the component that executes them.
  */
 public sealed interface Effect {
-  /** For the log writer; must be carried out in order. */
+  /** An effect for the log writer. These effects must be executed in order. */
   sealed interface ToLog extends Effect {}
 
-  /** For the network; may be lost, doubled and reordered. */
+  /** An effect for the transport. Messages may be lost, duplicated or reordered. */
   sealed interface ToPeer extends Effect {}
 
-  /** For the thread that owns the state machine; must be carried out in order. */
+  /**
+   * An effect for the thread that owns the state machine. These effects must be executed in order.
+   */
   sealed interface ToStateMachine extends Effect {}
 
-  /** For the client that asked. */
+  /** A response to a client request. */
   sealed interface ToClient extends Effect {}
 
-  /** For logs, metrics and the lab. Nothing depends on it. */
+  /** A notification for logs, metrics and the lab. The protocol does not depend on it. */
   sealed interface ToObserver extends Effect {}
 
   /**
-   * Make this durable, then send, then report {@link Event.Persisted}.
+   * Requests a write to stable storage. The driver makes the write durable, then sends the
+   * messages, then reports {@link Event.Persisted}.
    *
-   * @param sequence counts up by one from 1 while the server runs
-   * @param hardState term and vote if they changed
-   * @param start the new start of the log, if it changed. If the log has this entry, later entries
-   *     stay; otherwise the log is empty afterwards. Comes before {@code entries}
-   * @param entries contiguous; the first one may lie at or below the end of the log, which then
-   *     ends before it: cutting the tail and appending are one write
-   * @param thenSend messages that confirm this write, or an earlier one
+   * @param sequence the number of the write, counted from 1 since the server started
+   * @param hardState the term and vote, if they changed
+   * @param start the new start of the log, if it changed; applied before {@code entries}. If the
+   * log contains this entry, the entries after it are retained; otherwise the log becomes empty
+   * @param entries contiguous entries; existing entries at or after the index of the first one are
+   * truncated in the same write
+   * @param thenSend the messages that acknowledge this write or an earlier one
    */
   record Persist(
       long sequence,
@@ -41,7 +44,7 @@ public sealed interface Effect {
       List<Entry> entries,
       List<Message> thenSend)
       implements ToLog {
-    /** A write that leaves the start of the log where it is. */
+    /** Creates a write that does not change the start of the log. */
     public Persist(
         long sequence, @Nullable HardState hardState, List<Entry> entries, List<Message> thenSend) {
       this(sequence, hardState, null, entries, thenSend);
@@ -54,110 +57,109 @@ public sealed interface Effect {
   }
 
   /**
-   * Read entries that are no longer in memory, for a follower that is far behind; answered by
+   * Requests entries that are no longer in memory, for a lagging follower. The driver responds with
    * {@link Event.LogRead}.
    *
-   * @param bytesMax stop before exceeding this, but return at least one entry
+   * @param bytesMax the size limit; at least one entry is returned even if it exceeds the limit
    */
   record ReadLog(long to, long fromIndex, int bytesMax) implements ToLog {}
 
-  /** Send a message now; it claims nothing that is not durable. */
+  /** Sends a message immediately. The message depends only on state that is already durable. */
   record Send(Message message) implements ToPeer {}
 
   /**
-   * Send the newest durable snapshot, which is the named one or a later one, to a follower that
-   * needs entries the log no longer holds (§7); answered by {@link Event.SnapshotSent} once it is
-   * there or given up.
+   * Sends the latest durable snapshot (the given one or a later one) to a follower that needs
+   * compacted entries (§7). The driver reports {@link Event.SnapshotSent} when the transfer
+   * succeeds or fails.
    */
   record SendSnapshot(long to, SnapshotMeta meta) implements ToPeer {}
 
-  /**
-   * Replace the state by that of a durable snapshot, before anything that is committed later is
-   * applied (§7).
-   */
+  /** Restores the state machine from a durable snapshot before any later entry is applied (§7). */
   record RestoreSnapshot(SnapshotMeta meta) implements ToStateMachine {}
 
   /**
-   * Everything up to an index is committed and durable here, and may be applied.
+   * Reports that all entries up to an index are committed and locally durable, and may be applied.
    *
-   * @param index never decreases
+   * @param index the commit index, which never decreases
    */
   record Commit(long index) implements ToStateMachine {}
 
   /**
-   * A read may be answered once the state machine has applied up to an index.
+   * Reports that a read may be served once the state machine has applied the read index.
    *
-   * @param id as in {@link Event.Read}
+   * @param id the ID from {@link Event.Read}
    */
   record ReadReady(long id, long readIndex) implements ToStateMachine {}
 
   /**
-   * A proposal was appended, not committed. Whether it commits is known when its index commits:
-   * with the same term it is this one, with another it is lost for certain.
+   * Reports that a proposal was appended but is not yet committed. The outcome is known when its
+   * index commits: the proposal succeeded if that entry has the same term, and is definitely lost
+   * otherwise.
    *
-   * @param id as in {@link Event.Propose} or {@link Event.ChangeMembership}
-   * @param firstIndex index of the first command
-   * @param count number of commands, at consecutive indexes
+   * @param id the ID from {@link Event.Propose} or {@link Event.ChangeMembership}
+   * @param firstIndex the index of the first command
+   * @param count the number of commands, which have consecutive indexes
    */
   record Proposed(long id, long firstIndex, int count, long term) implements ToClient {}
 
   /**
-   * A request was refused: nothing happened, and it is safe to try again elsewhere or later.
+   * Reports that a request was rejected. It had no effect and can be retried later or on another
+   * member.
    *
-   * @param id as in the event
-   * @param leader the member to ask instead, or {@link HardState#NONE} if unknown
+   * @param id the ID of the request
+   * @param leader the member to redirect to, or {@link HardState#NONE} if unknown
    */
   record Refused(long id, Refusal reason, long leader) implements ToClient {}
 
   /**
-   * A leadership transfer ended.
+   * Reports the outcome of a leadership transfer.
    *
-   * @param id as in {@link Event.TransferLeadership}
-   * @param leader the leader now, or {@link HardState#NONE} if unknown
+   * @param id the ID from {@link Event.TransferLeadership}
+   * @param leader the current leader, or {@link HardState#NONE} if unknown
    */
   record Transferred(long id, TransferOutcome outcome, long leader) implements ToClient {}
 
-  /** The server took another role or entered another term. */
+  /** Reports that the server's role or term changed. */
   record RoleChanged(RoleName role, long term) implements ToObserver {}
 
   /**
-   * The server knows another leader, or none any more.
+   * Reports that the leader changed or is no longer known.
    *
    * @param leader the leader of {@code term}, or {@link HardState#NONE}
    */
   record LeaderChanged(long term, long leader) implements ToObserver {}
 
   /**
-   * Another configuration is in force, or one is known to be committed and durable here.
+   * Reports that a configuration took effect, or that it is committed and locally durable.
    *
-   * @param index index of the entry it stands in, or of the snapshot it is known from
+   * @param index the index of the entry or snapshot that contains it
    */
   record ConfigurationChanged(long index, Configuration configuration, boolean committed)
       implements ToObserver {}
 
   /**
-   * This server has no place in the cluster any more and takes no part in elections. The driver may
-   * stop it for good.
+   * Reports that this server was removed from the cluster and no longer participates in elections.
+   * The driver may stop it permanently.
    *
-   * @param index index of the committed configuration that says so
+   * @param index the index of the committed configuration that excludes it
    */
   record Removed(long index) implements ToObserver {}
 
   /**
-   * The log of this server lacks an entry that it once acknowledged as durable: its disk lost data,
-   * or an old copy of its data directory was put back. The driver must stop it at once and for
-   * good. A majority may have counted on that entry, so a vote of this server could lose committed
-   * entries.
+   * Reports that the log is missing an entry that this server acknowledged as durable, because the
+   * disk lost data or an old copy of the data directory was restored. The driver must stop the
+   * server immediately and permanently. The entry may have been counted toward a majority, so a
+   * vote from this server could lose committed entries.
    *
-   * @param matchIndex the last entry that it had acknowledged
-   * @param leader the leader that has the acknowledgement
+   * @param matchIndex the last index that the server acknowledged
+   * @param leader the leader that received the acknowledgment
    */
   record EntriesLost(long matchIndex, long leader) implements ToObserver {}
 
   /**
-   * Something rare and worth counting happened.
+   * Reports that a rare code path was taken.
    *
-   * @param mark the path
+   * @param mark the code path
    */
   record Noted(Mark mark) implements ToObserver {}
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the effects of one turn and puts them into their fixed order: observers, clients, log,
- * peers, state machine.
+ * Collects the effects of one turn and emits them in a fixed order: observers, clients, log, peers,
+ * state machine.
  */
 final class EffectCollector {
   private final List<Effect> observed = new ArrayList<>();
@@ -18,14 +18,14 @@ final class EffectCollector {
   private Effect.@Nullable RestoreSnapshot restore;
   private Effect.@Nullable Commit commit;
 
-  /** Sends a message at once: it must claim only durable entries. */
+  /** Sends a message immediately. It must acknowledge only durable entries. */
   void send(Message message) {
     sent.add(new Effect.Send(message));
   }
 
   /**
-   * For messages that confirm a write of this turn or an earlier one: a vote, a candidacy, stored
-   * entries. They are sent when the write is durable (rule 1).
+   * Sends a message after all writes up to this turn are durable (rule 1). Used for granted votes,
+   * vote requests and acknowledgments of entries.
    */
   void attest(Message message) {
     attested.add(message);
@@ -60,9 +60,9 @@ final class EffectCollector {
   }
 
   /**
-   * The effects of the turn.
+   * Returns the effects of the turn.
    *
-   * @param hardState term and vote if they changed in this turn
+   * @param hardState the term and vote, if they changed in this turn
    */
   List<Effect> endTurn(@Nullable HardState hardState, RaftLog log, long nowNanos) {
     List<Effect> effects =
@@ -101,7 +101,9 @@ final class EffectCollector {
     return effects;
   }
 
-  /** Most of them are empty in most turns, and {@code addAll} would copy each into an array. */
+  /**
+   * Avoids {@code addAll}, which would allocate an array even though most lists are usually empty.
+   */
   private static void move(List<Effect> from, List<Effect> to) {
     for (int i = 0; i < from.size(); i++) {
       to.add(from.get(i));

@@ -3,22 +3,24 @@ package dev.balsa.core;
 import java.util.List;
 
 /**
- * One entry of the replicated log (Figure 2, State: log[]).
+ * An entry in the replicated log (Figure 2, State: log[]).
  *
- * @param index position in the log, from 1
- * @param term term of the leader that made the entry, from 1
- * @param kind the purpose of the entry
- * @param payload the command, or the configuration as {@link ConfigurationCodec} writes it; empty
- *     for a no-op
+ * @param index the position in the log, starting at 1
+ * @param term the term of the leader that created the entry, starting at 1
+ * @param kind the type of the entry
+ * @param payload the command, or the configuration as encoded by {@link ConfigurationCodec}; empty
+ * for a no-op
  */
 public record Entry(long index, long term, EntryKind kind, Bytes payload) {
-  /** Bytes that count for an entry beside its payload, in the limits of windows and batches. */
+  /**
+   * The number of bytes added to an entry's payload size when applying window and batch limits.
+   */
   public static final int OVERHEAD_BYTES = 32;
 
   /**
-   * Checks that a configuration is one.
+   * Validates the payload of a configuration entry.
    *
-   * @throws IllegalArgumentException naming its fault
+   * @throws IllegalArgumentException if the configuration is invalid
    */
   public Entry {
     if (kind == EntryKind.CONFIGURATION && ConfigurationCodec.decode(payload).isNone()) {
@@ -26,28 +28,28 @@ public record Entry(long index, long term, EntryKind kind, Bytes payload) {
     }
   }
 
-  /** An entry that carries a configuration. */
+  /** Creates a configuration entry. */
   public static Entry of(long index, long term, Configuration configuration) {
     return new Entry(
         index, term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(configuration));
   }
 
   /**
-   * The configuration it carries.
+   * Returns the configuration in this entry.
    *
-   * @throws IllegalStateException if it is of another kind
+   * @throws IllegalStateException if this is not a configuration entry
    */
   public Configuration configuration() {
-    Check.that(kind == EntryKind.CONFIGURATION, "only some entries carry a configuration");
+    Check.that(kind == EntryKind.CONFIGURATION, "not a configuration entry");
     return ConfigurationCodec.decode(payload);
   }
 
-  /** The size that counts against windows, batches and limits, in bytes. */
+  /** Returns the size in bytes that counts toward window, batch and other limits. */
   public int sizeBytes() {
     return OVERHEAD_BYTES + payload.length();
   }
 
-  /** The sum of {@link #sizeBytes()} of some entries. */
+  /** Returns the total {@link #sizeBytes()} of the entries. */
   public static long sizeBytes(List<Entry> entries) {
     long sum = 0;
     for (int i = 0; i < entries.size(); i++) {

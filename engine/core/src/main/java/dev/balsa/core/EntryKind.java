@@ -1,18 +1,17 @@
 package dev.balsa.core;
 
 /**
- * The purpose of a log entry. The number of a kind is part of the disk and wire formats and never
- * changes.
+ * The type of a log entry. The numbers are part of the disk and wire formats and must never change.
  */
 public enum EntryKind {
   /**
-   * Has no payload; a leader begins its term with one so that it may commit entries of earlier
-   * terms (§8).
+   * An empty entry that a leader appends at the start of its term so that it can commit entries
+   * from earlier terms (§8).
    */
   NO_OP(0),
-  /** Carries a command for the state machine. */
+  /** A command for the state machine. */
   COMMAND(1),
-  /** Carries a {@link Configuration}, in force as soon as it is appended (§6). */
+  /** A {@link Configuration}, which takes effect as soon as it is appended (§6). */
   CONFIGURATION(2);
 
   private final int number;
@@ -21,15 +20,15 @@ public enum EntryKind {
     this.number = number;
   }
 
-  /** The number of this kind on disk and on the wire. */
+  /** Returns the number that identifies this kind on disk and on the wire. */
   public int number() {
     return number;
   }
 
   /**
-   * The kind with a number.
+   * Returns the kind with the given number.
    *
-   * @throws IllegalArgumentException if no kind of this version has it
+   * @throws IllegalArgumentException if the number is unknown
    */
   public static EntryKind of(int number) {
     return switch (number) {
@@ -38,7 +37,7 @@ public enum EntryKind {
       case 2 -> CONFIGURATION;
       default ->
           throw new IllegalArgumentException(
-              "entry kind " + number + " is unknown to this version");
+              "entry kind " + number + " is not supported by this version");
     };
   }
 }

@@ -2,146 +2,144 @@ package dev.balsa.core;
 
 import java.util.List;
 
-/** The events that a server takes in: the input of {@link ConsensusCore#step}. */
+/** An input to {@link ConsensusCore#step}. */
 public sealed interface Event {
-  /** A request of a client, which only a leader takes in. */
+  /** A client request. Only the leader accepts client requests. */
   sealed interface FromClient extends Event {
     /**
-     * The number of the request.
-     *
-     * @return chosen by the driver, unique while the server runs
+     * Returns the request ID, which the driver assigns and which is unique until the server
+     * restarts.
      */
     long id();
   }
 
-  /** A message arrived. */
+  /** Reports that a message was received. */
   record Received(Message message) implements Event {}
 
   /**
-   * The connection to a member has closed. Only a hint: the member may be alive, and a member may
-   * die without it.
+   * Reports that the connection to a member closed. This is only a hint: the member may still be
+   * running, and a member may fail without this event.
    */
   record Disconnected(long member) implements Event {}
 
   /**
-   * A client wants commands appended, in this order and next to each other.
+   * A request to append commands as consecutive entries, in the given order.
    *
-   * @param id chosen by the driver, unique while the server runs; comes back in {@link
-   *     Effect.Proposed} or {@link Effect.Refused}
-   * @param commands at least one
-   * @param forwarder the member that passed them on because one of its clients waits for the
-   *     commit, {@link HardState#NONE} if the client is one of this server
+   * @param id assigned by the driver and unique until the server restarts; returned in {@link
+   * Effect.Proposed} or {@link Effect.Refused}
+   * @param commands one or more commands
+   * @param forwarder the member that forwarded the commands and whose client is waiting for the
+   * commit, or {@link HardState#NONE} for a local client
    */
   record Propose(long id, List<Bytes> commands, long forwarder) implements FromClient {
-    /** Commands of a client of this server. */
+    /** Creates a proposal from a local client. */
     public Propose(long id, List<Bytes> commands) {
       this(id, commands, HardState.NONE);
     }
 
     /**
-     * Takes the commands over.
+     * Copies the list of commands.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the list is empty
      */
     public Propose {
       commands = List.copyOf(commands);
       if (commands.isEmpty()) {
-        throw new IllegalArgumentException("a proposal has at least one command");
+        throw new IllegalArgumentException("a proposal must have at least one command");
       }
     }
   }
 
   /**
-   * An operator asks for a membership change. Only the leader accepts one, and only one at a time,
-   * except that a new change may replace one while its future voters are still catching up.
+   * A request for a membership change. The leader accepts one change at a time, but a new change
+   * may replace one whose future voters are still catching up.
    *
-   * @param id as in {@link Propose}; comes back in {@link Effect.Proposed} for the first
-   *     configuration entry of the change, or in {@link Effect.Refused}. The change is complete
-   *     when {@link Effect.ConfigurationChanged} has a committed stable configuration with these
-   *     members
+   * @param id as in {@link Propose}; returned in {@link Effect.Proposed} for the first
+   * configuration entry of the change, or in {@link Effect.Refused}. The change is complete when
+   * {@link Effect.ConfigurationChanged} reports a committed, stable configuration with the target
+   * members
    */
   record ChangeMembership(long id, MembershipTarget change) implements FromClient {}
 
   /**
-   * A client asks for a linearizable read.
+   * A request for a linearizable read.
    *
-   * @param id as in {@link Propose}; comes back in {@link Effect.ReadReady} or {@link
-   *     Effect.Refused}
-   * @param byLease whether a lease is enough instead of a round, if the leader holds one
-   *     (dissertation §6.4.1)
+   * @param id as in {@link Propose}; returned in {@link Effect.ReadReady} or {@link Effect.Refused}
+   * @param byLease whether a valid lease may replace the heartbeat round (dissertation §6.4.1)
    */
   record Read(long id, boolean byLease) implements FromClient {
-    /** A read that a majority confirms. */
+    /** Creates a read that is confirmed by a majority. */
     public Read(long id) {
       this(id, false);
     }
   }
 
   /**
-   * A client asks for a leadership transfer (dissertation §3.10).
+   * A request for a leadership transfer (dissertation §3.10).
    *
-   * @param id as in {@link Propose}; comes back in {@link Effect.Transferred} or {@link
-   *     Effect.Refused}
-   * @param to the next leader, or {@link HardState#NONE} for the one that is most fit
+   * @param id as in {@link Propose}; returned in {@link Effect.Transferred} or {@link
+   * Effect.Refused}
+   * @param to the target, or {@link HardState#NONE} to select the most suitable voter
    */
   record TransferLeadership(long id, long to) implements FromClient {}
 
   /**
-   * The disk holds everything up to and including a numbered {@link Effect.Persist}.
+   * Reports that an {@link Effect.Persist} and all earlier ones are durable.
    *
-   * @param sequence the number; it settles all lower numbers too
+   * @param sequence the sequence number of the write
    */
   record Persisted(long sequence) implements Event {}
 
   /**
-   * The disk has no room for the next segment or the reserve, so there is little room left. Comes
-   * again when the remaining room has changed.
+   * Reports that the disk is nearly full: there is no space for the next segment or the reserve.
+   * The event is repeated when the remaining space changes.
    *
-   * @param spareBytes entries that may still be appended, as counted by {@link Entry#sizeBytes()};
-   *     terms and votes fit beside them
+   * @param spareBytes the total {@link Entry#sizeBytes()} that can still be appended; terms and
+   * votes do not count toward it
    */
   record DiskFull(long spareBytes) implements Event {}
 
-  /** The disk has room again. */
+  /** Reports that the disk is no longer full. */
   record DiskHasRoom() implements Event {}
 
   /**
-   * A snapshot of this server's own state is durable.
+   * Reports that a snapshot of the local state machine is durable.
    *
-   * @param discardIndex the log may delete its entries up to here; at most the snapshot's index,
-   *     and less to keep some for followers slightly behind
+   * @param discardIndex the last index that may be discarded from the log; at most the snapshot's
+   * index, or lower to retain entries for slightly lagging followers
    */
   record SnapshotTaken(SnapshotMeta meta, long discardIndex) implements Event {
     /**
-     * Checks the index.
+     * Validates the index.
      *
-     * @throws IllegalArgumentException if it is negative or beyond the snapshot
+     * @throws IllegalArgumentException if it is negative or greater than the snapshot's index
      */
     public SnapshotTaken {
       if (discardIndex < 0 || discardIndex > meta.index()) {
         throw new IllegalArgumentException(
-            "a snapshot of entry " + meta.index() + " does not stand for entry " + discardIndex);
+            "a snapshot at index " + meta.index() + " does not include entry " + discardIndex);
       }
     }
   }
 
-  /** A snapshot that another server sent is durable here (§7). */
+  /** Reports that a snapshot received from another server is durable locally (§7). */
   record SnapshotReceived(SnapshotMeta meta) implements Event {}
 
   /**
-   * The sending of a snapshot has ended.
+   * Reports the outcome of sending a snapshot.
    *
-   * @param index lastIncludedIndex of the snapshot
-   * @param arrived whether the follower has it durably; if not, the leader tries again later
+   * @param index the lastIncludedIndex of the snapshot
+   * @param arrived whether the follower stored it durably; if not, the leader retries later
    */
   record SnapshotSent(long to, long index, boolean arrived) implements Event {}
 
   /**
-   * The answer to {@link Effect.ReadLog}.
+   * The response to {@link Effect.ReadLog}.
    *
-   * @param to the follower the entries are for
-   * @param fromIndex index asked for
-   * @param entries contiguous from {@code fromIndex}; empty if the log no longer holds them
+   * @param to the follower that needs the entries
+   * @param fromIndex the requested index
+   * @param entries contiguous entries starting at {@code fromIndex}; empty if they have been
+   * compacted
    */
   record LogRead(long to, long fromIndex, List<Entry> entries) implements Event {
     public LogRead {

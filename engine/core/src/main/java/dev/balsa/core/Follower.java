@@ -3,24 +3,24 @@ package dev.balsa.core;
 import java.util.List;
 
 /**
- * Rules for Servers, "Followers (§5.2)", and the receiver's side of the box "AppendEntries RPC".
+ * Implements Rules for Servers, "Followers (§5.2)", and the receiver implementation of
+ * "AppendEntries RPC".
  */
 final class Follower implements Role {
   /*
-   * Implementation note: answers.
+   * Implementation note: responses. New entries are written first, and their acknowledgment is
+   * attached to that write. The leader needs responses even when the disk is slow, so a request
+   * that starts a new round or contains no new entries gets an immediate response, which covers the
+   * entries that are both verified and durable.
    *
-   * New entries go to disk first, and their answer rides on that write. A leader must also hear of
-   * us when the disk is slow, so a request that begins a new round, or brings nothing new, is
-   * answered at once, for entries that are both verified and durable. promisedIndex is the highest
-   * index named in an answer that has left or that rides on a write; when the disk catches up with
-   * entries that were verified while being written for an earlier leader, no write carries an
-   * answer, and the rules send one.
+   * <p>promisedIndex is the highest index in any response that was sent or attached to a write.
+   * Entries can be verified while they are still being written for an earlier leader. No response
+   * is attached to that write, so rules() sends one when it completes.
    *
-   * No entry is acknowledged before the term is durable. After a crash this server would be back in
-   * an older term, whose leader could replace the entry.
-   *
-   * Refusals leave at once and one by one; all the successes of a turn share one answer of each
-   * kind.
+   * <p>No entry is acknowledged before the term is durable. Otherwise, a crash could return this
+   * server to an older term, whose leader could overwrite the entry. Rejections are sent
+   * immediately and individually; the successful requests of a turn share one immediate and one
+   * deferred response.
    */
 
   private final State state;
@@ -30,8 +30,8 @@ final class Follower implements Role {
   private long earlyDeadlineNanos;
 
   /**
-   * The log is known to equal the leader's up to here, on disk or not; entries that a snapshot
-   * replaced were committed.
+   * The highest index known to match the leader's log, whether or not it is durable. Compacted
+   * entries match because they are committed.
    */
   private long verifiedIndex;
 
@@ -44,7 +44,10 @@ final class Follower implements Role {
   private boolean answeredBeforeDisk;
   private boolean leftToOthers;
 
-  /** A follower that campaigns at a given time unless it hears from a leader or grants a vote. */
+  /**
+   * Creates a follower that starts an election at the deadline unless it first receives
+   * AppendEntries from the leader or grants a vote.
+   */
   Follower(State state, long electionDeadlineNanos) {
     this.state = state;
     this.verifiedIndex = state.log().start().index();
@@ -78,7 +81,7 @@ final class Follower implements Role {
     return this;
   }
 
-  /** Campaigns at once, because the leader says so (dissertation §3.10). */
+  /** Starts an election immediately at the leader's request (dissertation §3.10). */
   private Role obey(Message.TimeoutNow request) {
     if (state.leader() != request.from()
         || !state.membership().mayCampaign(state.commitIndex())
@@ -117,8 +120,9 @@ final class Follower implements Role {
   }
 
   /**
-   * Whether the log lacks entries that this server has acknowledged to this leader. A late message
-   * cannot cause this: within a term a follower never removes entries that equal the leader's.
+   * Returns whether the log is missing entries that this server acknowledged to this leader. A
+   * delayed message cannot cause this, because within a term a follower never removes entries that
+   * match the leader's.
    */
   private boolean lacksAcknowledged(Message.AppendEntries request) {
     RaftLog log = state.log();
@@ -127,7 +131,7 @@ final class Follower implements Role {
             && !log.holds(request.prevLogIndex(), request.prevLogTerm()));
   }
 
-  /** How many of the first entries the log has. */
+  /** Returns the number of leading entries that are already in the log. */
   private int known(List<Entry> entries) {
     RaftLog log = state.log();
     int known = 0;
@@ -139,9 +143,9 @@ final class Follower implements Role {
   }
 
   /**
-   * Adds missing entries and cuts the tail only where it differs: a late or repeated request must
-   * not shorten the log (§5.3). Returns how many entries the log has then, which are fewer if the
-   * disk is full; the leader sends the others again.
+   * Appends new entries, truncating the log only on a conflict: a delayed or duplicate request must
+   * not shorten the log (§5.3). Returns how many of the given entries are now in the log. If the
+   * disk is full, that may be fewer than all, and the leader resends the rest.
    */
   private int store(List<Entry> entries, int known) {
     RaftLog log = state.log();
@@ -157,8 +161,8 @@ final class Follower implements Role {
     }
     long from = entries.get(known).index();
     if (from <= log.lastIndex()) {
-      Check.that(from > state.commitIndex(), "committed entries are never cut");
-      Check.that(from > verifiedIndex, "a leader never changes its own log");
+      Check.that(from > state.commitIndex(), "committed entries must not be truncated");
+      Check.that(from > verifiedIndex, "a leader must not overwrite its own entries");
       if (from <= log.configurations().latestIndex()) {
         state.note(Mark.CONFIGURATION_CUT);
       }
@@ -206,7 +210,8 @@ final class Follower implements Role {
       return this;
     }
     if (state.voteWithholding().isAgainst(state.id())) {
-      // A vote for itself breaks a promise, too. Only a lone voter gets here, after a restart.
+      // Voting for itself would also violate the promise. Only a restarted sole voter reaches this
+      // point.
       electionDeadlineNanos = state.voteWithholding().untilNanos();
       return this;
     }
@@ -222,8 +227,8 @@ final class Follower implements Role {
       return this;
     }
     if (state.diskFull() && !leftToOthers && !state.membership().isAlone()) {
-      // A server with room should lead; if there is none, a leader with a full disk can still serve
-      // reads.
+      // Prefer a leader with disk space. If there is none, a leader with a full disk can still
+      // serve reads.
       state.note(Mark.CAMPAIGN_LEFT_TO_OTHERS);
       state.forgetLeader();
       leftToOthers = true;
@@ -235,7 +240,7 @@ final class Follower implements Role {
 
   private void answer() {
     if (state.leader() == HardState.NONE) {
-      // The leader asks again; then the answer names all that the disk holds.
+      // The response to the leader's next request will cover all durable entries.
       return;
     }
     long stored = Math.min(verifiedIndex, state.log().durableIndex());
@@ -282,9 +287,9 @@ final class Follower implements Role {
   }
 
   /**
-   * Campaigns sooner if the leader's process has probably ended, but never before the minimum
-   * election timeout (decision 0039). Late news changes nothing: all followers would campaign at
-   * once.
+   * Shortens the election timeout if the leader has probably exited, but never below the minimum
+   * election timeout (decision 0039). A late notification is ignored, because all followers would
+   * otherwise start an election simultaneously.
    */
   void disconnected(long member) {
     if (member != HardState.NONE

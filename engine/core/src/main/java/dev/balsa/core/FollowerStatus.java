@@ -1,12 +1,12 @@
 package dev.balsa.core;
 
 /**
- * A leader's view of another member that has answered it in its term.
+ * The leader's view of a member that has responded in the current term.
  *
- * @param member the other member
- * @param matchIndex up to here its log is known to be equal to the leader's and durable (Figure 2)
- * @param diskFull whether it reported a full disk
- * @param stuckMillis time for which it has answered without progress, although it lacked committed
- *     entries; 0 if it lacks none or has just got some
+ * @param member the member's ID
+ * @param matchIndex the highest index known to be durably replicated on the member (Figure 2)
+ * @param diskFull whether the member reported a full disk
+ * @param stuckMillis how long the member has been responding without progress while missing
+ * committed entries; 0 if it is up to date or has just made progress
  */
 public record FollowerStatus(long member, long matchIndex, boolean diskFull, long stuckMillis) {}

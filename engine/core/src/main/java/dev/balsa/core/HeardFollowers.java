@@ -4,10 +4,10 @@ import java.util.AbstractList;
 import java.util.List;
 
 /**
- * The followers that have answered a leader, for observers.
+ * A live view of the followers that have responded to the leader.
  *
- * <p>Each element is read on access, by any thread, while the leader goes on. A copy in each turn
- * would be wasted, because observers rarely read it.
+ * <p>Elements are computed on access, from any thread. Observers rarely read them, so copying them
+ * in every turn would be wasteful.
  */
 final class HeardFollowers extends AbstractList<FollowerStatus> {
   private final List<Progress> followers;

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules for Servers, "Leaders" (§5.3, §5.4), with pipelining (§10.2.1), CheckQuorum (§6.2), reads
- * (§6.4) and changes of the members (§6).
+ * Implements Rules for Servers, "Leaders" (§5.3, §5.4), and membership changes (§6), plus
+ * pipelining, CheckQuorum and reads (dissertation §10.2.1, §6.2, §6.4).
  */
 final class Leader implements Role {
   private final State state;
@@ -17,7 +17,7 @@ final class Leader implements Role {
   private final Lease lease;
   private final PriorityTransfer priorityTransfer;
 
-  /** The no-op that this leader's term begins with (§8). */
+  /** The index of the no-op entry that starts this leader's term (§8). */
   private final long firstOwnIndex;
 
   private long uncommittedBytes;
@@ -25,15 +25,14 @@ final class Leader implements Role {
   private long heartbeatDeadlineNanos;
 
   /**
-   * The time since which this leader has run without a pause. Questions from before that without an
-   * answer prove nothing.
+   * The end of this leader's last pause. Missing responses from before this time do not indicate a
+   * lost quorum.
    */
   private long runsSinceNanos;
 
   private boolean oldTermNoted;
   private final DiskSpaceRules space;
 
-  /** Begins to lead the current term. */
   Leader(State state) {
     this.state = state;
     this.log = state.log();
@@ -62,7 +61,7 @@ final class Leader implements Role {
     return RoleName.LEADER;
   }
 
-  /** Takes in the request of a client, or refuses it. */
+  /** Accepts or rejects a client request. */
   void take(Event.FromClient request) {
     switch (request) {
       case Event.Propose proposal -> propose(proposal);
@@ -122,7 +121,7 @@ final class Leader implements Role {
     }
   }
 
-  /** Appends a configuration, which is in force from now on; returns its index. */
+  /** Appends a configuration, which takes effect immediately, and returns its index. */
   long append(Configuration configuration) {
     long index = log.lastIndex() + 1;
     Entry entry = Entry.of(index, state.term(), configuration);
@@ -147,7 +146,10 @@ final class Leader implements Role {
     }
   }
 
-  /** Until an entry of its own term is committed, a leader may not know the commit index (§6.4). */
+  /**
+   * Until an entry from its term is committed, a leader's commit index may be stale (dissertation
+   * §6.4).
+   */
   boolean hasCommittedInTerm() {
     return state.commitIndex() >= firstOwnIndex;
   }
@@ -158,7 +160,7 @@ final class Leader implements Role {
       case Message.AppendEntriesResponse answer -> answered(answer);
       case Message.RequestVote request -> {
         boolean granted = Voting.answer(state, request);
-        Check.that(!granted, "a leader has voted for itself");
+        Check.that(!granted, "a leader must not grant a vote in its own term");
       }
       case Message.AppendEntries ignored -> Check.that(false, "two leaders in one term");
       case Message.TimeoutNow ignored -> {}
@@ -263,8 +265,8 @@ final class Leader implements Role {
       beginRound();
     }
     followers.release(round);
-    // Those that stay learn of the commit in this turn, and elect one of them (dissertation
-    // §4.2.2).
+    // The remaining members receive the commit index in this turn and then elect a new leader
+    // (dissertation §4.2.2).
     boolean isOver = change.isOver();
     replication.replicate(followers, round, isOver);
     state.transfer().hand(followers, round, lease);
@@ -272,13 +274,17 @@ final class Leader implements Role {
     return isOver ? stepDown(Mark.LEADER_LEFT) : this;
   }
 
-  /** Since when no majority has answered although it was asked. */
+  /**
+   * Returns the start of the CheckQuorum timeout: the last contact with a majority or the end of
+   * the last pause.
+   */
   private long silentSinceNanos() {
     return later(state.leaderContactNanos(), runsSinceNanos);
   }
 
   /**
-   * Whether this server's disk is so slow that another server should lead, if it has a faster one.
+   * Returns whether a write has stalled for so long that a server with a faster disk should be
+   * leader.
    */
   boolean writeHangs() {
     return log.writeHangs(state.nowNanos(), hangNanos())
@@ -291,13 +297,16 @@ final class Leader implements Role {
     return new Follower(state, electionDeadlineNanos());
   }
 
-  /** The longest election timeout: the others need at most this time to elect another leader. */
+  /**
+   * Returns the maximum election timeout, which is the time the other servers need to replace the
+   * leader.
+   */
   private long hangNanos() {
     return 2 * state.timeouts().electionNanos();
   }
 
   /**
-   * An entry is committed when a majority holds it durably and it is of this term (§5.3, §5.4.2).
+   * Commits the highest entry of the current term that is durable on a majority (§5.3, §5.4.2).
    */
   private void advanceCommitIndex() {
     long index = followers.quorumMatchIndex();

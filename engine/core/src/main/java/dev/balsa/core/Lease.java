@@ -1,28 +1,29 @@
 package dev.balsa.core;
 
 /**
- * A leader's leave to answer reads without asking (dissertation §6.4.1), and the reads that wait
- * for it. Used only if {@link Settings#leases()}.
+ * The leader's lease, which allows it to serve reads without contacting a majority (dissertation
+ * §6.4.1), and the pending lease reads. Used only if {@link Settings#leases()} is enabled.
  */
 final class Lease {
   /*
-   * Implementation note: why no other server can lead while a lease holds.
+   * Implementation note: why no other leader can be elected while a lease is valid. A follower that
+   * receives AppendEntries promises not to vote for another server for one election timeout on its
+   * own clock. Its response contains the promise and the round number. The leader measures the
+   * promise from the start of that round, which precedes the follower's receipt of the request
+   * regardless of network delay. If clock rates are off by at most d, a promise of p on the
+   * follower's clock lasts at least p/(1+d), and an interval of l on the leader's clock lasts at
+   * most l/(1-d), so the leader relies on the promise for p(1-d)/(1+d). Any candidate needs a vote
+   * from the majority that promised.
    *
-   * A follower that hears from its leader promises to vote for no other server for one election
-   * timeout of its own clock, and its answer says so and names the round it heard. The leader
-   * counts the promise from the moment it began that round, which is earlier than the follower
-   * heard of it, however long question and answer were on their way. If no clock's rate is off by
-   * more than d, a promise of p on the follower's clock lasts p/(1+d) at least, and l on the
-   * leader's clock takes l/(1-d) at most; so the leader trusts it for p(1-d)/(1+d). A candidate
-   * needs the vote of one of the majority that promised.
-   *
-   * A promise outlives the term (State remembers it apart from the leader) and a restart (a voter
-   * that has just started does not vote). One thing sets it aside: a vote asked for on behalf of a
-   * transfer. TimeoutNow may be late by any time, so a leader that has sent one has no lease for
-   * the rest of its term.
+   * <p>A promise survives a term change (State stores it separately from the leader) and a restart
+   * (a voter does not vote just after starting). The only exception is a vote request for a
+   * leadership transfer. TimeoutNow can be delayed indefinitely, so a leader that has sent it has
+   * no lease for the rest of its term.
    */
 
-  /** How many rounds a leader remembers the beginning of; answers to older ones do not count. */
+  /**
+   * The number of rounds whose start times are retained. Responses to older rounds are ignored.
+   */
   private static final int ROUNDS = 256;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -45,7 +46,7 @@ final class Lease {
     }
   }
 
-  /** Stores the promise in a follower's answer. */
+  /** Records the promise in a follower's response. */
   void promised(Progress follower, Message.AppendEntriesResponse answer) {
     if (beginsNanos.length == 0
         || answer.promiseMillis() == 0
@@ -58,12 +59,12 @@ final class Lease {
     follower.promised(beginsNanos[(int) (answer.round() % ROUNDS)] + trustedNanos);
   }
 
-  /** No lease any more in this term. */
+  /** Disables the lease for the rest of the term. */
   void giveUp() {
     givenUp = true;
   }
 
-  /** Grants the waiting reads, or has them confirmed by a round. */
+  /** Serves the pending reads if the lease is valid; otherwise falls back to ReadIndex. */
   void serve(ProgressTracker followers, ReadQueue reads) {
     if (waiting.isEmpty()) {
       return;
@@ -84,7 +85,7 @@ final class Lease {
         && !state.log().writeHangs(state.nowNanos(), state.timeouts().electionNanos());
   }
 
-  /** A read waits for the end of the turn, when all that has happened is known. */
+  /** Queues a read until the end of the turn, when all events have been processed. */
   void add(long id) {
     waiting.add(id);
   }
@@ -93,7 +94,7 @@ final class Lease {
     return waiting.size();
   }
 
-  /** Has the waiting reads confirmed by a round. */
+  /** Moves the pending reads to the ReadIndex queue. */
   void moveTo(ReadQueue reads) {
     if (waiting.isEmpty()) {
       return;

@@ -3,8 +3,7 @@ package dev.balsa.core;
 import java.util.Arrays;
 
 /**
- * A first-in-first-out queue of longs in one array; adding and removing take constant time and no
- * objects.
+ * A FIFO queue of longs in a ring buffer, with amortized constant-time operations and no boxing.
  */
 final class LongQueue {
   private static final int CAPACITY_AT_START = 16;
@@ -34,14 +33,14 @@ final class LongQueue {
     size++;
   }
 
-  /** The value at a position, counted from the oldest. */
+  /** Returns the value at the given position, where 0 is the oldest. */
   long at(int position) {
-    Check.that(position >= 0 && position < size, "queue read outside its values");
+    Check.that(position >= 0 && position < size, "queue read out of bounds");
     return ring[slot(position)];
   }
 
   void replace(int position, long value) {
-    Check.that(position >= 0 && position < size, "queue written outside its values");
+    Check.that(position >= 0 && position < size, "queue write out of bounds");
     ring[slot(position)] = value;
   }
 

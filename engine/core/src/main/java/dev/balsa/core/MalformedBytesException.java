@@ -1,8 +1,8 @@
 package dev.balsa.core;
 
 /**
- * Bytes do not have the format that they should have. The text names the expected value and the one
- * that was read.
+ * Thrown when bytes do not have the expected format. The message states the expected and actual
+ * values.
  */
 public final class MalformedBytesException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;

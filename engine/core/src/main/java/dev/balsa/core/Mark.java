@@ -1,9 +1,9 @@
 package dev.balsa.core;
 
 /**
- * The rare paths through the protocol that {@link Effect.Noted} reports.
+ * The rare protocol paths that {@link Effect.Noted} reports.
  *
- * <p>A test run that never met one of them has not tested that path.
+ * <p>Tests use them to measure which paths a run has covered.
  */
 public enum Mark {
   ACKNOWLEDGED_LATE("acknowledgement sent when the disk caught up"),
@@ -42,13 +42,13 @@ public enum Mark {
   LEADER_LEFT("leader stepped down, it has no vote any more"),
   LEADER_WITHOUT_MAJORITY("leader stepped down, no majority answers"),
   LEASE_MISSING("no lease, read waits for a round"),
-  /** A read was granted without asking a majority. */
+  /** A read was served without contacting a majority. */
   LEASE_READ("read granted by a lease"),
   LOG_DISCARDED("log discarded up to a snapshot"),
   PREFERRED("leadership goes to a member of higher priority"),
-  /** A pre-vote got no answer, because a leader is alive. */
+  /** A pre-vote request was ignored because there is an active leader. */
   PRE_VOTE_IGNORED("pre-vote ignored, a leader is alive"),
-  /** A pre-vote got no answer, because a leader may hold a lease. */
+  /** A pre-vote request was ignored because a leader may hold a lease. */
   PRE_VOTE_IGNORED_BY_PROMISE("pre-vote ignored, another was promised the vote"),
   PRE_VOTE_OF_REMOVED("pre-vote of a removed member"),
   PRE_VOTE_REFUSED_LOG("pre-vote refused, the other log is behind"),
@@ -69,22 +69,25 @@ public enum Mark {
   TAIL_CUT_IN_FLIGHT("conflicting tail cut while being written"),
   TIMEOUT_NOW_IGNORED("word to campaign at once ignored"),
   TIMEOUT_NOW_OBEYED("follower campaigns at once, its leader wants it"),
-  /** This server is handing leadership over. */
+  /** This server started a leadership transfer. */
   TRANSFER_BEGUN("leadership transfer begun"),
-  /** The wanted server leads. */
+  /** The transfer target became leader. */
   TRANSFER_DONE("leadership transfer done"),
-  /** Another server than the wanted one leads. */
+  /** A server other than the transfer target became leader. */
   TRANSFER_ELSEWHERE("leadership transfer ended with a third member leading"),
-  /** An election timeout later, no other leader is known. */
+  /** No new leader was known after an election timeout. */
   TRANSFER_TIMED_OUT("leadership transfer timed out"),
   VOTE_BY_TRANSFER("vote request read although a leader is alive, the leader wants it"),
-  /** A request for a vote got no answer, because a leader is alive. */
+  /** A vote request was ignored because there is an active leader. */
   VOTE_IGNORED("vote request ignored, a leader is alive"),
-  /** A request for a vote got no answer, because a leader may hold a lease. */
+  /** A vote request was ignored because a leader may hold a lease. */
   VOTE_IGNORED_BY_PROMISE("vote request ignored, another was promised the vote"),
   VOTE_REFUSED_LOG("vote refused, the other log is behind"),
   VOTE_REFUSED_TAKEN("vote refused, already given to another"),
-  /** A server that has this server's vote asks again; the answer may wait for the disk. */
+  /**
+   * A candidate that already has this server's vote requested it again. The response may wait for
+   * the disk.
+   */
   VOTE_REPEATED("vote given again to the same candidate");
 
   private final String text;
@@ -93,7 +96,7 @@ public enum Mark {
     this.text = text;
   }
 
-  /** How traces and reports name it; these texts are part of recorded runs. */
+  /** Returns the text used in traces and reports. Recorded runs depend on these texts. */
   public String text() {
     return text;
   }

@@ -1,15 +1,16 @@
 package dev.balsa.core;
 
 /**
- * The state of a member at one moment, for logs, metrics and the lab.
+ * A point-in-time view of a member, for logs, metrics and the lab.
  *
- * @param running whether its process runs
- * @param leader the leader that it knows, or {@link HardState#NONE}
- * @param commitIndex index of the last entry that is known to be committed and is durable here
- * @param durableIndex index of the last durable entry of its log
- * @param lastIndex index of its last entry
- * @param deadlineNanos when its core wants the next turn at the latest, by the member's clock: the
- *     end of a follower's election timeout, a leader's next heartbeat; -1 if it does not run
+ * @param running whether its process is running
+ * @param leader the current leader, or {@link HardState#NONE} if unknown
+ * @param commitIndex the index of the last entry that is known to be committed and is durable
+ * locally
+ * @param durableIndex the index of the last durable log entry
+ * @param lastIndex the index of the last log entry
+ * @param deadlineNanos the deadline for the next turn on the member's clock, such as a follower's
+ * election timeout or a leader's next heartbeat; -1 if the member is not running
  */
 public record MemberState(
     long id,
@@ -22,11 +23,7 @@ public record MemberState(
     long durableIndex,
     long lastIndex,
     long deadlineNanos) {
-  /**
-   * A member that runs.
-   *
-   * @param deadlineNanos as in the record
-   */
+  /** Returns the state of a running member. */
   public static MemberState of(long id, CoreStatus status, long deadlineNanos) {
     return new MemberState(
         id,
@@ -41,7 +38,7 @@ public record MemberState(
         deadlineNanos);
   }
 
-  /** A member that does not run is shown as the follower it would start as. */
+  /** Returns the state of a stopped member, which is reported as a follower. */
   public static MemberState stopped(long id, HardState state, long lastIndex) {
     return new MemberState(
         id,
@@ -56,7 +53,7 @@ public record MemberState(
         -1);
   }
 
-  /** The same with the time of its deadline on another clock. */
+  /** Returns a copy with the given deadline. */
   public MemberState withDeadlineNanos(long nanos) {
     return new MemberState(
         id, running, role, term, votedFor, leader, commitIndex, durableIndex, lastIndex, nanos);

@@ -1,26 +1,22 @@
 package dev.balsa.core;
 
 /**
- * A server's knowledge of its own place in the cluster, and its reports about changes (dissertation
- * chapter 4).
+ * Tracks this server's own membership and reports configuration changes (dissertation chapter 4).
  */
 final class Membership {
   /*
-   * Implementation note: which servers may campaign.
+   * Implementation note: which servers may start an election. A server that is not in the latest
+   * configuration may still be needed: if it alone has that entry, its log is the longest and no
+   * other server can win an election (dissertation §4.2.2). It therefore campaigns, without
+   * counting its own vote, as long as the entry is not known to be committed and it is a voter in
+   * the previous configuration. After that, it stops campaigning.
    *
-   * A server that the configuration in force leaves out may still be needed: if it is the only one
-   * with that entry, no other server can win an election, because its log is the longest
-   * (dissertation §4.2.2). So it campaigns, without a vote of its own, as long as the entry is not
-   * known to be committed and it votes in the configuration before. From then on it is silent for
-   * good.
-   *
-   * A removed server that missed the commit would ask for pre-votes for ever. A server that knows a
-   * committed configuration without it says so, and names the index of that configuration. The
-   * asker believes it only if it knows no later configuration itself: what it knows up to there is
-   * then either the same, or older, or will never commit, so the last word about it is that it has
-   * no place. To believe it is safe in any case, since a server that never campaigns does no harm;
-   * and if a leader sends it a configuration in which it has a place after all, it takes part
-   * again.
+   * <p>A removed server that missed the commit would request pre-votes forever. To prevent this, a
+   * server whose committed configuration excludes the requester returns the index of that
+   * configuration. The requester accepts this only if it has no later configuration. Its own
+   * configurations are then identical, older, or will never commit, so the removal is the latest
+   * decision about it. Accepting the removal is always safe: a server that never campaigns does no
+   * harm, and it participates again if a leader sends it a configuration that includes it.
    */
   private final long id;
   private final ConfigurationHistory configurations;
@@ -43,20 +39,20 @@ final class Membership {
     this.toldCommitIndex = commitIndex;
   }
 
-  /** Whether this server may start an election. */
+  /** Returns whether this server may start an election. */
   boolean mayCampaign(long commitIndex) {
     return !isRemoved() && configurations.votesFrom(commitIndex, id);
   }
 
-  /** Whether this server alone can decide. */
+  /** Returns whether this server is the sole voter. */
   boolean isAlone() {
     Configuration latest = configurations.latest();
     return latest.voters().size() == 1 && latest.isQuorum(member -> member == id);
   }
 
   /**
-   * Where it is committed that a server has no place in the cluster, so that it can be told; 0 if
-   * that is not so.
+   * Returns the index of the committed configuration if both it and the latest configuration
+   * exclude the server; otherwise 0.
    */
   long absentSince(long server, long commitIndex) {
     ConfigurationAt committed = configurations.asOf(commitIndex);
@@ -67,7 +63,7 @@ final class Membership {
     return absent ? committed.index() : 0;
   }
 
-  /** Another server says that this one has no place as of a committed configuration. */
+  /** Handles a report that the committed configuration at the index excludes this server. */
   void toldAbsent(long index) {
     if (index > 0 && index >= configurations.latestIndex()) {
       remove(index);
@@ -79,8 +75,8 @@ final class Membership {
   }
 
   /**
-   * A snapshot replaces the log, and may not include this server. An uncommitted configuration does
-   * not count: the snapshot may be older than the addition of this server.
+   * Detects a removal when a snapshot replaces the log. Uncommitted configurations are ignored,
+   * because the snapshot may predate the addition of this server.
    */
   void replaced(SnapshotMeta meta, long commitIndex) {
     if (configurations.asOf(commitIndex).configuration().isMember(id)
@@ -89,11 +85,11 @@ final class Membership {
     }
   }
 
-  /** Reports the changes of a turn. */
+  /** Reports the configuration changes of this turn. */
   void endTurn(long commitIndex) {
     if (commitIndex > toldCommitIndex) {
       for (ConfigurationAt each : configurations.between(toldCommitIndex, commitIndex)) {
-        // A snapshot may only repeat a configuration that is known to be committed.
+        // A snapshot may repeat a configuration that was already reported as committed.
         if (!toldCommitted || !each.configuration().equals(toldInForce)) {
           tell(each, true);
         }

@@ -7,94 +7,95 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The members that an operator wants: any set of voters and learners, in one request (dissertation
+ * The desired result of a membership change: an arbitrary set of voters and learners (dissertation
  * §4.3).
  *
- * @param voters the future voters; ascending, 1 to {@value Configuration#VOTERS_MAX}
- * @param learners the future learners; ascending, none of them a voter, at most {@value
- *     Configuration#LEARNERS_MAX}
- * @param addresses those that are new or have changed, ascending by member; the others stay as they
- *     are
+ * @param voters the target voters in ascending order; 1 to {@value Configuration#VOTERS_MAX}
+ * @param learners the target learners in ascending order, disjoint from the voters; at most {@value
+ * Configuration#LEARNERS_MAX}
+ * @param addresses the new or changed addresses, in order of member ID; other addresses are
+ * unchanged
  */
 public record MembershipTarget(List<Long> voters, List<Long> learners, List<Address> addresses) {
   /**
-   * Checks that a cluster can have these members.
+   * Validates the members.
    *
-   * @throws IllegalArgumentException naming the members that do not fit
+   * @throws IllegalArgumentException if they do not form a valid configuration
    */
   public MembershipTarget {
     Configuration target = new Configuration(voters, List.of(), learners, List.of(), addresses);
     if (target.isNone()) {
       throw new IllegalArgumentException(
-          "a cluster has 1 to " + Configuration.VOTERS_MAX + " voters, not 0");
+          "a cluster must have 1 to " + Configuration.VOTERS_MAX + " voters, not 0");
     }
     voters = target.voters();
     learners = target.learners();
     addresses = target.addresses();
   }
 
-  /** The members of a configuration, as they will be at the end of its change. */
+  /** Returns the members that a configuration will have when any change in progress completes. */
   public static MembershipTarget from(Configuration configuration) {
     return new MembershipTarget(configuration.targetVoters(), configuration.learners(), List.of());
   }
 
   /**
-   * With one more voter; a learner is promoted.
+   * Returns a copy with an additional voter, promoting the member if it is a learner.
    *
-   * @param address where it is; empty if that is known already or does not matter
-   * @throws IllegalArgumentException if it votes already, or there are too many
+   * @param address the member's address, or an empty string if it is already known or not needed
+   * @throws IllegalArgumentException if the member is already a voter, or there would be too many
+   * voters
    */
   public MembershipTarget withVoter(long member, String address) {
-    require(!voters.contains(member), "member " + member + " is a voter already");
+    require(!voters.contains(member), "member " + member + " is already a voter");
     return new MembershipTarget(
         with(voters, member), without(learners, member), with(member, address));
   }
 
   /**
-   * With one more learner; a voter is demoted.
+   * Returns a copy with an additional learner, demoting the member if it is a voter.
    *
    * @param address as in {@link #withVoter}
-   * @throws IllegalArgumentException if it is one already, there are too many, or no voter would be
-   *     left
+   * @throws IllegalArgumentException if the member is already a learner, there would be too many
+   * learners, or no voter would remain
    */
   public MembershipTarget withLearner(long member, String address) {
-    require(!learners.contains(member), "member " + member + " is a learner already");
+    require(!learners.contains(member), "member " + member + " is already a learner");
     return new MembershipTarget(
         without(voters, member), with(learners, member), with(member, address));
   }
 
   /**
-   * Without a member.
+   * Returns a copy without the given member.
    *
-   * @throws IllegalArgumentException if it has no place, or no voter would be left
+   * @throws IllegalArgumentException if it is not a member, or no voter would remain
    */
   public MembershipTarget without(long member) {
     require(
         voters.contains(member) || learners.contains(member),
-        "member " + member + " has no place in the cluster");
+        "member " + member + " is not in the cluster");
     List<Address> left = new ArrayList<>(addresses);
     left.removeIf(each -> each.member() == member);
     return new MembershipTarget(without(voters, member), without(learners, member), left);
   }
 
   /**
-   * With a new voter in the place of another one, for example of a dead one.
+   * Returns a copy in which a new voter replaces an existing one, such as a failed server.
    *
    * @param address as in {@link #withVoter}
-   * @throws IllegalArgumentException if the old one does not vote, or the new one does
+   * @throws IllegalArgumentException if the old member is not a voter, or the new one already is
    */
   public MembershipTarget replacing(long member, long by, String address) {
-    require(voters.contains(member), "member " + member + " is no voter");
-    require(!voters.contains(by), "member " + by + " is a voter already");
+    require(voters.contains(member), "member " + member + " is not a voter");
+    require(!voters.contains(by), "member " + by + " is already a voter");
     List<Address> left = new ArrayList<>(with(by, address));
     left.removeIf(each -> each.member() == member);
     return new MembershipTarget(with(without(voters, member), by), without(learners, by), left);
   }
 
   /**
-   * With a member elsewhere.
+   * Returns a copy with a new address for the member.
    *
-   * @throws IllegalArgumentException if it has no place, or the address is empty or too long
+   * @throws IllegalArgumentException if it is not a member, or the address is empty or too long
    */
   public MembershipTarget at(long member, String address) {
     require(!address.isEmpty(), "the address of member " + member + " is empty");
@@ -129,8 +130,9 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
   }
 
   /**
-   * The configuration that begins the way from a stable or staging one to this: staging if a future
-   * voter has to catch up first, stable if the voters stay, joint otherwise.
+   * Returns the first configuration on the path from a stable or staging configuration to this
+   * target: stable if the voters are unchanged, staging if a new voter must catch up, and joint
+   * otherwise.
    */
   Configuration firstStep(Configuration now) {
     List<Long> old = now.voters();
@@ -143,8 +145,9 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
   }
 
   /**
-   * The joint configuration in which voters leave that this, and not the change that is going on,
-   * removes: they need not wait for those that catch up. The one in force if there are none.
+   * Returns the joint configuration that removes the voters that this target drops but the change
+   * in progress keeps, so that their removal does not wait for catch-up. Returns the current
+   * configuration if there are none.
    */
   Configuration removal(Configuration now) {
     List<Long> left = new ArrayList<>(now.voters());
@@ -165,9 +168,9 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
   }
 
   /**
-   * From staging to joint.
+   * Returns the joint configuration that follows a staging one.
    *
-   * @param newVoters the future voters, or those that go first because others must still catch up
+   * @param newVoters the target voters, or an intermediate set if some are still catching up
    */
   static Configuration joint(Configuration staging, List<Long> newVoters) {
     List<Long> next = newVoters.containsAll(staging.next()) ? List.of() : staging.next();
@@ -175,14 +178,17 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
         newVoters, staging.voters(), staging.learners(), next, staging.addresses());
   }
 
-  /** From joint to stable, or back to staging for those that must still catch up. */
+  /**
+   * Returns the configuration that follows a joint one: stable, or staging if some voters are still
+   * catching up.
+   */
   static Configuration afterJoint(Configuration joint) {
     Configuration bare =
         new Configuration(joint.voters(), List.of(), joint.learners(), joint.next(), List.of());
     return withAddresses(bare, joint.addresses());
   }
 
-  /** The addresses of those that still have a place. */
+  /** Adds the known addresses of the configuration's members. */
   private static Configuration withAddresses(Configuration bare, List<Address> known) {
     List<Address> left = new ArrayList<>(known);
     left.removeIf(each -> !bare.isMember(each.member()));

@@ -3,53 +3,51 @@ package dev.balsa.core;
 import java.util.List;
 
 /**
- * The messages between servers: one record for each remote procedure call of the paper and for each
- * answer.
+ * A message between servers. There is one record for each RPC in the Raft paper and one for each
+ * response.
  */
 public sealed interface Message {
-  /** The member that sent this. */
+  /** Returns the sender's ID. */
   long from();
 
-  /** The member this is for. */
+  /** Returns the receiver's ID. */
   long to();
 
-  /** The sender's currentTerm. */
+  /** Returns the sender's currentTerm. */
   long term();
 
-  /** Bytes of the entries in it. */
+  /** Returns the total size of the entries in this message, in bytes. */
   default long entriesBytes() {
     return this instanceof AppendEntries append ? Entry.sizeBytes(append.entries()) : 0;
   }
 
   /**
-   * Whether it may overtake messages with payloads: elections and heartbeats must get through when
-   * a link is full of data. See also {@link AppendEntries#withoutPosition}.
+   * Returns whether this message may overtake messages with payloads. Elections and heartbeats must
+   * not be delayed by a saturated link. See also {@link AppendEntries#withoutPosition}.
    */
   default boolean isUrgent() {
     return !(this instanceof AppendEntries append) || append.entries().isEmpty();
   }
 
   /**
-   * Asks whether an election would be won, without starting one (dissertation §9.6). The receiver
-   * changes nothing.
+   * Checks whether the sender could win an election, without starting one (dissertation §9.6). The
+   * receiver's state does not change.
    *
    * @param term the sender's currentTerm; the election would be for {@code term + 1}
-   * @param lastLogIndex index of the sender's last entry
-   * @param lastLogTerm term of the sender's last entry
+   * @param lastLogIndex the index of the sender's last log entry
+   * @param lastLogTerm the term of the sender's last log entry
    */
   record PreVote(long from, long to, long term, long lastLogIndex, long lastLogTerm)
       implements Message {}
 
   /**
-   * The answer to {@link PreVote}.
+   * The response to {@link PreVote}.
    *
-   * @param term the answering server's currentTerm
-   * @param requestTerm the {@code term} of the request, so that answers to an older question are
-   *     known as such
-   * @param absentSince index of the configuration, known to be committed, as of which the asker has
-   *     no place in the cluster; 0 if it has one as far as known
-   * @param diskMillis how long the answering server's disk takes for a write, such as that of a
-   *     vote
+   * @param term the responder's currentTerm
+   * @param requestTerm the {@code term} of the request, used to detect stale responses
+   * @param absentSince the index of a committed configuration that excludes the requester, or 0 if
+   * there is none
+   * @param diskMillis the responder's disk write latency
    */
   record PreVoteResponse(
       long from,
@@ -60,7 +58,7 @@ public sealed interface Message {
       long absentSince,
       int diskMillis)
       implements Message {
-    /** The answer of a server with a fast disk to a member. */
+    /** Creates a response with no removal index and zero disk latency. */
     public PreVoteResponse(long from, long to, long term, long requestTerm, boolean granted) {
       this(from, to, term, requestTerm, granted, 0, 0);
     }
@@ -69,35 +67,39 @@ public sealed interface Message {
   /**
    * Invoked by candidates to gather votes (§5.2).
    *
-   * @param byTransfer whether the leader itself wants this election; then voters do not ignore the
-   *     request for its sake (dissertation §4.2.3)
+   * @param byTransfer whether the election is for a leadership transfer, in which case voters
+   * process the request even if there is an active leader (dissertation §4.2.3)
    */
   record RequestVote(
       long from, long to, long term, long lastLogIndex, long lastLogTerm, boolean byTransfer)
       implements Message {
-    /** Asks for a vote in an election that no leader wants. */
+    /** Creates a request for an ordinary election. */
     public RequestVote(long from, long to, long term, long lastLogIndex, long lastLogTerm) {
       this(from, to, term, lastLogIndex, lastLogTerm, false);
     }
   }
 
-  /** The leader wants the receiver to campaign at once and to lead (dissertation §3.10). */
+  /**
+   * Instructs the receiver to start an election immediately, for a leadership transfer
+   * (dissertation §3.10).
+   */
   record TimeoutNow(long from, long to, long term) implements Message {}
 
-  /** The answer to {@link RequestVote}; it counts only in the term it names. */
+  /** The response to {@link RequestVote}. It is valid only for its term. */
   record RequestVoteResponse(long from, long to, long term, boolean granted) implements Message {}
 
   /**
-   * Invoked by the leader to replicate log entries (§5.3); without entries it is the heartbeat.
+   * Invoked by the leader to replicate log entries (§5.3); also used as a heartbeat.
    *
-   * @param prevLogIndex index of the entry just before the new ones
-   * @param prevLogTerm term of that entry
-   * @param entries entries to store, contiguous from {@code prevLogIndex + 1}
+   * @param prevLogIndex the index of the entry immediately preceding the new ones
+   * @param prevLogTerm the term of that entry
+   * @param entries the entries to store, contiguous from {@code prevLogIndex + 1}; empty for a
+   * heartbeat
    * @param leaderCommit the leader's commitIndex
-   * @param round the leader's count of rounds in this term; the echo confirms leadership
-   *     (dissertation §6.4)
-   * @param matchIndex the last entry that the receiver has acknowledged to this leader as durable,
-   *     0 if none; a receiver that lacks one of these entries has lost it
+   * @param round the leader's heartbeat round in this term; a response that echoes it confirms
+   * leadership (dissertation §6.4)
+   * @param matchIndex the last index that the receiver has acknowledged to this leader as durable,
+   * or 0; a receiver that is missing any of these entries has lost data
    */
   record AppendEntries(
       long from,
@@ -110,7 +112,7 @@ public sealed interface Message {
       long round,
       long matchIndex)
       implements Message {
-    /** A request to a follower that has not answered this leader yet. */
+    /** Creates a request with a {@code matchIndex} of 0. */
     public AppendEntries(
         long from,
         long to,
@@ -124,18 +126,18 @@ public sealed interface Message {
     }
 
     /**
-     * Returns a heartbeat of the same round that every follower accepts, whatever its log holds. A
-     * transport sends it in place of a heartbeat that overtakes entries.
+     * Returns a heartbeat for the same round that passes every follower's consistency check. A
+     * transport sends it instead of a heartbeat that would overtake entries.
      */
     public AppendEntries withoutPosition() {
       return new AppendEntries(from, to, term, 0, 0, List.of(), leaderCommit, round, matchIndex);
     }
 
     /**
-     * Checks that some log could hold this.
+     * Validates the indexes and terms.
      *
-     * @throws IllegalArgumentException if the entries do not follow each other, or their terms fall
-     *     or exceed {@code term}
+     * @throws IllegalArgumentException if the entries are not contiguous, or their terms decrease
+     * or exceed {@code term}
      */
     public AppendEntries {
       entries = List.copyOf(entries);
@@ -143,7 +145,7 @@ public sealed interface Message {
       long lastTerm = prevLogTerm;
       if (index < 0 || lastTerm < 0 || lastTerm > term || (index == 0) != (lastTerm == 0)) {
         throw new IllegalArgumentException(
-            "no log has term " + lastTerm + " at index " + index + " in term " + term);
+            "invalid previous entry: term " + lastTerm + " at index " + index + " in term " + term);
       }
       for (int i = 0; i < entries.size(); i++) {
         Entry entry = entries.get(i);
@@ -154,7 +156,7 @@ public sealed interface Message {
                   + entry.index()
                   + " of term "
                   + entry.term()
-                  + " cannot stand at index "
+                  + " is invalid at index "
                   + index
                   + " after term "
                   + lastTerm
@@ -167,21 +169,21 @@ public sealed interface Message {
   }
 
   /**
-   * The answer to {@link AppendEntries}.
+   * The response to {@link AppendEntries}.
    *
-   * @param round the round of the request, 0 if that was of a past term
-   * @param success whether the follower's log agrees with the leader's at {@code prevLogIndex}
-   * @param prevLogIndex the {@code prevLogIndex} of the request, so that late answers are known as
-   *     such
-   * @param matchIndex with success: up to here the follower's log is verified equal to the leader's
-   *     and durable
-   * @param hintTerm with refusal: term of the follower's entry at the hint, 0 if it has none there
-   * @param hintIndex with refusal: the logs cannot agree above this index
-   * @param diskFull whether the follower's disk has no room for more entries
-   * @param promiseMillis time from the receipt of {@code round} for which the follower votes for no
-   *     other server, unless the leader asks it to; 0 if it promises nothing (dissertation §6.4.1)
-   * @param priority how much the follower should lead, {@link Settings#priority()}
-   * @param diskMillis time that the follower's disk needs for a write
+   * @param round the round of the request, or 0 if the request had a stale term
+   * @param success whether the follower's log matches the leader's at {@code prevLogIndex}
+   * @param prevLogIndex the {@code prevLogIndex} of the request, used to detect stale responses
+   * @param matchIndex on success, the highest index that is durable and known to match the leader's
+   * log
+   * @param hintTerm on rejection, the term of the follower's entry at {@code hintIndex}, or 0 if
+   * there is none
+   * @param hintIndex on rejection, the highest index at which the logs can match
+   * @param diskFull whether the follower's disk has no space for more entries
+   * @param promiseMillis how long after receiving {@code round} the follower will not vote for
+   * another server, except in a leadership transfer; 0 for no promise (dissertation §6.4.1)
+   * @param priority the follower's {@link Settings#priority()}
+   * @param diskMillis the follower's disk write latency
    */
   record AppendEntriesResponse(
       long from,
@@ -198,7 +200,7 @@ public sealed interface Message {
       int priority,
       int diskMillis)
       implements Message {
-    /** An answer of a follower of the usual priority with a fast disk, that promises nothing. */
+    /** Creates a response with the default priority, zero disk latency and no promise. */
     public AppendEntriesResponse(
         long from,
         long to,

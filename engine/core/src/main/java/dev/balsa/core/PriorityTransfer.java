@@ -3,13 +3,13 @@ package dev.balsa.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a member of higher priority lead, once it has kept up with the log for some time.
+ * Transfers leadership to a higher-priority member that has stayed up to date for some time.
  *
- * <p>Leadership only ever goes up in this way, so it comes to rest. A target that fails is not
- * asked again at once.
+ * <p>Each transfer raises the leader's priority, so the process terminates. A failed transfer is
+ * not retried immediately.
  */
 final class PriorityTransfer {
-  /** Election timeouts for which a member must have kept up. */
+  /** The number of election timeouts for which the target must stay up to date. */
   static final int KEPT_UP_TIMEOUTS = 8;
 
   private final State state;
@@ -21,9 +21,7 @@ final class PriorityTransfer {
     this.state = state;
   }
 
-  /**
-   * Looks for a better leader once in a round, and begins to hand leadership over if it is time.
-   */
+  /** Called once per round to select the preferred leader and start a transfer when it is due. */
   void look(ProgressTracker followers) {
     @Nullable Progress best = null;
     for (int i = 0; i < followers.size(); i++) {
@@ -48,7 +46,8 @@ final class PriorityTransfer {
   }
 
   /**
-   * It had all entries that were committed at the last check, so it is no more than a round behind.
+   * Returns whether the follower is a healthy, higher-priority voter that lags by at most one
+   * round.
    */
   private boolean keepsUp(Progress follower) {
     return follower.priority() > state.settings().priority()

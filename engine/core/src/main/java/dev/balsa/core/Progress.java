@@ -1,32 +1,31 @@
 package dev.balsa.core;
 
 /**
- * A leader's view of one follower: nextIndex and matchIndex of Figure 2, and how much is on its way
- * (dissertation §10.2.1).
+ * The leader's replication state for one follower: nextIndex and matchIndex (Figure 2), and the
+ * in-flight window (dissertation §10.2.1).
  *
- * <p>While streaming, entries follow each other without waiting for answers, as far as the window
- * allows. An answer that shows a gap or a difference, or silence, leads back to probing: one
- * question at a time, without entries, asked again with each heartbeat, until the logs are known to
- * agree somewhere. A follower that needs entries the log no longer holds gets a snapshot (§7), and
- * nothing else until that transfer has ended.
+ * <p>While streaming, the leader pipelines entries up to the window limit. A rejection or a timeout
+ * switches to probing: the leader sends one empty AppendEntries at a time, repeated with each
+ * heartbeat, until it finds an index at which the logs match. A follower that needs compacted
+ * entries is sent a snapshot (§7), and no entries until that transfer finishes.
  */
 final class Progress {
   /**
-   * Messages on their way at most; with a slow follower it makes batches grow instead of the number
-   * of messages.
+   * The maximum number of in-flight messages. For a slow follower, this produces larger batches
+   * instead of more messages.
    */
   static final int IN_FLIGHT_MAX = 256;
 
   private final long member;
   private final long windowBytesMax;
 
-  // HeardFollowers shows these to other threads while the leader goes on. A thread that passes a
-  // status on publishes the values of its turn; later values may be visible or not.
+  // HeardFollowers exposes these fields to other threads without synchronization. Publishing a
+  // status publishes the values of that turn; later values may or may not be visible.
   private long matchIndex;
   private long contactNanos;
   private boolean diskFull;
 
-  /** When it last got further, or lacked nothing that was committed. */
+  /** The last time the follower made progress or had all committed entries. */
   private long advancedNanos;
 
   private boolean answered;
@@ -60,8 +59,8 @@ final class Progress {
   private long emptyReadRound = -1;
 
   /**
-   * A new leader hopes that everyone has all it has (Figure 2: nextIndex starts after its last
-   * entry).
+   * Starts in streaming mode, assuming that the follower is up to date (Figure 2: nextIndex is
+   * initialized to the leader's last log index + 1).
    */
   Progress(long member, long nextIndex, long nowNanos, long windowBytesMax) {
     this.member = member;
@@ -95,17 +94,19 @@ final class Progress {
     return inFlightEnds.isEmpty();
   }
 
-  /** Whether entries may be sent now. */
   boolean mayStream() {
     return streaming && !windowIsFull();
   }
 
-  /** Whether it has not been heard for a length of time. */
+  /** Returns whether the follower has not responded for at least the given duration. */
   boolean isSilent(long nowNanos, long nanos) {
     return nowNanos - contactNanos >= nanos;
   }
 
-  /** Until then at least, by the leader's clock, it votes for no other server. */
+  /**
+   * Returns the time, on the leader's clock, until which the follower will not vote for another
+   * server.
+   */
   long promisedNanos() {
     return promisedNanos;
   }
@@ -116,7 +117,7 @@ final class Progress {
     }
   }
 
-  /** How much it should lead, 0 as long as it has not said. */
+  /** Returns the follower's priority, or 0 if it has not reported one. */
   int priority() {
     return priority;
   }
@@ -134,8 +135,8 @@ final class Progress {
   }
 
   /**
-   * Any answer of the current term shows that the follower is there and takes us for the leader of
-   * its term.
+   * Records a response. Any response in the current term shows that the follower is reachable and
+   * recognizes this leader.
    */
   void heard(long nowNanos, long commitIndex, Message.AppendEntriesResponse answer) {
     if (!answered || matchIndex >= commitIndex) {
@@ -148,43 +149,44 @@ final class Progress {
     echoedRound = Math.max(echoedRound, answer.round());
   }
 
-  /** Whether it has answered this leader. */
   boolean hasAnswered() {
     return answered;
   }
 
-  /** The status for observers. For any thread. */
+  /** Returns the status for observers. May be called from any thread. */
   FollowerStatus status() {
     long stuckNanos = Math.max(0, contactNanos - advancedNanos);
     return new FollowerStatus(member, matchIndex, diskFull, stuckNanos / Timeouts.NANOS_PER_MILLI);
   }
 
-  /** How long its disk takes for a write, as it last said. */
+  /** Returns the last reported disk write latency. */
   long diskNanos() {
     return diskNanos;
   }
 
-  /** Whether it has said that it has no room for more entries. */
   boolean diskFull() {
     return diskFull;
   }
 
-  /** Whether a message without entries is due: to ask, or to start a round. */
+  /** Returns whether a probe or a heartbeat is due. */
   boolean isDue(long round) {
     return probeWanted || sentRound < round;
   }
 
-  /** Whether it has been sent all committed entries, but not the commit index. */
+  /** Returns whether the follower has been sent all committed entries but not the commit index. */
   boolean lacksCommit(long commitIndex) {
     return streaming && sentCommit < commitIndex && nextIndex > commitIndex;
   }
 
-  /** Clients of the follower wait for the commit of an entry. */
+  /** Records that a client of the follower is waiting for the entry at the index to commit. */
   void awaits(long index) {
     awaitedIndex = index;
   }
 
-  /** Whether clients of the follower may wait for a commit that it has not been told of. */
+  /**
+   * Returns whether a client of the follower may be waiting for a commit index that has not been
+   * sent.
+   */
   boolean awaitsCommit() {
     return sentCommit < awaitedIndex;
   }
@@ -205,9 +207,9 @@ final class Progress {
   }
 
   /**
-   * The logs agree at {@code prevLogIndex}, and up to {@code match} the follower's is durable. Late
-   * answers are true for ever, so they need no special care. Returns whether probing has ended; for
-   * that the log must still hold the entries that the follower lacks.
+   * Handles a success: the logs match at {@code prevLogIndex}, and the follower's log is durable up
+   * to {@code match}. A delayed success remains valid, so it needs no special handling. Returns
+   * whether streaming resumed, which requires that the missing entries have not been compacted.
    */
   boolean accepted(long prevLogIndex, long match, long startIndex) {
     if (match > matchIndex) {
@@ -237,8 +239,8 @@ final class Progress {
   }
 
   /**
-   * Handles a rejection: the logs differ at its {@code prevLogIndex} and cannot agree above its
-   * hint. Returns false if the rejection is outdated.
+   * Handles a rejection: the logs differ at its {@code prevLogIndex} and cannot match above its
+   * hint. Returns false if the rejection is stale.
    */
   boolean refused(Message.AppendEntriesResponse rejection, RaftLog log) {
     long prevLogIndex = rejection.prevLogIndex();
@@ -256,27 +258,30 @@ final class Progress {
     return true;
   }
 
-  /** Whether a snapshot is on its way. */
+  /** Returns whether a snapshot is in flight. */
   boolean isInstalling() {
     return installIndex > 0;
   }
 
-  /** The follower needs the entries after this index next, once the snapshot has arrived. */
+  /**
+   * Returns the index after which entries must be retained for a follower that is receiving a
+   * snapshot.
+   */
   long neededIndex() {
     return isInstalling() ? installIndex : Long.MAX_VALUE;
   }
 
-  /** The first entry that it lacks, as far as is known. */
+  /** Returns the first index that the follower is not known to have. */
   long lackedIndex() {
     return Math.max(matchIndex, installIndex) + 1;
   }
 
-  /** Whether a snapshot may be sent: one at a time, and one in a round. */
+  /** Returns whether a snapshot may be sent: only one at a time, and at most one per round. */
   boolean mayInstall(long round) {
     return !isInstalling() && installRound < round;
   }
 
-  /** A snapshot is being sent. */
+  /** Records the start of a snapshot transfer. */
   void install(long index, long round) {
     probe(matchIndex + 1);
     probeWanted = false;
@@ -284,7 +289,10 @@ final class Progress {
     installRound = round;
   }
 
-  /** The transfer of a snapshot has ended. Returns whether the leader still waited for it. */
+  /**
+   * Records the end of a snapshot transfer, and returns whether the leader was still waiting for
+   * it.
+   */
   boolean installEnded(long index, boolean arrived) {
     if (!isInstalling()) {
       return false;
@@ -293,7 +301,7 @@ final class Progress {
     return true;
   }
 
-  /** Stops streaming and starts to ask, at or above the match index. */
+  /** Switches to probing at the given index, but not below matchIndex + 1. */
   void probe(long index) {
     streaming = false;
     probeWanted = true;
@@ -305,8 +313,8 @@ final class Progress {
   }
 
   /**
-   * Whether entries may be asked from disk: one request at a time, and after an empty answer one in
-   * a round.
+   * Returns whether entries may be read from disk: one read at a time, and after an empty result,
+   * one per round.
    */
   boolean mayRead(long round) {
     return readingFrom == 0 && emptyReadRound < round;
@@ -316,7 +324,7 @@ final class Progress {
     readingFrom = nextIndex;
   }
 
-  /** Takes note of an answer from disk. Returns whether it is the one that was asked for. */
+  /** Records a completed disk read, and returns whether it is the pending one. */
   boolean readArrived(long fromIndex) {
     if (readingFrom != fromIndex) {
       return false;

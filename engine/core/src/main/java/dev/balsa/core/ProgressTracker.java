@@ -5,11 +5,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All members that get a leader's log, and the indexes that majorities of the voters have reached.
- */
+/** Tracks the progress of all followers and computes the values that a quorum has reached. */
 final class ProgressTracker {
-  /** One that has lost its place; it is told before it is let go. */
+  /** A removed member, which is tracked until it has been notified of its removal. */
   private static final class Departed {
     private final Progress follower;
     private final long index;
@@ -23,31 +21,30 @@ final class ProgressTracker {
     }
   }
 
-  /** A much faster disk takes less than this part of the time for a write. */
+  /** The factor by which a write latency must be lower to count as much faster. */
   private static final int MUCH_FASTER = 4;
 
   private final State state;
   private final List<Progress> all = new ArrayList<>();
   private final List<Departed> departed = new ArrayList<>();
 
-  /** The voters in their order; null is this server. */
+  /** The voters in configuration order; null stands for this server. */
   private @Nullable Progress[] voters = new @Nullable Progress[0];
 
   private @Nullable Progress[] outgoing = new @Nullable Progress[0];
   private HeardFollowers heard = new HeardFollowers(all);
   private final long[] values = new long[Configuration.VOTERS_MAX];
 
-  /** Those of the configuration in force. */
   ProgressTracker(State state, long nextIndex) {
     this.state = state;
     reconfigure(nextIndex);
   }
 
   /**
-   * Another configuration is in force. Present members keep their progress, also a learner that
-   * becomes a voter.
+   * Switches to the latest configuration. Existing members, including promoted learners, keep their
+   * progress.
    *
-   * @param nextIndex the first entry to send to new members
+   * @param nextIndex the first index to send to new members
    */
   void reconfigure(long nextIndex) {
     Configuration configuration = state.configuration();
@@ -101,7 +98,7 @@ final class ProgressTracker {
     return null;
   }
 
-  /** The members that have answered this leader, for its status. */
+  /** Returns the members that have responded to this leader. */
   List<FollowerStatus> heard() {
     int answered = 0;
     for (int i = 0; i < all.size(); i++) {
@@ -113,10 +110,7 @@ final class ProgressTracker {
     return heard;
   }
 
-  /**
-   * The number of servers that get the log: the members, and those that have lost their place
-   * lately.
-   */
+  /** Returns the number of followers, including recently removed members. */
   int size() {
     return all.size() + departed.size();
   }
@@ -125,7 +119,6 @@ final class ProgressTracker {
     return position < all.size() ? all.get(position) : departed.get(position - all.size()).follower;
   }
 
-  /** One of them, null if it is none. */
   @Nullable Progress find(long member) {
     for (int i = 0; i < size(); i++) {
       if (at(i).member() == member) {
@@ -136,8 +129,8 @@ final class ProgressTracker {
   }
 
   /**
-   * Lets those go that have lost their place and hold the commit of that, or that have had an
-   * election timeout's time to learn of it.
+   * Stops tracking removed members once they have received the commit of their removal, or an
+   * election timeout after that commit.
    */
   void release(long round) {
     long commitIndex = state.commitIndex();
@@ -149,7 +142,7 @@ final class ProgressTracker {
         each.committedRound = round;
         each.committedNanos = nowNanos;
       }
-      // Every message that begins a later round contains the commit index.
+      // Every message that starts a later round contains the commit index.
       boolean knows =
           each.follower.matchIndex() >= each.index
               && each.follower.echoedRound() > each.committedRound;
@@ -161,31 +154,33 @@ final class ProgressTracker {
     }
   }
 
-  /** Whether a member was heard within the minimum election timeout; this server always is. */
+  /**
+   * Returns whether the member is this server or has responded within the minimum election timeout.
+   */
   boolean isHeard(long member) {
     if (member == state.id()) {
       return true;
     }
     Progress follower = find(all, member);
-    // Before the first answer the time of contact is only that of the start.
+    // Until the first response, the contact time is merely the time at which tracking started.
     return follower != null
         && follower.echoedRound() > 0
         && state.nowNanos() - follower.contactNanos() < state.timeouts().electionNanos();
   }
 
-  /** The last index that a quorum holds durably. */
+  /** Returns the highest index that is durable on a quorum. */
   long quorumMatchIndex() {
     return reached(Progress::matchIndex, state.log().durableIndex());
   }
 
-  /** The last round that a quorum has echoed. */
+  /** Returns the latest round that a quorum has acknowledged. */
   long quorumRound(long round) {
     return reached(Progress::echoedRound, round);
   }
 
   /**
-   * Whether a voter that was heard lately has room and a much faster disk than this server. Disks
-   * vary, and a little faster would be no reason to elect another leader.
+   * Returns whether a responsive voter has disk space and a much faster disk than this server.
+   * Latencies vary, so a small difference does not justify an election.
    */
   boolean anyHasFasterDisk() {
     long own = state.log().writeNanos(state.nowNanos());
@@ -200,24 +195,27 @@ final class ProgressTracker {
     return false;
   }
 
-  /** Whether the disks of a quorum have room; the one of this server is asked elsewhere. */
+  /** Returns whether a quorum has disk space. The caller checks the local disk. */
   boolean quorumHasRoom() {
     return reached(follower -> follower.diskFull() ? 0 : 1, 1) == 1;
   }
 
-  /** When a quorum was last heard. */
+  /** Returns the time of the last contact with a quorum. */
   long quorumContactNanos() {
     long now = state.nowNanos();
     return now + reached(follower -> follower.contactNanos() - now, 0);
   }
 
-  /** How much longer a quorum, this server included, votes for no other server. */
+  /** Returns how much longer a quorum, including this server, will not vote for another server. */
   long quorumPromisedNanos() {
     long now = state.nowNanos();
     return reached(follower -> follower.promisedNanos() - now, Long.MAX_VALUE);
   }
 
-  /** The greatest value that a majority has reached, while joint one of each half (§6). */
+  /**
+   * Returns the highest value that a majority has reached; during joint consensus, a majority of
+   * each configuration (§6).
+   */
   private long reached(ToLongFunction<Progress> value, long own) {
     long reached = reached(voters, value, own);
     return outgoing.length == 0 ? reached : Math.min(reached, reached(outgoing, value, own));
@@ -231,7 +229,7 @@ final class ProgressTracker {
     return values[half.length - Configuration.majorityOf(half.length)];
   }
 
-  /** Takes its place among the first values, which are in order; they are few. */
+  /** Inserts a value into the sorted prefix. Insertion sort suffices for so few voters. */
   private void insert(long value, int count) {
     int at = count;
     while (at > 0 && values[at - 1] > value) {
@@ -241,7 +239,10 @@ final class ProgressTracker {
     values[at] = value;
   }
 
-  /** The first entry that one of them lacks which was heard within an election timeout. */
+  /**
+   * Returns the lowest index missing from any follower that has responded within an election
+   * timeout.
+   */
   long lackedIndex() {
     long lacked = Long.MAX_VALUE;
     for (int i = 0; i < size(); i++) {
@@ -253,7 +254,7 @@ final class ProgressTracker {
     return lacked;
   }
 
-  /** Entries after this index must stay in the log. */
+  /** Returns the index after which entries must not be compacted. */
   long neededIndex() {
     long needed = Long.MAX_VALUE;
     for (int i = 0; i < size(); i++) {

@@ -3,10 +3,10 @@ package dev.balsa.core;
 import java.util.List;
 
 /**
- * One server of a Raft cluster (Figure 2, "Rules for Servers, all servers").
+ * One server in a Raft cluster (Figure 2, Rules for Servers, "All Servers").
  *
- * <p>A turn takes in all events, each of which only records facts, and then decides once. After a
- * crash, a new object is created from the state on the disk.
+ * <p>Each turn first processes all events, which only update state, and then applies the rules of
+ * the current role. After a crash, a new instance is created from the persistent state.
  */
 public final class Raft implements ConsensusCore {
   private final State state;
@@ -15,13 +15,13 @@ public final class Raft implements ConsensusCore {
   private long toldTerm;
 
   /**
-   * A server starts as a follower (§5.2).
+   * Creates a server, which starts as a follower (§5.2).
    *
-   * @param id this member's id
-   * @param configuration the first members of the cluster, {@link Configuration#NONE} for a member
-   *     that waits to be added; only used while neither log nor snapshot has a configuration
-   * @param seed source of this server's random numbers; it should differ between members
-   * @param recovered the state on the disk
+   * @param id this member's ID
+   * @param configuration the initial configuration, or {@link Configuration#NONE} for a member that
+   * is waiting to be added; used only if neither the log nor the snapshot contains a configuration
+   * @param seed the seed for randomized timeouts, which should differ between members
+   * @param recovered the state recovered from disk
    * @param nowNanos as in {@link #step}
    */
   public Raft(
@@ -32,7 +32,7 @@ public final class Raft implements ConsensusCore {
       Recovered recovered,
       long nowNanos) {
     this.state = new State(id, configuration, settings, seed, recovered, nowNanos);
-    // A lone voter has no leader to wait for.
+    // A sole voter does not need to wait for a leader.
     long wait = state.membership().isAlone() ? 1 : state.timeouts().randomElectionNanos();
     this.role = new Follower(state, nowNanos + wait);
     this.toldTerm = state.term();
@@ -47,7 +47,7 @@ public final class Raft implements ConsensusCore {
     decide();
     state.transfer().settle();
     List<Effect> effects = state.endTurn(role.lackedIndex());
-    Check.that(deadlineNanos() - nowNanos > 0, "after a turn the deadline is in the future");
+    Check.that(deadlineNanos() - nowNanos > 0, "the deadline must be in the future after a turn");
     return effects;
   }
 
@@ -104,7 +104,7 @@ public final class Raft implements ConsensusCore {
           state.snapshotTaken(taken.meta(), Math.min(taken.discardIndex(), role.neededIndex()));
       case Event.SnapshotReceived received -> {
         if (received.meta().term() > state.term()) {
-          // An entry of a term proves that the term has begun.
+          // An entry from a term proves that the term has started.
           enterTerm(received.meta().term(), HardState.NONE);
         }
         role.snapshotReceived(received.meta());
@@ -122,7 +122,8 @@ public final class Raft implements ConsensusCore {
   }
 
   private void receive(Message message) {
-    // The sender need not be a member here: it may know a later configuration (dissertation §4.1).
+    // The sender need not be in the local configuration; it may have a later one (dissertation
+    // §4.1).
     if (message.to() != state.id() || message.from() == state.id()) {
       state.note(Mark.STRANGER);
       return;
@@ -148,10 +149,7 @@ public final class Raft implements ConsensusCore {
     become(role.on(message));
   }
 
-  /**
-   * If a message has a higher term: adopt it and be a follower (§5.1). The only place where that
-   * happens.
-   */
+  /** Updates currentTerm from a message with a higher term and converts to follower (§5.1). */
   private void enterTermOf(Message message) {
     enterTerm(
         message.term(), message instanceof Message.AppendEntries ? message.from() : HardState.NONE);
@@ -165,16 +163,19 @@ public final class Raft implements ConsensusCore {
     if (leader != HardState.NONE) {
       state.follow(leader);
     }
-    // A higher term alone is no reason to wait longer for the next election.
+    // A higher term alone does not reset the election timer.
     become(new Follower(state, role.electionDeadlineNanos()));
   }
 
-  /** Tells a past leader or candidate of the present term (§5.1); late answers need none. */
+  /**
+   * Rejects a request with a stale term, which informs its sender of the current term (§5.1). Stale
+   * responses are dropped.
+   */
   private void answerPastTerm(Message message) {
     if (message instanceof Message.AppendEntries request) {
       state.note(Mark.APPEND_FROM_OLD_TERM);
-      // The asker may lead the present term by now; it must not take this for an echo of one of its
-      // rounds there.
+      // The sender may now be leader of the current term and must not mistake this response for an
+      // acknowledgment of a round in that term.
       long noRound = 0;
       state
           .effects()
@@ -204,69 +205,78 @@ public final class Raft implements ConsensusCore {
     return role.name();
   }
 
-  /** currentTerm. */
+  /** Returns currentTerm. */
   public long term() {
     return state.term();
   }
 
-  /** The member that got the vote of this term, or {@link HardState#NONE}. */
+  /**
+   * Returns the candidate that received this server's vote in the current term, or {@link
+   * HardState#NONE}.
+   */
   public long votedFor() {
     return state.votedFor();
   }
 
-  /** The leader of this term as far as known, or {@link HardState#NONE}. */
+  /** Returns the leader of the current term, or {@link HardState#NONE} if unknown. */
   public long leader() {
     return state.leader();
   }
 
   /**
-   * Index of the last entry that is known to be committed and is durable here: that of the last
-   * {@link Effect.Commit}.
+   * Returns the index of the last entry that is known to be committed and is durable locally, as
+   * reported by the last {@link Effect.Commit}.
    */
   public long commitIndex() {
     return state.committedHereIndex();
   }
 
-  /** The index of the last entry. */
+  /** Returns the index of the last log entry. */
   public long lastIndex() {
     return state.log().lastIndex();
   }
 
-  /** The term of the last entry, 0 for an empty log. */
+  /** Returns the term of the last log entry, or 0 if the log is empty. */
   public long lastTerm() {
     return state.log().lastTerm();
   }
 
-  /** The configuration in force, committed or not (§6). */
+  /** Returns the latest configuration, whether or not it is committed (§6). */
   public Configuration configuration() {
     return state.configuration();
   }
 
-  /** Index of the entry that {@link #configuration} stands in, 0 if it is none. */
+  /**
+   * Returns the index of the entry that contains {@link #configuration}, or 0 if there is none.
+   */
   public long configurationIndex() {
     return state.log().configurations().latestIndex();
   }
 
-  /** Index of the last durable entry of the log. */
+  /** Returns the index of the last durable log entry. */
   public long durableIndex() {
     return state.log().durableIndex();
   }
 
   /**
-   * When the leader was last heard of, on a leader when a majority last answered it, on the scale
-   * of {@link #step}; the time of the start if never.
+   * Returns the time of the last contact with the leader or, on the leader, with a majority. The
+   * time is on the clock of {@link #step}, and is the start time if there has been no contact.
    */
   public long lastLeaderContactNanos() {
     return state.leaderContactNanos();
   }
 
-  /** Returns {@code nextIndex[member]} (Figure 2), or 0 unless this server leads that member. */
+  /**
+   * Returns {@code nextIndex[member]} (Figure 2), or 0 if this server is not that member's leader.
+   */
   public long nextIndex(long member) {
     Progress follower = role instanceof Leader leader ? leader.progress(member) : null;
     return follower == null ? 0 : follower.nextIndex();
   }
 
-  /** Returns {@code matchIndex[member]} (Figure 2), or 0 unless this server leads that member. */
+  /**
+   * Returns {@code matchIndex[member]} (Figure 2), or 0 if this server is not that member's leader.
+   */
   public long matchIndex(long member) {
     Progress follower = role instanceof Leader leader ? leader.progress(member) : null;
     return follower == null ? 0 : follower.matchIndex();

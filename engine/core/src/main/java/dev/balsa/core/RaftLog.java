@@ -4,24 +4,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of Figure 2 as the core needs it: the terms of all entries, the recent entries
- * themselves, and how much of it is on disk.
+ * The core's view of the log (Figure 2): the terms of all entries, a cache of recent entries, and
+ * the durable index.
  */
 final class RaftLog {
   /*
-   * Implementation note: durability.
-   *
-   * Entries go to disk in numbered writes, one at most for each turn, and the answer to a write may
-   * come many turns later. In between a new leader may have cut the tail the write carried and put
-   * other entries at the same indexes; the late answer must not make those look durable. So each
-   * write in flight remembers the last index it will make durable, and cutting at i lowers that
-   * number to i - 1 in all of them, and the durable index too. Nothing else is needed: what lies
-   * below a cut is the same bytes before and after it, and the disk takes writes in order.
+   * Implementation note: durability. Entries are persisted in numbered writes, at most one per
+   * turn, and a write may complete many turns later. By then, a new leader may have truncated the
+   * written entries and appended others at the same indexes, which the completion must not mark as
+   * durable. Each in-flight write therefore records the last index that it makes durable, and
+   * truncating at i lowers all of these, and the durable index, to at most i - 1. This is
+   * sufficient because entries before the truncation point are unchanged and writes complete in
+   * order.
    */
 
   private static final int CAPACITY_AT_START = 64;
 
-  /** This part of the memory for recent entries is used although no follower lacks them. */
+  /**
+   * The divisor that gives the share of the cache that is retained even if no follower needs it.
+   */
   private static final int KEPT_PART = 64;
 
   private final TermRuns terms;
@@ -32,8 +33,8 @@ final class RaftLog {
   private final long keptBytes;
 
   /**
-   * Entry i stands in slot i modulo the length, for i from {@code firstRecentIndex} to {@code
-   * lastIndex}.
+   * A ring buffer: entry i is in slot i modulo the length, for i from {@code firstRecentIndex} to
+   * {@code lastIndex}.
    */
   private @Nullable Entry[] recent = new @Nullable Entry[CAPACITY_AT_START];
 
@@ -48,15 +49,15 @@ final class RaftLog {
   private final LongQueue startsInFlightNanos = new LongQueue();
   private long diskFreeNanos;
 
-  /** The slowest write lately: with each later one it counts for an eighth less. */
+  /** The highest recent write latency, which decays by one eighth with each write. */
   private long slowWriteNanos;
 
   private List<Entry> sliced = List.of();
 
   /**
-   * The log a disk held.
+   * Creates a log from the recovered state.
    *
-   * @param began the configuration the cluster began with
+   * @param began the cluster's initial configuration
    */
   RaftLog(Configuration began, Recovered recovered, long recentBytesMax) {
     this.terms = new TermRuns(recovered.terms());
@@ -82,42 +83,41 @@ final class RaftLog {
     return termOf(lastIndex);
   }
 
-  /** The configurations in its entries, and the one before them. */
   ConfigurationHistory configurations() {
     return configurations;
   }
 
-  /** The last entry that the log no longer holds. */
+  /** Returns the last discarded entry. */
   LogId start() {
     return start;
   }
 
-  /** Whether the disk still has to be told the new start of the log. */
+  /** Returns whether a new log start has yet to be written. */
   boolean startChanged() {
     return startChanged;
   }
 
-  /** The term of an entry, also of the one just before the first; 0 for index 0. */
+  /** Returns the term of an entry in the log or of the last discarded entry; 0 for index 0. */
   long termOf(long index) {
-    Check.that(index >= start.index() && index <= lastIndex, "term asked for outside the log");
+    Check.that(index >= start.index() && index <= lastIndex, "index is outside the log");
     return index == start.index() ? start.term() : terms.termOf(index);
   }
 
   /**
-   * Whether the log has an entry with this index and term; index 0 with term 0 is always there.
-   * Discarded entries were committed, so every leader has the same there: taking them for a
-   * conflict would cut committed entries.
+   * Returns whether the log contains an entry with the given index and term. Index 0 with term 0
+   * always matches. Discarded entries also match: they are committed, so every leader has them, and
+   * treating them as conflicts would truncate committed entries.
    */
   boolean holds(long index, long term) {
     return index >= 0 && index <= lastIndex && (index < start.index() || termOf(index) == term);
   }
 
-  /** The greatest index up to {@code atMost} with a term of at most {@code term}. */
+  /** Returns the highest index up to {@code atMost} whose term is at most {@code term}. */
   long lastIndexUpTo(long atMost, long term) {
     return terms.lastIndexUpTo(Math.min(atMost, lastIndex), term);
   }
 
-  /** Entries below this index are on disk only. */
+  /** Returns the index of the first cached entry. Earlier entries are only on disk. */
   long firstRecentIndex() {
     return firstRecentIndex;
   }
@@ -125,14 +125,14 @@ final class RaftLog {
   Entry recent(long index) {
     Entry entry = recent[slot(index)];
     if (entry == null || entry.index() != index) {
-      throw new IllegalStateException("entry asked for outside the memory window");
+      throw new IllegalStateException("entry is not in the in-memory cache");
     }
     return entry;
   }
 
   void append(Entry entry) {
-    Check.that(entry.index() == lastIndex + 1, "an entry must follow the last one");
-    Check.that(entry.term() >= lastTerm(), "terms never fall along the log");
+    Check.that(entry.index() == lastIndex + 1, "log indexes must be contiguous");
+    Check.that(entry.term() >= lastTerm(), "terms in the log must not decrease");
     terms.append(entry.index(), entry.term());
     if (entry.kind() == EntryKind.CONFIGURATION) {
       configurations.append(entry.index(), entry.configuration());
@@ -141,11 +141,11 @@ final class RaftLog {
   }
 
   /**
-   * Removes the tail from an index on (§5.3). Returns whether a write in flight carried a part of
-   * it.
+   * Deletes the entry at the index and all that follow it (§5.3). Returns whether any of them were
+   * in an in-flight write.
    */
   boolean truncate(long fromIndex) {
-    Check.that(fromIndex > 0 && fromIndex <= lastIndex, "nothing to cut there");
+    Check.that(fromIndex > 0 && fromIndex <= lastIndex, "truncation index is outside the log");
     while (lastIndex >= Math.max(fromIndex, firstRecentIndex)) {
       recentBytes -= recent(lastIndex).sizeBytes();
       recent[slot(lastIndex)] = null;
@@ -168,7 +168,9 @@ final class RaftLog {
     return inFlight;
   }
 
-  /** Recent entries from an index on: as many as fit into {@code bytesMax}, but at least one. */
+  /**
+   * Returns as many cached entries from the index as fit in {@code bytesMax}, but at least one.
+   */
   List<Entry> slice(long fromIndex, long bytesMax) {
     long bytes = recent(fromIndex).sizeBytes();
     long end = fromIndex + 1;
@@ -180,7 +182,7 @@ final class RaftLog {
       end++;
     }
     int count = (int) (end - fromIndex);
-    // The disk and every follower usually get the same entries, so one list serves them all.
+    // The disk and all followers usually receive the same entries, so they share one list.
     if (sliced.size() != count || sliced.get(0).index() != fromIndex) {
       Entry[] entries = new Entry[count];
       for (int i = 0; i < count; i++) {
@@ -191,13 +193,10 @@ final class RaftLog {
     return sliced;
   }
 
-  /**
-   * Deletes the entries up to an index, because a snapshot replaces them (§7). They must be
-   * durable.
-   */
+  /** Discards the entries up to an index, which a snapshot replaces (§7). They must be durable. */
   void discard(long upToIndex) {
-    Check.that(upToIndex > start.index(), "discarded entries cannot be discarded again");
-    Check.that(upToIndex <= durableIndex, "only durable entries are discarded");
+    Check.that(upToIndex > start.index(), "entries are already discarded");
+    Check.that(upToIndex <= durableIndex, "only durable entries may be discarded");
     start = new LogId(upToIndex, termOf(upToIndex));
     startChanged = true;
     configurations.discard(upToIndex);
@@ -213,12 +212,12 @@ final class RaftLog {
   }
 
   /**
-   * Deletes all entries and continues after the last entry of a durable snapshot (§7). Writes in
-   * flight make nothing durable any more.
+   * Discards the entire log and continues after the last included entry of a durable snapshot (§7).
+   * In-flight writes no longer advance the durable index.
    */
   void reset(SnapshotMeta meta) {
     LogId newStart = meta.logStart();
-    Check.that(newStart.index() > start.index(), "a log never begins earlier than before");
+    Check.that(newStart.index() > start.index(), "the start of the log must advance");
     while (firstRecentIndex <= lastIndex) {
       forgetFirst();
     }
@@ -236,12 +235,11 @@ final class RaftLog {
     }
   }
 
-  /** Whether entries wait to be handed to the disk. */
   boolean hasUnwritten() {
     return firstUnwrittenIndex <= lastIndex;
   }
 
-  /** Returns the entries that the disk has not got yet, as the next numbered write. */
+  /** Starts the next numbered write and returns its entries. */
   List<Entry> handOver(long nowNanos) {
     List<Entry> entries = hasUnwritten() ? slice(firstUnwrittenIndex, Long.MAX_VALUE) : List.of();
     firstUnwrittenIndex = lastIndex + 1;
@@ -251,19 +249,19 @@ final class RaftLog {
     return entries;
   }
 
-  /** The number of the latest write handed over; 0 before the first. */
+  /** Returns the sequence number of the latest submitted write, or 0 if there is none. */
   long lastWrite() {
     return durableWrite + endsInFlight.size();
   }
 
-  /** The number up to which writes are durable. */
+  /** Returns the sequence number of the latest durable write. */
   long durableWrite() {
     return durableWrite;
   }
 
-  /** Settles all writes up to a number; an older number changes nothing. */
+  /** Marks all writes up to the sequence number as durable. A stale number has no effect. */
   void persisted(long write, long nowNanos) {
-    Check.that(write <= lastWrite(), "the disk reports a write that was never handed over");
+    Check.that(write <= lastWrite(), "completion reported for a write that was never submitted");
     if (durableWrite < write) {
       slowWriteNanos = Math.max(nowNanos - writeBeganNanos(), slowWriteNanos / 8 * 7);
       diskFreeNanos = nowNanos;
@@ -275,26 +273,25 @@ final class RaftLog {
     }
   }
 
-  /** Index of the last durable entry. */
   long durableIndex() {
     return durableIndex;
   }
 
-  /** Whether the disk has worked on one write for at least a length of time. */
+  /** Returns whether the current write has been in progress for at least the given duration. */
   boolean writeHangs(long nowNanos, long nanos) {
     return !startsInFlightNanos.isEmpty() && nowNanos - writeBeganNanos() >= nanos;
   }
 
   /**
-   * When the disk began with the oldest write in flight, which it may have been given while it
-   * worked on the one before; only while one is in flight.
+   * Returns when the disk started the oldest in-flight write, excluding time queued behind the
+   * previous write. Valid only while a write is in flight.
    */
   long writeBeganNanos() {
     long handedOver = startsInFlightNanos.first();
     return durableWrite > 0 && diskFreeNanos - handedOver > 0 ? diskFreeNanos : handedOver;
   }
 
-  /** How long the disk takes for a write when it is slow: lately, or at present. */
+  /** Returns the highest recent write latency, including that of the write in progress. */
   long writeNanos(long nowNanos) {
     return startsInFlightNanos.isEmpty()
         ? slowWriteNanos
@@ -302,10 +299,11 @@ final class RaftLog {
   }
 
   /**
-   * Forgets recent entries up to an index: those below {@code lackedIndex}, except a few, and
-   * others while they take more memory than they may. Entries that are not durable stay.
+   * Evicts durable entries up to an index from the cache. Entries below {@code lackedIndex} are
+   * evicted until only a small share of the cache is in use; others only while the cache exceeds
+   * its limit.
    *
-   * @param lackedIndex the first entry that some follower lacks
+   * @param lackedIndex the lowest index that some follower is missing
    */
   void evict(long upToIndex, long lackedIndex) {
     long last = Math.min(upToIndex, durableIndex);

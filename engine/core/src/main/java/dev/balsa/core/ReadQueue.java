@@ -1,13 +1,14 @@
 package dev.balsa.core;
 
 /**
- * Linearizable reads without the log (dissertation §6.4): each waits until a majority has echoed a
- * round of AppendEntries that began after the read arrived. All reads of a turn share a round.
+ * Implements ReadIndex, which serves linearizable reads without writing to the log (dissertation
+ * §6.4). Each read waits until a majority has acknowledged a round of AppendEntries that started
+ * after the read arrived. All reads of a turn share one round.
  */
 final class ReadQueue {
   /**
-   * Rounds begun for reads alone and not yet confirmed; more reads wait for one of them, or for the
-   * next heartbeat.
+   * The maximum number of unconfirmed rounds started for reads. Further reads wait for a
+   * confirmation or for the next heartbeat.
    */
   static final int ROUNDS_MAX = 4;
 
@@ -26,12 +27,14 @@ final class ReadQueue {
     withoutRound++;
   }
 
-  /** Whether reads wait for a round to begin. */
+  /** Returns whether a round should be started for pending reads. */
   boolean wantsRound() {
     return withoutRound > 0 && rounds.size() < ROUNDS_MAX;
   }
 
-  /** A round begins; it covers all reads that have arrived so far, at the commitIndex of now. */
+  /**
+   * Assigns all unassigned reads to a new round, with the current commitIndex as their read index.
+   */
   void roundBegins(long round, long commitIndex) {
     if (withoutRound > 0) {
       rounds.add(round);
@@ -41,7 +44,7 @@ final class ReadQueue {
     }
   }
 
-  /** A majority has echoed all rounds up to this one. */
+  /** Releases the reads of all rounds up to the given one, which a majority has acknowledged. */
   void confirmed(long round, EffectCollector effects) {
     while (!rounds.isEmpty() && rounds.first() <= round) {
       rounds.removeFirst();
@@ -52,7 +55,7 @@ final class ReadQueue {
     }
   }
 
-  /** Refuses all that still wait; leadership is lost. */
+  /** Rejects all pending reads because leadership was lost. */
   void refuseAll(State state) {
     if (ids.isEmpty()) {
       return;

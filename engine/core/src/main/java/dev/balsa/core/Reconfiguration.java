@@ -6,22 +6,23 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * A leader's part in changes of the members (§6, dissertation chapter 4): takes them in one at a
- * time, and takes each to its end, also one that it finds.
+ * The leader's side of membership changes (§6, dissertation chapter 4). Accepts one change at a
+ * time and drives it to completion, including a change that a previous leader started.
  */
 final class Reconfiguration {
   /*
-   * Implementation note: all that a change needs stands in the configuration entry, so a leader
-   * only looks at the one in force. No step is made before the one before it is committed, nor
-   * before an entry of the own term is: else two leaders could each have a configuration that the
-   * other does not know, and their majorities need not overlap (Ongaro's note of 2015).
+   * Implementation note: the configuration entry contains the entire state of a change, so the
+   * leader needs only the latest configuration. No step is taken until both the previous step and
+   * an entry from the leader's term are committed. Otherwise, two leaders could each have a
+   * configuration that the other does not, and their majorities might not overlap (Ongaro's note of
+   * 2015).
    *
-   * As long as a change is staging, the voters are the old ones, and another change may take its
-   * place: a new voter that never catches up would block the cluster's members for ever otherwise.
+   * <p>During staging, only the old voters count, and another change may replace the current one.
+   * Otherwise, a new voter that never catches up would block all membership changes.
    *
-   * One new voter does not hold up the others. Those that have caught up vote an election timeout
-   * later, after a joint phase of their own, and the change goes on with the rest. A voter that
-   * leaves stays meanwhile if the cluster would be smaller without it.
+   * <p>A slow new voter does not delay the others. Those that have caught up are promoted an
+   * election timeout later, in a separate joint phase, and the change continues with the rest. In
+   * the meantime, a departing voter is retained if the cluster would otherwise shrink.
    */
   private final State state;
   private final Leader leader;
@@ -38,7 +39,7 @@ final class Reconfiguration {
     this.followers = followers;
   }
 
-  /** Takes a change in, or refuses it. */
+  /** Accepts or rejects a membership change. */
   void propose(Event.ChangeMembership event) {
     Configuration now = state.configuration();
     if (!leader.hasCommittedInTerm()) {
@@ -57,7 +58,7 @@ final class Reconfiguration {
       state.refuse(event.id(), Refusal.NO_CHANGE);
       return;
     }
-    // The later steps that a change needs take no more room than the first one.
+    // The required later steps of a change are no larger than the first.
     if (!fits(first)) {
       state.refuse(event.id(), Refusal.TOO_LARGE);
       return;
@@ -78,8 +79,9 @@ final class Reconfiguration {
   }
 
   /**
-   * A server reports a commit only when its own disk has the entry. So a leader that loses its vote
-   * waits for its disk, too: otherwise it would step down before its client hears of the success.
+   * Returns whether the latest configuration is committed. A server reports a commit only when the
+   * entry is durable locally, so a leader that is no longer a voter also waits for its disk.
+   * Otherwise, it would step down before responding to its client.
    */
   private boolean isCommitted() {
     long index = state.log().configurations().latestIndex();
@@ -87,7 +89,10 @@ final class Reconfiguration {
         && (index <= state.log().durableIndex() || state.configuration().votes(state.id()));
   }
 
-  /** Whether enough future voters are alive, or new, so that nothing is known of them yet. */
+  /**
+   * Returns whether a majority of the target voters are either responsive or new, and thus not
+   * known to be down.
+   */
   private boolean couldDecide(List<Long> voters, Configuration now) {
     int count = 0;
     for (long voter : voters) {
@@ -98,7 +103,7 @@ final class Reconfiguration {
     return 2 * count > voters.size();
   }
 
-  /** Makes the next step of a change, when it is time for it. */
+  /** Takes the next step of a change if it is due. */
   void rules() {
     Configuration now = state.configuration();
     if (now.isStable()) {
@@ -133,7 +138,9 @@ final class Reconfiguration {
     return 2 * count > voters.size();
   }
 
-  /** The future voters, or those that go first; none as long as the change must wait. */
+  /**
+   * Returns the target voters or an intermediate set, or an empty list if the change must wait.
+   */
   private List<Long> votersOfNextStep(Configuration staging) {
     List<Long> behind = notCaughtUp(staging);
     if (behind.isEmpty()) {
@@ -173,13 +180,16 @@ final class Reconfiguration {
     return behind;
   }
 
-  /** The future voters but some, and of those that leave as many as keep the cluster's size. */
+  /**
+   * Returns the target voters except the lagging ones, plus enough departing voters to maintain the
+   * cluster size.
+   */
   private List<Long> votersWithout(List<Long> behind, Configuration staging) {
     TreeSet<Long> step = new TreeSet<>(staging.next());
     behind.forEach(step::remove);
     List<Long> leaving = new ArrayList<>(staging.voters());
     leaving.removeAll(step);
-    // The leader stays before all others, since its departure costs an election.
+    // Prefer to retain the leader, because removing it causes an election.
     leaving.sort(
         Comparator.comparing(followers::isHeard).thenComparing(id -> id == state.id()).reversed());
     int least = Math.min(staging.voters().size(), staging.next().size());
@@ -187,7 +197,7 @@ final class Reconfiguration {
     return List.copyOf(step);
   }
 
-  /** Whether this leader has led the cluster into a configuration in which it has no vote. */
+  /** Returns whether a committed, non-joint configuration excludes this leader from the voters. */
   boolean isOver() {
     Configuration now = state.configuration();
     return !now.isJoint() && !now.votes(state.id()) && isCommitted();

@@ -4,19 +4,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state on the disk when the server started.
+ * The state recovered from disk at startup.
  *
- * @param hardState term and vote
- * @param snapshot the newest snapshot, null if there is none; its entry lies between the start of
- *     the log and its last entry, both included
+ * @param hardState the term and vote
+ * @param snapshot the latest snapshot, or null if there is none; its index is between the start of
+ * the log and the last index, inclusive
  * @param start the start of the log
- * @param terms the terms of all entries the log holds, as runs, ascending in both fields; empty for
- *     an empty log
- * @param lastIndex index of the last entry, that of {@code start} for an empty log
- * @param configurations the configurations in entries of the log, ascending; those up to the
- *     snapshot may be left out
- * @param recent the last entries, contiguous up to {@code lastIndex}; may be fewer than the log
- *     holds, even none
+ * @param terms the terms of all log entries as runs, ascending in both fields; empty for an empty
+ * log
+ * @param lastIndex the index of the last entry, or that of {@code start} for an empty log
+ * @param configurations the configurations in the log, in order; those covered by the snapshot may
+ * be omitted
+ * @param recent a contiguous suffix of the log that ends at {@code lastIndex}; may be empty
  */
 public record Recovered(
     HardState hardState,
@@ -26,18 +25,18 @@ public record Recovered(
     long lastIndex,
     List<ConfigurationAt> configurations,
     List<Entry> recent) {
-  /** A server that has never run. */
+  /** The state of a server that has never run. */
   public static final Recovered NOTHING = new Recovered(HardState.INITIAL, List.of(), 0, List.of());
 
-  /** A server without a snapshot, in a cluster that never changed its members. */
+  /** Creates a state without a snapshot or configuration entries. */
   public Recovered(HardState hardState, List<TermRun> terms, long lastIndex, List<Entry> recent) {
     this(hardState, null, LogId.ORIGIN, terms, lastIndex, List.of(), recent);
   }
 
   /**
-   * Checks that these values fit together; if not, no server wrote them.
+   * Validates that the values are consistent.
    *
-   * @throws IllegalArgumentException naming the values that do not fit
+   * @throws IllegalArgumentException if they are not
    */
   public Recovered {
     terms = List.copyOf(terms);
@@ -51,7 +50,7 @@ public record Recovered(
           first
               ? run.firstIndex() == index + 1 && run.term() >= Math.max(term, 1)
               : run.firstIndex() > index && run.term() > term;
-      require(follows, "the terms of the log must rise from its start on");
+      require(follows, "term runs must ascend from the start of the log");
       index = run.firstIndex();
       term = run.term();
       first = false;
@@ -63,18 +62,18 @@ public record Recovered(
         snapshot == null
             ? start.index() == 0
             : snapshot.index() >= start.index() && snapshot.index() <= lastIndex,
-        "the snapshot must stand for an entry from the start of the log to its end");
-    require(term <= hardState.term(), "the log holds a later term than the hard state");
+        "the snapshot index must be between the start and the end of the log");
+    require(term <= hardState.term(), "the log contains a higher term than the hard state");
     long before = start.index();
     for (ConfigurationAt each : configurations) {
       require(
           each.index() > before && each.index() <= lastIndex && !each.configuration().isNone(),
-          "configurations must stand in entries of the log, in their order");
+          "configuration indexes must be ascending and within the log");
       before = each.index();
     }
     require(
         recent.size() <= lastIndex - start.index(),
-        "there are more recent entries than the log holds");
+        "there are more recent entries than the log contains");
     long expected = lastIndex - recent.size();
     int run = 0;
     for (Entry entry : recent) {
@@ -84,7 +83,7 @@ public record Recovered(
       }
       require(entry.index() == expected, "recent entries must be contiguous up to the last index");
       require(
-          entry.term() == terms.get(run).term(), "recent entries must have the terms of the log");
+          entry.term() == terms.get(run).term(), "the terms of recent entries must match the log");
     }
   }
 

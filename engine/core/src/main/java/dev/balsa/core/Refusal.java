@@ -1,36 +1,36 @@
 package dev.balsa.core;
 
-/** Why a server refused a request. Nothing happened in any case. */
+/** The reason why a server rejected a request. A rejected request has no effect. */
 public enum Refusal {
-  /** This server does not lead. */
+  /** This server is not the leader. */
   NOT_LEADER,
-  /**
-   * The server was leading when the read came in and lost leadership before a majority confirmed
-   * it.
-   */
+  /** The server lost leadership before a majority confirmed the read. */
   LEADERSHIP_LOST,
-  /** A command, or a configuration, is larger than {@link Settings#commandBytesMax()}. */
+  /** A command or configuration is larger than {@link Settings#commandBytesMax()}. */
   TOO_LARGE,
-  /** Too many uncommitted bytes or waiting reads; try again later. */
+  /** There are too many uncommitted bytes or pending reads. Retry later. */
   OVERLOADED,
-  /** The disk of this server, or of a majority, is full; try again when there is room. */
+  /** The disk is full on this server or on a majority. Retry when space is available. */
   NO_SPACE,
-  /** A change of the members waits until the leader has committed an entry of its term. */
+  /** The leader cannot change the membership until it has committed an entry from its term. */
   NOT_READY,
-  /** Another membership change is still going on; try again later. */
+  /** Another membership change is in progress. Retry later. */
   CHANGE_IN_PROGRESS,
-  /** The members are already like this. */
+  /** The cluster already has the requested membership. */
   NO_CHANGE,
-  /** No majority of the new voters has answered within an election timeout. */
+  /** Fewer than a majority of the new voters have responded within an election timeout. */
   WOULD_LOSE_QUORUM,
-  /** Leadership is being handed over; the next leader takes it, or this one if that fails. */
+  /**
+   * A leadership transfer is in progress. Retry on the new leader, or on this one if the transfer
+   * fails.
+   */
   HANDING_OVER,
-  /** Leadership cannot go to that member: it is not another voter. */
+  /** The transfer target is not a voter, or is already the leader. */
   NO_SUCH_TARGET,
-  /** Leadership cannot go to that member: it has been silent for an election timeout. */
+  /** The transfer target has not responded within an election timeout. */
   TARGET_SILENT,
-  /** This server gives no leases: {@link Settings#leaseDriftPermille()} is 0. */
+  /** Leases are disabled: {@link Settings#leaseDriftPermille()} is 0. */
   LEASES_OFF,
-  /** The state machine of this server could not read the command. */
+  /** This server's state machine could not decode the command. */
   UNREADABLE
 }

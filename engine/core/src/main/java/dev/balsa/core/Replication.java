@@ -3,16 +3,19 @@ package dev.balsa.core;
 import java.util.List;
 import java.util.Objects;
 
-/** What a leader sends to its followers: entries, questions, snapshots (§5.3, §7, §10.2.1). */
+/**
+ * Sends entries, probes and snapshots from the leader to its followers (§5.3, §7, dissertation
+ * §10.2.1).
+ */
 final class Replication {
   /*
-   * Implementation note: commits. The next entries or heartbeat carry the commit index, so that a
-   * stream of writes needs no messages of its own for that. If nothing else is sent within a
-   * moment, a message without entries tells it, for clients that read at a follower. A follower
-   * with clients that wait for a commit gets it at once.
+   * Implementation note: commits. The commit index is piggybacked on the next entries or heartbeat,
+   * so a stream of writes needs no extra messages. If nothing is sent within a short delay, an
+   * empty AppendEntries carries it, for the benefit of follower reads. A follower whose clients are
+   * waiting for a commit receives it immediately.
    */
 
-  /** Longest time that a commit index waits for another message to carry it. */
+  /** The maximum time that a commit index waits to be piggybacked. */
   private static final long COMMIT_DELAY_NANOS = Timeouts.NANOS_PER_MILLI;
 
   private final State state;
@@ -30,7 +33,7 @@ final class Replication {
   /**
    * Sends the messages that are due.
    *
-   * @param tellCommit whether all must know the commit index now
+   * @param tellCommit whether to send the commit index to all followers immediately
    */
   void replicate(ProgressTracker followers, long round, boolean tellCommit) {
     boolean commitDue = tellCommit || (commitWaits && state.nowNanos() - commitDeadlineNanos >= 0);
@@ -45,7 +48,9 @@ final class Replication {
     commitWaits = someLackCommit;
   }
 
-  /** Whether some follower must be told of a commit at {@link #commitDeadlineNanos}. */
+  /**
+   * Returns whether the commit index must be sent to some follower at {@link #commitDeadlineNanos}.
+   */
   boolean commitWaits() {
     return commitWaits;
   }
@@ -59,7 +64,7 @@ final class Replication {
         && !follower.nothingInFlight()
         && state.nowNanos() - follower.contactNanos() >= state.timeouts().electionNanos()) {
       state.note(Mark.FOLLOWER_SILENT);
-      // Silence does not prove a loss. Only a rejection of this probe does.
+      // A timeout does not prove that entries were lost; only a rejection of this probe does.
       follower.probe(follower.nextIndex());
     }
     if (follower.nextIndex() <= log.start().index() && follower.mayInstall(round)) {
@@ -97,7 +102,7 @@ final class Replication {
     }
   }
 
-  /** Takes in entries read from disk. */
+  /** Handles entries read from disk. */
   void logRead(Progress follower, Event.LogRead read, long round) {
     if (!follower.readArrived(read.fromIndex())) {
       state.note(Mark.COLD_READ_LATE);
@@ -110,7 +115,7 @@ final class Replication {
       return;
     }
     Entry last = entries.get(entries.size() - 1);
-    // The log may have been cut and may have grown again while the disk was reading.
+    // The log may have been truncated and extended during the read.
     if (!follower.mayStream()
         || follower.nextIndex() != read.fromIndex()
         || read.fromIndex() <= log.start().index()
@@ -134,7 +139,7 @@ final class Replication {
 
   private Message appendEntries(Progress follower, List<Entry> entries, long round) {
     long before = follower.nextIndex() - 1;
-    // The question to a follower that needs a snapshot names the place where all logs agree.
+    // Probe a follower that needs a snapshot at index 0, where all logs match.
     long prevLogIndex = before < log.start().index() ? 0 : before;
     long prevLogTerm = prevLogIndex == 0 ? 0 : log.termOf(prevLogIndex);
     return new Message.AppendEntries(

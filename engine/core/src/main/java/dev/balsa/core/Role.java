@@ -3,44 +3,48 @@ package dev.balsa.core;
 import java.util.List;
 
 /**
- * The role of a server (§5.1). Handlers record facts, {@link #rules} decides once in a turn; the
- * role changes by returning another object.
+ * The role of a server: follower, candidate or leader (§5.1). Handlers update state, and {@link
+ * #rules} acts on it at the end of each turn. A method changes the role by returning a different
+ * instance.
  */
 sealed interface Role permits Follower, Candidate, Leader {
   RoleName name();
 
-  /** Takes note of a message of the current term. */
+  /** Handles a message from the current term. */
   Role on(Message message);
 
-  /** The box "Rules for Servers" of Figure 2, as far as it is about this role. */
+  /** Applies the "Rules for Servers" of Figure 2 for this role. */
   Role rules();
 
-  /** When {@link #rules} has something to do at the latest; after them always in the future. */
+  /**
+   * Returns the time by which {@link #rules} must be called again. It is always in the future after
+   * that call.
+   */
   long deadlineNanos();
 
-  /** When a follower that was in this role before has to campaign. */
+  /** Returns the election deadline to use if the server converts from this role to follower. */
   long electionDeadlineNanos();
 
-  /** Takes in entries read from disk for a follower. */
+  /** Handles entries read from disk for a follower. */
   void logRead(Event.LogRead read);
 
-  /** Takes in a snapshot that another server sent, if it is news. */
+  /** Handles a snapshot received from another server, unless it is stale. */
   void snapshotReceived(SnapshotMeta meta);
 
-  /** Takes in that a snapshot has arrived at a follower, or has not. */
+  /** Handles the outcome of sending a snapshot to a follower. */
   void snapshotSent(Event.SnapshotSent sent);
 
-  /** Entries after this index must stay in the log: a follower is about to need them. */
+  /** Returns the index after which entries must be retained for a follower. */
   long neededIndex();
 
-  /** The first entry that a follower lacks which answers this leader; it should be in memory. */
+  /** Returns the lowest index that a responsive follower is missing, which should stay cached. */
   long lackedIndex();
 
-  /** The members that have answered this server since it leads; empty in other roles. */
+  /** Returns the members that have responded to this leader; empty in other roles. */
   default List<FollowerStatus> followers() {
     return List.of();
   }
 
-  /** Called once, when another role takes over. */
+  /** Called once, when the server changes to another role. */
   void leave();
 }

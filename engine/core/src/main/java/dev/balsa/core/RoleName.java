@@ -1,12 +1,12 @@
 package dev.balsa.core;
 
-/** The roles of §5.1, and the step before candidacy of dissertation §9.6. */
+/** The server states of §5.1, plus the Pre-Vote phase of dissertation §9.6. */
 public enum RoleName {
-  /** Answers requests, waits for a leader. */
+  /** Responds to requests from leaders and candidates. */
   FOLLOWER,
-  /** Asks whether it could win an election. */
+  /** Checks whether it could win an election. */
   PRE_CANDIDATE,
-  /** Asks for votes. */
+  /** Requests votes to become leader. */
   CANDIDATE,
   /** Handles all client requests. */
   LEADER

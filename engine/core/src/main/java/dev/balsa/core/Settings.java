@@ -1,28 +1,29 @@
 package dev.balsa.core;
 
 /**
- * Every timeout and bound of the core, checked once.
+ * The timeouts and limits of the core, validated on construction.
  *
- * @param electionTimeoutMillis least time without a leader before an election; each wait is drawn
- *     between this and twice this (§5.2); 10 to 60,000, standard 400
- * @param heartbeatMillis time between heartbeats of a leader; 1 to a third of the election timeout,
- *     standard 80
- * @param commandBytesMax largest command a client may propose; 1 to 64 MiB, standard 1.5 MiB
- * @param appendBytesMax entries in one AppendEntries stop before this, except that one entry always
- *     fits; 1 KiB to 64 MiB, standard 1 MiB
- * @param windowBytesMax entries sent to one follower and not yet acknowledged; {@code
- *     appendBytesMax} to 1 GiB, standard 8 MiB
- * @param uncommittedBytesMax entries a leader holds uncommitted before it refuses proposals; {@code
- *     commandBytesMax} to 4 GiB, standard 64 MiB
- * @param recentBytesMax recent entries kept in memory for followers that lack them, and a 64th of
- *     that if none does; {@code appendBytesMax} to 4 GiB, standard 64 MiB
- * @param readsMax reads waiting for confirmation; 1 to 1,000,000, standard 100,000
- * @param priority how much this member should lead, 0 to {@value #PRIORITY_MAX}, standard {@value
- *     #PRIORITY_MAX}. A lower one waits longer before it campaigns, and hands leadership over to a
- *     higher one that keeps up; each may be elected when the others cannot
- * @param leaseDriftPermille by how many thousandths the rate of any member's clock may be off, 1 to
- *     {@value #LEASE_DRIFT_PERMILLE_MAX}, for leaders to give leases; 0, the standard, for none.
- *     Must be true: a clock that is off by more may make reads by lease stale
+ * @param electionTimeoutMillis the minimum election timeout; each timeout is chosen randomly
+ * between this value and twice this value (§5.2). 10 to 60,000; the default is 400
+ * @param heartbeatMillis the heartbeat interval. 1 to one third of the election timeout; the
+ * default is 80
+ * @param commandBytesMax the maximum size of a command. 1 byte to 64 MiB; the default is 1.5 MiB
+ * @param appendBytesMax the maximum size of the entries in one AppendEntries, though a single entry
+ * is always allowed. 1 KiB to 64 MiB; the default is 1 MiB
+ * @param windowBytesMax the maximum size of the unacknowledged entries per follower. {@code
+ * appendBytesMax} to 1 GiB; the default is 8 MiB
+ * @param uncommittedBytesMax the size of uncommitted entries above which the leader rejects
+ * proposals. {@code commandBytesMax} to 4 GiB; the default is 64 MiB
+ * @param recentBytesMax the maximum size of the entries cached for lagging followers; 1/64 of it is
+ * used if no follower lags. {@code appendBytesMax} to 4 GiB; the default is 64 MiB
+ * @param readsMax the maximum number of reads awaiting confirmation. 1 to 1,000,000; the default is
+ * 100,000
+ * @param priority this member's leadership priority. 0 to {@value #PRIORITY_MAX}; the default is
+ * {@value #PRIORITY_MAX}. A member with a lower priority has a longer election timeout and
+ * transfers leadership to an up-to-date member with a higher one, but can still be elected
+ * @param leaseDriftPermille the maximum error of any member's clock rate, in thousandths. 1 to
+ * {@value #LEASE_DRIFT_PERMILLE_MAX} enables leases; the default, 0, disables them. If a clock
+ * drifts by more, lease reads may be stale
  */
 public record Settings(
     int electionTimeoutMillis,
@@ -35,24 +36,24 @@ public record Settings(
     int readsMax,
     int priority,
     int leaseDriftPermille) {
-  /** The priority of a member unless told otherwise. */
+  /** The highest priority, which is also the default. */
   public static final int PRIORITY_MAX = 10;
 
-  /** Beyond this a clock is broken. */
+  /** The maximum configurable clock drift, in thousandths. */
   public static final int LEASE_DRIFT_PERMILLE_MAX = 500;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
 
-  /** Fit for machines in one building. */
+  /** The default settings, which suit a single data center. */
   public static final Settings STANDARD =
       new Settings(400, 80, 1536 * KIB, MIB, 8 * MIB, 64 * MIB, 64 * MIB, 100_000);
 
   /**
-   * Checks every bound.
+   * Validates the settings.
    *
-   * @throws IllegalArgumentException naming the setting, its value and its range
+   * @throws IllegalArgumentException if a setting is out of range
    */
   public Settings {
     Check.range("electionTimeoutMillis", electionTimeoutMillis, 10, 60_000);
@@ -67,7 +68,7 @@ public record Settings(
     Check.range("leaseDriftPermille", leaseDriftPermille, 0, LEASE_DRIFT_PERMILLE_MAX);
   }
 
-  /** A member that should lead as much as any, and gives no leases. */
+  /** Creates settings with the default priority and with leases disabled. */
   public Settings(
       int electionTimeoutMillis,
       int heartbeatMillis,
@@ -90,12 +91,12 @@ public record Settings(
         0);
   }
 
-  /** Whether leaders give leases. */
+  /** Returns whether leases are enabled. */
   public boolean leases() {
     return leaseDriftPermille > 0;
   }
 
-  /** The same settings with another priority. */
+  /** Returns a copy with the given priority. */
   public Settings withPriority(int newPriority) {
     return new Settings(
         electionTimeoutMillis,
@@ -110,7 +111,7 @@ public record Settings(
         leaseDriftPermille);
   }
 
-  /** The same settings with leases, or with 0 without. */
+  /** Returns a copy with the given maximum clock drift. A value of 0 disables leases. */
   public Settings withLeases(int driftPermille) {
     return new Settings(
         electionTimeoutMillis,
@@ -125,7 +126,7 @@ public record Settings(
         driftPermille);
   }
 
-  /** The same settings with other times. */
+  /** Returns a copy with the given election timeout and heartbeat interval. */
   public Settings withTimes(int newElectionTimeoutMillis, int newHeartbeatMillis) {
     return new Settings(
         newElectionTimeoutMillis,

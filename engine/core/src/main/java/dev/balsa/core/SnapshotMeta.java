@@ -1,29 +1,29 @@
 package dev.balsa.core;
 
 /**
- * Describes a snapshot: the state after an entry (§7).
+ * The metadata of a snapshot (§7).
  *
- * @param index lastIncludedIndex, at least 1
- * @param term lastIncludedTerm, at least 1
- * @param configuration the configuration as of that entry
+ * @param index lastIncludedIndex; at least 1
+ * @param term lastIncludedTerm; at least 1
+ * @param configuration the latest configuration as of that index
  */
 public record SnapshotMeta(long index, long term, Configuration configuration) {
   /**
-   * Checks the numbers.
+   * Validates the metadata.
    *
-   * @throws IllegalArgumentException if one of them is not positive, or there is no voter
+   * @throws IllegalArgumentException if the index or term is not positive, or there are no voters
    */
   public SnapshotMeta {
     if (index < 1 || term < 1) {
       throw new IllegalArgumentException(
-          "a snapshot stands for an entry, not for index " + index + " of term " + term);
+          "snapshot index and term must be positive: index " + index + ", term " + term);
     }
     if (configuration.isNone()) {
-      throw new IllegalArgumentException("the snapshot of entry " + index + " names no voters");
+      throw new IllegalArgumentException("the snapshot at index " + index + " has no voters");
     }
   }
 
-  /** The start of the log that this snapshot replaces. */
+  /** Returns the start of the log that follows this snapshot. */
   public LogId logStart() {
     return new LogId(index, term);
   }

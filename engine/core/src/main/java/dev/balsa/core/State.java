@@ -4,9 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The box "State" of Figure 2: the state of every server in every role.
+ * The "State" box of Figure 2: the state that a server has in every role.
  *
- * <p>The term, the vote and the log survive a crash; the rest begins again.
+ * <p>The term, the vote and the log are persistent; the rest is volatile.
  */
 final class State {
   private final long id;
@@ -35,9 +35,9 @@ final class State {
   private long leaderContactNanos;
 
   /**
-   * Creates the state of a server at its start.
+   * Creates the state of a starting server.
    *
-   * @param began the first configuration of the cluster
+   * @param began the cluster's initial configuration
    */
   State(
       long id,
@@ -66,12 +66,11 @@ final class State {
     return id;
   }
 
-  /** The configuration in force: the latest in the log, committed or not (§6). */
+  /** Returns the latest configuration in the log, whether or not it is committed (§6). */
   Configuration configuration() {
     return log.configurations().latest();
   }
 
-  /** This server's knowledge of the membership beside the log. */
   Membership membership() {
     return membership;
   }
@@ -92,12 +91,10 @@ final class State {
     return effects;
   }
 
-  /** The promise of this server to the leader that it hears. */
   VoteWithholding voteWithholding() {
     return voteWithholding;
   }
 
-  /** The leadership transfer that this server has begun, if any. */
   Transfer transfer() {
     return transfer;
   }
@@ -106,7 +103,7 @@ final class State {
     return nowNanos;
   }
 
-  /** currentTerm. */
+  /** Returns currentTerm. */
   long term() {
     return term;
   }
@@ -115,23 +112,23 @@ final class State {
     return votedFor;
   }
 
-  /** Whether the disk holds the present term and vote. */
+  /** Returns whether the current term and vote are on stable storage. */
   boolean hardStateDurable() {
     return !hardStateChanged && log.durableWrite() >= hardStateWrite;
   }
 
-  /** Enters a higher term, in which no vote is given yet (§5.1). */
+  /** Advances to a higher term and clears votedFor (§5.1). */
   void enterTerm(long higherTerm) {
-    Check.that(higherTerm > term, "terms only rise");
+    Check.that(higherTerm > term, "the term must increase");
     term = higherTerm;
     votedFor = HardState.NONE;
     hardStateChanged = true;
     forgetLeader();
   }
 
-  /** Gives the one vote of this term (§5.2). */
+  /** Casts this server's only vote in the current term (§5.2). */
   void voteFor(long candidate) {
-    Check.that(votedFor == HardState.NONE, "one vote in a term");
+    Check.that(votedFor == HardState.NONE, "already voted in this term");
     votedFor = candidate;
     hardStateChanged = true;
   }
@@ -140,7 +137,7 @@ final class State {
     return leader;
   }
 
-  /** Takes note of this term's leader. */
+  /** Records the leader of the current term. */
   void follow(long newLeader) {
     if (leader == newLeader) {
       return;
@@ -157,10 +154,7 @@ final class State {
     }
   }
 
-  /**
-   * Notes when the leader of this term was last known to lead; a leader hears itself through a
-   * majority.
-   */
+  /** Records the time of the last contact with the leader or, on the leader, with a majority. */
   void leaderHeardAt(long nanos) {
     leaderContactNanos = nanos;
   }
@@ -170,8 +164,8 @@ final class State {
   }
 
   /**
-   * Whether some other than a server has led within the minimum election timeout (dissertation
-   * §4.2.3).
+   * Returns whether a leader other than the given server was active within the minimum election
+   * timeout (dissertation §4.2.3).
    */
   boolean leaderIsAliveBeside(long server) {
     return leader != HardState.NONE
@@ -179,28 +173,28 @@ final class State {
         && nowNanos - leaderContactNanos < timeouts.electionNanos();
   }
 
-  /** The last index known to be committed in the cluster. */
+  /** Returns the highest index known to be committed. */
   long commitIndex() {
     return commitIndex;
   }
 
-  /** The last index known to be committed, and durable here too. */
+  /** Returns the highest index that is known to be committed and is durable locally. */
   long committedHereIndex() {
     return committedHereIndex;
   }
 
-  /** Raises commitIndex; a lower value changes nothing. */
+  /** Advances commitIndex. A lower value has no effect. */
   void commitTo(long index) {
-    Check.that(index <= log.lastIndex(), "nothing beyond the log is committed");
+    Check.that(index <= log.lastIndex(), "the commit index must not exceed the last index");
     commitIndex = Math.max(commitIndex, index);
   }
 
-  /** How long this server's disk takes for a write, for a message. */
+  /** Returns the local disk write latency, as reported in responses. */
   int diskMillis() {
     return (int) (log.writeNanos(nowNanos) / Timeouts.NANOS_PER_MILLI);
   }
 
-  /** Whether the disk has room for no more than a few entries. */
+  /** Returns whether the disk has space for at most a few more entries. */
   boolean diskFull() {
     return diskFull;
   }
@@ -214,7 +208,10 @@ final class State {
     diskFull = false;
   }
 
-  /** Whether the disk has room for an entry; if so, reserves it from the rest of a full disk. */
+  /**
+   * Returns whether the entry fits on the disk. If the disk is nearly full, also reserves the
+   * space.
+   */
   boolean takesRoomFor(Entry entry) {
     if (!diskFull) {
       return true;
@@ -226,19 +223,18 @@ final class State {
     return true;
   }
 
-  /** The newest durable snapshot, null if there is none. */
+  /** Returns the latest durable snapshot, or null if there is none. */
   @Nullable SnapshotMeta snapshot() {
     return snapshot;
   }
 
   /**
-   * Notes a snapshot of this server's own state, and deletes log entries that are no longer needed
-   * (§7).
+   * Records a snapshot of the local state machine and compacts the log (§7).
    *
-   * @param discardIndex the log keeps the entries after it
+   * @param discardIndex the last index to discard
    */
   void snapshotTaken(SnapshotMeta meta, long discardIndex) {
-    Check.that(meta.index() <= committedHereIndex, "only committed entries are in a snapshot");
+    Check.that(meta.index() <= committedHereIndex, "a snapshot must include only committed entries");
     if (snapshot == null || meta.index() > snapshot.index()) {
       snapshot = meta;
     }
@@ -248,7 +244,7 @@ final class State {
     }
   }
 
-  /** Replaces the whole log and the state with a snapshot (§7). */
+  /** Replaces the entire log and the state machine's state with a snapshot (§7). */
   void install(SnapshotMeta meta) {
     membership.replaced(meta, commitIndex);
     log.reset(meta);
@@ -266,25 +262,26 @@ final class State {
     effects.answer(new Effect.Refused(request, reason, leader));
   }
 
-  /** The last entry, as requests for votes name it, is at least as up-to-date as ours (§5.4.1). */
+  /** Returns whether a candidate's log is at least as up-to-date as this server's (§5.4.1). */
   boolean isUpToDate(long lastLogIndex, long lastLogTerm) {
     long ownTerm = log.lastTerm();
     return lastLogTerm > ownTerm || (lastLogTerm == ownTerm && lastLogIndex >= log.lastIndex());
   }
 
   void startTurn(long newNowNanos) {
-    Check.that(newNowNanos - nowNanos >= 0, "time never goes back");
+    Check.that(newNowNanos - nowNanos >= 0, "time must not go backward");
     nowNanos = newNowNanos;
   }
 
   /**
    * Returns the effects of this turn.
    *
-   * @param lackedIndex the first entry that some follower lacks
+   * @param lackedIndex the lowest index that some follower is missing
    */
   List<Effect> endTurn(long lackedIndex) {
     long index = Math.min(commitIndex, log.durableIndex());
-    // A snapshot must not outlive the term in which its entries were known to be committed.
+    // Wait until the term is durable, so that a snapshot cannot survive a crash that loses the term
+    // in which its entries were committed.
     if (index > committedHereIndex && hardStateDurable()) {
       committedHereIndex = index;
       effects.commit(index);

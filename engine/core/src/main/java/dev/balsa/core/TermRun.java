@@ -1,9 +1,9 @@
 package dev.balsa.core;
 
 /**
- * A stretch of the log in one term.
+ * A run of consecutive log entries with the same term.
  *
  * @param term the term
- * @param firstIndex index of the first entry of the stretch
+ * @param firstIndex the index of the first entry in the run
  */
 public record TermRun(long term, long firstIndex) {}

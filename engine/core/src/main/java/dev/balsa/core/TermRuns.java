@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The terms of a whole log, kept as runs: a few numbers even if the log holds millions of entries.
+ * The terms of all log entries, run-length encoded so that they take little memory even for a large
+ * log.
  */
 public final class TermRuns {
   private static final int CAPACITY_AT_START = 8;
@@ -14,14 +15,14 @@ public final class TermRuns {
   private long[] firstIndexes = new long[CAPACITY_AT_START];
   private int count;
 
-  /** Begins with these runs, which ascend. */
+  /** Creates an instance from runs in ascending order. */
   public TermRuns(List<TermRun> runs) {
     for (TermRun run : runs) {
       append(run.firstIndex(), run.term());
     }
   }
 
-  /** A copy of the runs, ascending. */
+  /** Returns a copy of the runs, in ascending order. */
   public List<TermRun> runs() {
     List<TermRun> runs = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -30,13 +31,13 @@ public final class TermRuns {
     return runs;
   }
 
-  /** The term of an index inside the log; 0 for index 0. */
+  /** Returns the term at an index in the log, or 0 for index 0. */
   public long termOf(long index) {
     int run = runOf(index);
     return run < 0 ? 0 : terms[run];
   }
 
-  /** Notes the term of the entry after the last one. */
+  /** Records the term of the next entry. */
   public void append(long index, long term) {
     if (count > 0 && terms[count - 1] == term) {
       return;
@@ -50,14 +51,14 @@ public final class TermRuns {
     count++;
   }
 
-  /** Forgets everything from an index on. */
+  /** Removes the terms at and after the index. */
   public void truncate(long fromIndex) {
     while (count > 0 && firstIndexes[count - 1] >= fromIndex) {
       count--;
     }
   }
 
-  /** Forgets everything up to an index, after which there is at least one more entry. */
+  /** Removes the terms up to and including the index. At least one entry must remain. */
   public void discard(long upToIndex) {
     int first = runOf(upToIndex + 1);
     count -= first;
@@ -67,8 +68,8 @@ public final class TermRuns {
   }
 
   /**
-   * The greatest index up to {@code atMost} with a term of at most {@code term}; 0 if there is
-   * none.
+   * Returns the highest index up to {@code atMost} whose term is at most {@code term}, or 0 if
+   * there is none.
    */
   long lastIndexUpTo(long atMost, long term) {
     int run = runOf(atMost);
@@ -88,7 +89,10 @@ public final class TermRuns {
     return firstIndexes[low] - 1;
   }
 
-  /** The position of the run an index lies in; -1 before the first one. */
+  /**
+   * Returns the position of the run that contains the index, or -1 if the index precedes the first
+   * run.
+   */
   private int runOf(long index) {
     if (count > 0 && index >= firstIndexes[count - 1]) {
       return count - 1;

@@ -1,21 +1,24 @@
 package dev.balsa.core;
 
 /**
- * The lengths of time a server waits (§5.2, §9.6 of the dissertation).
+ * Computes a server's timeouts (§5.2, dissertation §9.6).
  *
- * <p>Chance comes from the seed alone, through SplitMix64 written out here: the library's
- * generators differ between the JVM and the browser.
+ * <p>All randomness derives from the seed. SplitMix64 is implemented here because the standard
+ * library's generators differ between the JVM and the browser.
  */
 final class Timeouts {
   static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** Election timeouts for which an election waits for a disk at most. */
+  /** The maximum time that an election waits for a disk, in election timeouts. */
   static final int DISK_TIMEOUTS_MAX = 10;
 
-  /** Steps of priority that make an election timeout. */
+  /** The number of priority levels that add one election timeout of delay. */
   private static final int RELUCTANCE = 5;
 
-  /** With ten heartbeats in an election timeout, shortened waits still spread over two. */
+  /**
+   * The divisor for the random part of a shortened timeout. At ten heartbeats per election timeout,
+   * shortened timeouts still span two heartbeats.
+   */
   private static final int SHORTENING = 5;
 
   private final long electionNanos;
@@ -31,12 +34,12 @@ final class Timeouts {
     this.seed = seed;
   }
 
-  /** The minimum election timeout. */
+  /** Returns the minimum election timeout. */
   long electionNanos() {
     return electionNanos;
   }
 
-  /** Time that an election waits for a disk with this write time. */
+  /** Returns how long an election waits for a disk with the given write latency. */
   long diskNanos(long writeNanos) {
     return Math.min(writeNanos, DISK_TIMEOUTS_MAX * electionNanos);
   }
@@ -46,14 +49,14 @@ final class Timeouts {
   }
 
   /**
-   * A fresh wait, from once the minimum election timeout to just below twice that (§5.2), and
-   * longer for a member of low priority.
+   * Returns a randomized election timeout between the minimum (inclusive) and twice the minimum
+   * (exclusive) (§5.2), plus a delay for low priority.
    */
   long randomElectionNanos() {
     return electionNanos + reluctanceNanos + (random() >>> 1) % electionNanos;
   }
 
-  /** A wait from {@link #randomElectionNanos} with a smaller random part. */
+  /** Reduces the random part of a timeout from {@link #randomElectionNanos}. */
   long shortenedNanos(long waitNanos) {
     long leastNanos = electionNanos + reluctanceNanos;
     return leastNanos + (waitNanos - leastNanos) / SHORTENING;

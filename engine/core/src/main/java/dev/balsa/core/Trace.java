@@ -4,19 +4,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of text for each event, effect and message: the one language of test transcripts, debug
- * logs and the lab.
+ * Formats events, effects and messages as single lines, for test transcripts, debug logs and the
+ * lab.
  *
- * <p>Entries read {@code index/term} and what they carry; members of a message read {@code
- * from->to}. The usual is left out: a {@code match} of AppendEntries that is 0 or the same as
- * {@code prev}.
+ * <p>An entry is written as {@code index/term} followed by its payload, and a message's endpoints
+ * as {@code from->to}. Common values are omitted, such as an AppendEntries {@code match} that is 0
+ * or equal to {@code prev}.
  */
 public final class Trace {
   private static final int ENTRIES_SHOWN_MAX = 4;
 
   private Trace() {}
 
-  /** An event on one line. */
+  /** Formats an event as one line. */
   public static String line(Event event) {
     return switch (event) {
       case Event.SnapshotTaken taken ->
@@ -48,7 +48,7 @@ public final class Trace {
     };
   }
 
-  /** An effect on one line. */
+  /** Formats an effect as one line. */
   public static String line(Effect effect) {
     return switch (effect) {
       case Effect.Persist persist ->
@@ -96,7 +96,7 @@ public final class Trace {
     };
   }
 
-  /** A message on one line. */
+  /** Formats a message as one line. */
   public static String line(Message message) {
     return switch (message) {
       case Message.PreVote m -> "PreVote" + head(m) + last(m.lastLogIndex(), m.lastLogTerm());
@@ -228,7 +228,7 @@ public final class Trace {
     return text.toString();
   }
 
-  /** A role as one word. */
+  /** Returns the trace name of a role. */
   public static String word(RoleName role) {
     return switch (role) {
       case FOLLOWER -> "follower";
@@ -238,7 +238,7 @@ public final class Trace {
     };
   }
 
-  /** Why something was refused, as one word. */
+  /** Returns the trace name of a rejection reason. */
   public static String word(Refusal reason) {
     return switch (reason) {
       case NOT_LEADER -> "not-leader";
@@ -258,7 +258,7 @@ public final class Trace {
     };
   }
 
-  /** The outcome of a transfer, as one word. */
+  /** Returns the trace name of a transfer outcome. */
   public static String word(TransferOutcome outcome) {
     return switch (outcome) {
       case DONE -> "done";

@@ -3,7 +3,7 @@ package dev.balsa.core;
 import dev.balsa.core.Configuration.Address;
 import java.util.List;
 
-/** Members in the words of {@link Trace}: lists that are empty are left out. */
+/** Formats configurations for {@link Trace}, omitting empty lists. */
 final class TraceMembers {
   private TraceMembers() {}
 

@@ -3,18 +3,20 @@ package dev.balsa.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leadership transfer (dissertation §3.10): one at a time, and for at most one election timeout.
+ * Implements leadership transfer (dissertation §3.10). Only one transfer runs at a time, for at
+ * most one election timeout.
  *
- * <p>It outlives the leader that began it, because the client wants to know the next leader.
+ * <p>A transfer continues after the leader steps down, so that the new leader can be reported to
+ * the client.
  */
 final class Transfer {
   /*
-   * Implementation note: the way out. A transfer must never leave a cluster without a server that
-   * takes proposals. Whatever happens to the target, or to the messages to it, the transfer ends
-   * at its deadline, in whatever role this server is then.
+   * Implementation note: termination. A transfer must never leave the cluster unable to accept
+   * proposals. It therefore finishes by its deadline, regardless of this server's role, the state
+   * of the target, or lost messages.
    */
 
-  /** The id of a transfer that the leader begins by itself. */
+  /** The request ID of a transfer that the leader initiates itself. */
   private static final long NO_REQUEST = 0;
 
   private final State state;
@@ -33,17 +35,17 @@ final class Transfer {
     return target != HardState.NONE;
   }
 
-  /** The time at which the transfer ends; only while there is one. */
+  /** Returns the deadline of the transfer. Valid only while one is in progress. */
   long deadlineNanos() {
     return deadlineNanos;
   }
 
   /**
-   * Chooses the next leader.
+   * Selects the transfer target.
    *
-   * @param wanted a member, or {@link HardState#NONE} for the one that is most fit: that is heard,
-   *     of the highest priority, and lacks least of the log
-   * @return null if there is no such member
+   * @param wanted a member, or {@link HardState#NONE} to prefer a responsive voter, then the
+   * highest priority, then the highest matchIndex
+   * @return the target, or null if no member is eligible
    */
   private @Nullable Progress choose(long wanted, ProgressTracker followers) {
     @Nullable Progress best = null;
@@ -74,8 +76,8 @@ final class Transfer {
   }
 
   /**
-   * Whether a proposal, or a change, waits for the next leader; one that came in now might never be
-   * committed.
+   * Rejects a proposal or membership change if a transfer is in progress, because it might never
+   * commit. Returns whether it was rejected.
    */
   boolean refuses(long proposal) {
     if (isUnderWay()) {
@@ -85,7 +87,7 @@ final class Transfer {
     return isUnderWay();
   }
 
-  /** Begins one that a client asked for, or refuses to. */
+  /** Starts a transfer that a client requested, or rejects the request. */
   void request(Event.TransferLeadership event, ProgressTracker followers) {
     if (isUnderWay()) {
       state.refuse(event.id(), Refusal.HANDING_OVER);
@@ -103,9 +105,9 @@ final class Transfer {
     }
   }
 
-  /** Begins a transfer without a client's request. */
+  /** Starts a transfer without a client request. */
   void begin(long newTarget) {
-    Check.that(!isUnderWay(), "one transfer at a time");
+    Check.that(!isUnderWay(), "a transfer is already in progress");
     state.note(Mark.TRANSFER_BEGUN);
     requested = false;
     target = newTarget;
@@ -115,8 +117,8 @@ final class Transfer {
   }
 
   /**
-   * Tells the target to campaign at once if it has the whole log, without which it could not win;
-   * and again in each round, because messages get lost.
+   * Sends TimeoutNow once the target has the entire log, which it needs to win the election.
+   * Repeats it in each round in case it is lost.
    */
   void hand(ProgressTracker followers, long round, Lease lease) {
     Progress follower = isUnderWay() ? followers.find(target) : null;
@@ -127,7 +129,7 @@ final class Transfer {
     }
   }
 
-  /** Notes how it came out, at the end of a turn. */
+  /** Completes the transfer if its outcome is known. Called at the end of each turn. */
   void settle() {
     if (!isUnderWay()) {
       return;

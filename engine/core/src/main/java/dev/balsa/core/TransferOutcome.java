@@ -1,13 +1,13 @@
 package dev.balsa.core;
 
-/** The outcome of a leadership transfer that was begun (dissertation §3.10). */
+/** The outcome of an accepted leadership transfer (dissertation §3.10). */
 public enum TransferOutcome {
-  /** The wanted member leads. */
+  /** The target became leader. */
   DONE,
-  /** A third member leads: this server lost leadership while it handed over. */
+  /** A member other than the target became leader. */
   ANOTHER_LEADS,
   /**
-   * No other leader was known within one election timeout. A server that still leads takes
+   * No new leader was known within one election timeout. If this server is still leader, it accepts
    * proposals again.
    */
   TIMED_OUT

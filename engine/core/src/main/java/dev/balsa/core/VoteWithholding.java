@@ -1,11 +1,12 @@
 package dev.balsa.core;
 
 /**
- * For one election timeout after hearing from its leader, a voter votes for no other server
- * (dissertation §6.4.1). Leases rest on it, so it is made only if {@link Settings#leases()}.
+ * A voter's promise not to vote for another server for one election timeout after contact with the
+ * leader (dissertation §6.4.1). It exists to support leases and applies only if {@link
+ * Settings#leases()} is enabled.
  *
- * <p>It outlives a higher term and a restart, although both make a server forget its leader. After
- * a restart the server assumes that it had promised.
+ * <p>The promise survives a term change and a restart, although both clear the known leader. A
+ * restarted server assumes that it has just made a promise.
  */
 final class VoteWithholding {
   private final State state;
@@ -19,13 +20,13 @@ final class VoteWithholding {
     this.untilNanos = state.nowNanos() + state.timeouts().electionNanos();
   }
 
-  /** The leader was heard. */
+  /** Renews the promise after contact with the leader. */
   void make(long newLeader) {
     leader = newLeader;
     untilNanos = state.nowNanos() + state.timeouts().electionNanos();
   }
 
-  /** Whether a vote for a server would break it. */
+  /** Returns whether a vote for the server would violate the promise. */
   boolean isAgainst(long server) {
     return leases && server != leader && state.nowNanos() - untilNanos < 0;
   }
@@ -35,7 +36,7 @@ final class VoteWithholding {
     return untilNanos;
   }
 
-  /** How long it lasts from the moment it is made. */
+  /** Returns the duration of a promise. */
   int millis() {
     return leases ? state.settings().electionTimeoutMillis() : 0;
   }

@@ -1,14 +1,13 @@
 package dev.balsa.core;
 
-/**
- * The box "RequestVote RPC", receiver's side, with PreVote: which candidate gets a vote, and why.
- */
+/** The receiver implementation of "RequestVote RPC" (Figure 2) and of Pre-Vote. */
 final class Voting {
   private Voting() {}
 
   /**
-   * Answers a request of the current term: at most one vote in a term, first come first served
-   * (§5.2), and only for a log that is at least as up-to-date (§5.4.1).
+   * Responds to a request in the current term. A server votes for at most one candidate per term,
+   * on a first-come-first-served basis (§5.2), and only if the candidate's log is at least as
+   * up-to-date as its own (§5.4.1).
    *
    * @return whether the vote was granted
    */
@@ -17,7 +16,8 @@ final class Voting {
     if (state.votedFor() == request.from()) {
       state.note(Mark.VOTE_REPEATED);
       if (!state.hardStateDurable()) {
-        // The first answer leaves when the vote is on disk; a second one must not cost a write.
+        // The first response is sent when the vote is durable; a duplicate must not cause another
+        // write.
         return true;
       }
       granted = true;
@@ -40,8 +40,8 @@ final class Voting {
   }
 
   /**
-   * Whether a request is ignored because the leader is alive: it must not lose its place
-   * (dissertation §4.2.3), nor its lease (§6.4.1).
+   * Returns whether to ignore a request in order to protect an active leader from disruption
+   * (dissertation §4.2.3) or to protect its lease (§6.4.1).
    */
   static boolean ignores(State state, Message.RequestVote request) {
     boolean alive = state.leaderIsAliveBeside(request.from());
@@ -58,8 +58,8 @@ final class Voting {
   }
 
   /**
-   * Answers whether a vote would be granted in the next term (dissertation §9.6). Nothing changes
-   * here: not the term, not the vote, not the time of the next election.
+   * Responds with whether a vote would be granted in the next term (dissertation §9.6). Does not
+   * change the term, the vote or the election timer.
    */
   static void answer(State state, Message.PreVote request) {
     boolean granted = false;

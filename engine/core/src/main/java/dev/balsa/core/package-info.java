@@ -1,10 +1,10 @@
 /**
- * Raft as a pure function of time and events: no input or output, no thread, no clock, no chance
- * beyond a seed.
+ * Raft as a deterministic function of time and events, with no I/O, threads or clock, and no
+ * randomness other than a seed.
  *
- * <p>Figure 2 of the Raft paper is the table of contents: each of its boxes is one file of this
- * package. {@link dev.balsa.core.Raft} takes {@linkplain dev.balsa.core.Event events} and returns
- * {@linkplain dev.balsa.core.Effect effects}; its driver carries them out.
+ * <p>Each box in Figure 2 of the Raft paper corresponds to one file in this package. {@link
+ * dev.balsa.core.Raft} consumes {@linkplain dev.balsa.core.Event events} and returns {@linkplain
+ * dev.balsa.core.Effect effects}, which its driver executes.
  */
 @NullMarked
 package dev.balsa.core;

@@ -12,26 +12,26 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Adds the kind and the fields of an event to a line of JSON. A real node, a simulated one and a
- * recording use the same fields; they are listed in docs/reference/http-api.md.
+ * Writes the kind and fields of an event to a JSON line. Real members, simulated members and
+ * recordings use the same fields, which are listed in docs/reference/http-api.md.
  */
 public final class EventJson {
   private final int entriesMax;
   private final Function<Entry, String> entryText;
 
   /**
-   * Creates one with a way to show entries.
+   * Creates a formatter.
    *
-   * @param entriesMax of a longer list only the last ones are shown, and {@code omitted} says how
-   *     many are not
-   * @param entryText the content of an entry, for people
+   * @param entriesMax the maximum number of entries to write; a longer list is reduced to its last
+   * entries, and {@code omitted} counts the rest
+   * @param entryText returns a human-readable form of an entry
    */
   public EventJson(int entriesMax, Function<Entry, String> entryText) {
     this.entriesMax = entriesMax;
     this.entryText = entryText;
   }
 
-  /** The kind of an event. */
+  /** Returns the kind of an event. */
   public static String kind(Event event) {
     return switch (event) {
       case Event.Received received -> "received";
@@ -50,7 +50,7 @@ public final class EventJson {
     };
   }
 
-  /** The kind of an effect. */
+  /** Returns the kind of an effect. */
   public static String kind(Effect effect) {
     return switch (effect) {
       case Effect.Persist persist -> "persist";
@@ -139,7 +139,7 @@ public final class EventJson {
     };
   }
 
-  /** A list of numbers is the same text in JSON. */
+  /** The string form of a list of numbers is valid JSON. */
   private static JsonWriter add(JsonWriter line, Configuration configuration) {
     return line.json("voters", configuration.voters().toString())
         .json("outgoing", configuration.outgoing().toString())
@@ -190,7 +190,7 @@ public final class EventJson {
     };
   }
 
-  /** Adds the state of a member; its deadline is by the member's clock. */
+  /** Adds the state of a member. The deadline is on the member's clock. */
   public static JsonWriter add(JsonWriter line, MemberState member) {
     return line.truth("running", member.running())
         .text("role", Trace.word(member.role()))

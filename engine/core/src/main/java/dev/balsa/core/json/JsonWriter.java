@@ -1,13 +1,13 @@
 package dev.balsa.core.json;
 
-/** Writes one JSON object, member by member, nested ones in place. */
+/** Writes a JSON object, one field at a time. */
 public final class JsonWriter {
   private static final String HEXADECIMAL = "0123456789abcdef";
 
   private final StringBuilder out = new StringBuilder(128).append('{');
   private boolean first = true;
 
-  /** Begins an empty object. */
+  /** Creates a writer for an empty object. */
   public JsonWriter() {}
 
   /** Adds a string. */
@@ -17,40 +17,40 @@ public final class JsonWriter {
     return this;
   }
 
-  /** Adds a number as a number. */
+  /** Adds a number. */
   public JsonWriter number(String name, long value) {
     name(name);
     out.append(value);
     return this;
   }
 
-  /** Adds a truth. */
+  /** Adds a boolean. */
   public JsonWriter truth(String name, boolean value) {
     name(name);
     out.append(value);
     return this;
   }
 
-  /** Adds a value that is JSON already. */
+  /** Adds a value that is already encoded as JSON. */
   public JsonWriter json(String name, String json) {
     name(name);
     out.append(json);
     return this;
   }
 
-  /** Adds an array of values that are JSON already. */
+  /** Adds an array of values that are already encoded as JSON. */
   public JsonWriter array(String name, Iterable<String> json) {
     name(name);
     out.append('[').append(String.join(",", json)).append(']');
     return this;
   }
 
-  /** The object. Nothing can be added to it afterwards. */
+  /** Closes the object and returns its text. The writer must not be used afterward. */
   public String end() {
     return out.append('}').toString();
   }
 
-  /** A string as JSON. */
+  /** Returns the text as a JSON string literal. */
   public static String quoted(String text) {
     StringBuilder out = new StringBuilder(text.length() + 2);
     quote(text, out);

@@ -1,4 +1,4 @@
-/** The events of a cluster as lines of JSON, the same from a real node and from a simulated one. */
+/** Formats cluster events as JSON lines, identically for real and simulated members. */
 @NullMarked
 package dev.balsa.core.json;
 
