@@ -25,16 +25,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of one caller's permissions in one state of the store. A check that fails throws a
- * {@link KvException} with etcd's error. Safe for use by many threads.
+ * Checks a caller's permissions against one view of the store. A failed check throws a {@link
+ * KvException} with etcd's error. Thread-safe.
  */
 public record Access(StoreView view, Caller caller) {
-  /** Whether every check passes: authentication is off, or the caller is trusted. */
+  /**
+   * Returns whether checks are skipped because authentication is disabled or the caller is trusted.
+   */
   public boolean isUnchecked() {
     return !view.auth().enabled() || caller instanceof Caller.Trusted;
   }
 
-  /** The error of some checks, or null if they pass. */
+  /** Runs the checks and returns the resulting error, or null if they pass. */
   public @Nullable KvError refusal(Consumer<Access> checks) {
     try {
       checks.accept(this);
@@ -44,10 +46,13 @@ public record Access(StoreView view, Caller caller) {
     }
   }
 
-  /** Checks a request. Both branches of a transaction count, and a compare is a read. */
+  /**
+   * Checks a request. Both branches of a transaction are checked, and a comparison counts as a
+   * read.
+   */
   public void check(Request request) {
     if (!isUnchecked()) {
-      // A transaction may name a lease with many keys many times.
+      // Check each lease only once: a transaction may refer repeatedly to a lease with many keys.
       Set<Long> leases = new TreeSet<>();
       check(request, leases);
       leases.forEach(lease -> checkLease(Permission.Type.WRITE, lease));
@@ -79,28 +84,30 @@ public record Access(StoreView view, Caller caller) {
     }
   }
 
-  /** Checks that the caller is a user, with any roles. */
+  /** Checks that the caller is an authenticated user, regardless of roles. */
   public void checkLogin() {
     if (!isUnchecked()) {
       user(KvError.PERMISSION_DENIED);
     }
   }
 
-  /** Checks that the caller has the role root. */
+  /** Checks that the caller has the root role. */
   public void checkRoot() {
     if (!isUnchecked() && !user(KvError.USER_NOT_FOUND).has(AuthState.ROOT)) {
       throw new KvException(KvError.PERMISSION_DENIED);
     }
   }
 
-  /** The caller, for a check that is not {@linkplain #isUnchecked skipped}. */
+  /**
+   * Returns the calling user. Call this only if checks are not {@linkplain #isUnchecked skipped}.
+   */
   public User user() {
     return user(KvError.USER_NOT_FOUND);
   }
 
   /**
-   * The caller by name, for a call that has been admitted and may outlive its token. Only
-   * permissions end such a call.
+   * Returns the caller identified by name, for an admitted call that may outlive its token. Only a
+   * loss of permissions terminates such a call.
    */
   public Caller admitted() {
     return isUnchecked() ? caller : new Caller.Named(user().name());
@@ -122,7 +129,7 @@ public record Access(StoreView view, Caller caller) {
     return AuthState.found(user, ifUnknown);
   }
 
-  /** Checks that the caller may READ or WRITE all keys of a lease. */
+  /** Checks that the caller has READ or WRITE permission for all keys of a lease. */
   public void checkLease(Permission.Type type, long lease) {
     if (!isUnchecked() && !user(KvError.PERMISSION_DENIED).has(AuthState.ROOT)) {
       for (Bytes key : view.leases().keys(lease)) {
@@ -131,7 +138,9 @@ public record Access(StoreView view, Caller caller) {
     }
   }
 
-  /** Checks that the caller's roles together may READ or WRITE a whole range. */
+  /**
+   * Checks that the caller's roles together grant READ or WRITE permission for the entire range.
+   */
   public void checkRange(Permission.Type type, KeyRange range) {
     if (!isUnchecked()) {
       checkSignedSince(view.auth().revision());
@@ -159,7 +168,7 @@ public record Access(StoreView view, Caller caller) {
     }
   }
 
-  /** An empty range needs the permission for its first key, as in etcd. */
+  /** An empty range requires permission for its first key, as in etcd. */
   private boolean covers(User user, Permission.Type type, KeyRange range) {
     Bytes next = range.from();
     do {

@@ -4,21 +4,24 @@ import dev.balsa.core.Check;
 import java.time.Duration;
 
 /**
- * When the leader compacts the history unasked. A revision stays if either bound keeps it.
- * Independently of this, writes keep the history within {@link StoreLimits#historyBytesMax()}.
+ * The policy for automatic history compaction by the leader. A revision is retained if either limit
+ * covers it. Independently, writes keep the history within {@link StoreLimits#historyBytesMax()}.
  *
- * @param everyMillis the time between two compactions; 0 for none, to 100 years
- * @param keptMillis every revision that was current within this time stays; 0 to 100 years
- * @param keptRevisions this many revisions before the current one stay; not negative
- * @param atQuota whether the leader compacts to the bounds of {@link #STANDARD} when history fills
- *     the quota
+ * @param everyMillis the interval between compactions, up to 100 years; 0 disables them
+ * @param keptMillis every revision that was current within this period is retained; 0 to 100 years
+ * @param keptRevisions the number of revisions retained before the current one; not negative
+ * @param atQuota whether the leader compacts to the limits of {@link #STANDARD} when history fills
+ * the quota
  */
 public record AutoCompaction(
     long everyMillis, long keptMillis, long keptRevisions, boolean atQuota) {
   private static final long MINUTE = 60_000;
   private static final long CENTURY = 36_525 * 24 * 60 * MINUTE;
 
-  /** For programs that never compact: keeps 5 minutes, and 10,000 revisions at least. */
+  /**
+   * The default policy, for applications that never compact: retains 5 minutes of history and at
+   * least 10,000 revisions.
+   */
   public static final AutoCompaction STANDARD =
       new AutoCompaction(MINUTE, 5 * MINUTE, 10_000, true);
 
@@ -26,9 +29,9 @@ public record AutoCompaction(
   public static final AutoCompaction OFF = new AutoCompaction(0, 0, 0, true);
 
   /**
-   * Checks every bound.
+   * Validates the settings.
    *
-   * @throws IllegalArgumentException naming the setting, its value and its range
+   * @throws IllegalArgumentException if a setting is out of range
    */
   public AutoCompaction {
     Check.range("everyMillis", everyMillis, 0, CENTURY);
@@ -37,21 +40,24 @@ public record AutoCompaction(
   }
 
   /**
-   * Etcd's mode {@code periodic}: compacts once in this time, and at least hourly. Zero is {@link
-   * #OFF}.
+   * Returns the equivalent of etcd's {@code periodic} mode, which compacts once per retention
+   * period and at least hourly. Zero yields {@link #OFF}.
    */
   public static AutoCompaction periodic(Duration kept) {
     return new AutoCompaction(Math.min(kept.toMillis(), 60 * MINUTE), kept.toMillis(), 0, true);
   }
 
-  /** Etcd's mode {@code revision}: compacts every 5 minutes. Zero is {@link #OFF}. */
+  /**
+   * Returns the equivalent of etcd's {@code revision} mode, which compacts every 5 minutes. Zero
+   * yields {@link #OFF}.
+   */
   public static AutoCompaction revisions(long kept) {
     return kept == 0 ? OFF : new AutoCompaction(5 * MINUTE, 0, kept, true);
   }
 
   /**
-   * The same, but a store that is full of history refuses writes until a compaction is due or asked
-   * for.
+   * Returns a copy that does not compact at the quota. A store that is full of history then rejects
+   * writes until the next scheduled or requested compaction.
    */
   public AutoCompaction keepingHistoryAtQuota() {
     return new AutoCompaction(everyMillis, keptMillis, keptRevisions, false);

@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first pairs by an order among many that are offered, found with the memory of twice as many
- * as are wanted. Pairs that are equal by the order stay in the order in which they were offered.
+ * Selects the top k pairs in a given order, using memory for about 2k pairs. The selection is
+ * stable.
  */
 final class BestPairs {
-  /** Fewer than these are not worth being sorted out. */
+  /** The minimum number of pairs that is worth sorting and trimming. */
   private static final int SORTED_OUT_LEAST = 64;
 
   private final Comparator<KeyValue> order;
@@ -20,7 +20,7 @@ final class BestPairs {
   private final List<KeyValue> kept = new ArrayList<>();
   private long offered;
 
-  /** The last of the best so far; a pair that does not come before it is not among them. */
+  /** The last of the current top pairs. Pairs that do not precede it are discarded. */
   private @Nullable KeyValue last;
 
   BestPairs(Comparator<KeyValue> order, long limit, RequestBudget budget) {
@@ -58,7 +58,6 @@ final class BestPairs {
     return kept.size();
   }
 
-  /** The best ones, in order. */
   List<KeyValue> sorted() {
     sortOut();
     return kept;

@@ -6,11 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One put or deletion of one key. Immutable; it shares its pairs with the tree and with other
- * changes.
+ * A put or delete of one key. Immutable. Its pairs are shared with the tree and with other changes.
  */
 public final class Change {
-  /** The memory of a change beside its pairs, in bytes. */
+  /** The memory used by a change, excluding its pairs, in bytes. */
   static final int OVERHEAD_BYTES = 56;
 
   private final long revision;
@@ -18,10 +17,10 @@ public final class Change {
   private final @Nullable KeyValue before;
   private final @Nullable KeyValue after;
 
-  /** Empty if one of the pairs has the key, which saves an object for each change. */
+  /** Empty if either pair provides the key, which saves one object per change. */
   private final Bytes ownKey;
 
-  /** Both pairs, where present, must have the key. */
+  /** Creates a change. Each non-null pair must have the given key. */
   public Change(
       long revision, int sub, Bytes key, @Nullable KeyValue before, @Nullable KeyValue after) {
     this.revision = revision;
@@ -31,52 +30,55 @@ public final class Change {
     this.ownKey = before == null && after == null ? Bytes.wrap(key.toArray()) : Bytes.EMPTY;
   }
 
-  /** All changes of one transaction, or of one lease's end, have the same revision. */
+  /**
+   * Returns the revision, which is shared by all changes of one transaction or one lease expiration
+   * or revocation.
+   */
   public long revision() {
     return revision;
   }
 
-  /** The place among the changes of the revision, from 0. */
+  /** Returns the zero-based position of this change within its revision. */
   public int sub() {
     return sub;
   }
 
-  /** May share its array with a value, see {@link KeyValue}. */
+  /** Returns the key, which may share its array with a value; see {@link KeyValue}. */
   public Bytes key() {
     KeyValue pair = after != null ? after : before;
     return pair != null ? pair.key() : ownKey;
   }
 
   /**
-   * The replaced pair; null for a creation, and for a change at the revision of the latest
-   * compaction.
+   * Returns the previous pair, or null if the key was created or the change is at the compaction
+   * revision.
    */
   public @Nullable KeyValue before() {
     return before;
   }
 
-  /** The new pair; null for a deletion. */
+  /** Returns the new pair, or null for a deletion. */
   public @Nullable KeyValue after() {
     return after;
   }
 
   /**
-   * The memory that dropping this change frees. The new pair is counted by the tree or by a later
-   * change.
+   * Returns the memory freed by dropping this change. The new pair is counted by the tree or by a
+   * later change.
    */
   long sizeBytes() {
     return OVERHEAD_BYTES
         + (before != null ? before.heapBytes() : KeyValue.arrayBytes(ownKey.length()));
   }
 
-  /** This change without a pair of an earlier revision. */
+  /** Returns this change without any pair from an earlier revision. */
   Change compacted() {
     return before == null || before.modRevision() == revision
         ? this
         : new Change(revision, sub, key(), null, after);
   }
 
-  /** Like the size, it leaves the content of the new pair to the tree or to a later change. */
+  /** Excludes the new pair, which is hashed by the tree or by a later change. */
   long contentHash() {
     long hash = ContentHash.add(ContentHash.add(after == null ? 1 : 2, revision), sub);
     return ContentHash.mixed(

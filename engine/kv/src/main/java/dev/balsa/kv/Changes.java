@@ -32,12 +32,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The changes of one command to a store: invisible to readers until it is complete, dropped if it
- * fails.
+ * Executes one command against a store. The changes are invisible to readers until the command
+ * completes, and are discarded if it fails.
  */
 final class Changes {
 
-  /** The length of the least number, with its sign. */
+  /** The length of Long.MIN_VALUE in decimal, including the sign. */
   private static final int NUMBER_BYTES_MAX = 20;
 
   private final StoreView before;
@@ -50,7 +50,7 @@ final class Changes {
     this.draft = new Draft(before);
   }
 
-  /** Does the command of an entry, unless the store becomes larger by it than it allows. */
+  /** Applies the command of an entry, or rejects it if it would exceed the quota. */
   StoreView.Trial apply(Command command, long index) {
     Response response = run(command.request(), command.caller());
     if (response instanceof ErrorResponse) {
@@ -62,7 +62,6 @@ final class Changes {
             new ErrorResponse(KvError.NO_SPACE), StoreQuota.refused(before).unchangedAt(index));
   }
 
-  /** Does a request. */
   Response run(Request request) {
     return run(request, Caller.TRUSTED);
   }
@@ -80,7 +79,7 @@ final class Changes {
         case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
         case ControlRequest control -> new ControlChanges(before, draft).run(control);
-        // Only outside of a transaction does etcd take a negative revision for the current one.
+        // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
             Ranges.answer(draft.tree(), draft.revision(), range, budget);
         case RequestOp op -> one(op);
@@ -90,7 +89,7 @@ final class Changes {
     }
   }
 
-  /** The store afterwards. */
+  /** Returns the resulting view. */
   StoreView published(long index) {
     return draft.published(index);
   }
@@ -100,7 +99,7 @@ final class Changes {
       case PutRequest put -> put(put);
       case RangeRequest range -> range(range);
       case DeleteRangeRequest delete -> deleteRange(delete);
-      case TxnRequest txn -> throw new IllegalStateException("decided before it is done: " + txn);
+      case TxnRequest txn -> throw new IllegalStateException("transaction branch must be selected before execution: " + txn);
     };
   }
 
@@ -212,7 +211,7 @@ final class Changes {
         draft.revision(), gone.size(), request.prevKv() ? gone : List.of());
   }
 
-  /** Which list of a transaction is done, and of every transaction in that list. */
+  /** The selected branch of a transaction and of each transaction nested in that branch. */
   private record Decision(boolean succeeds, List<Decision> nested) {}
 
   private Decision decide(TxnRequest txn) {

@@ -15,32 +15,32 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.Response;
 
 /**
- * Requests as proposals for the log, and answers as results of {@link Store#apply}. Safe for use by
- * many threads.
+ * Encodes and decodes requests as log commands, and responses as results of {@link Store#apply}.
+ * Thread-safe.
  */
 public final class Commands {
   /**
-   * The first byte of every command and answer. Another number is needed whenever a member of the
-   * version before would read a command otherwise or not at all: members of one format refuse the
-   * same bytes.
+   * The format version, which is the first byte of every command and response. It must change
+   * whenever the previous version would decode a command differently or not at all, so that members
+   * with the same format reject the same bytes.
    */
   static final int FORMAT = 3;
 
   private Commands() {}
 
   /**
-   * Encodes a request of the member itself or of its program, which needs no permission.
+   * Encodes a request from the member itself or its application, which needs no permissions.
    *
-   * @param limits the limits to check it against first
-   * @throws KvException if it breaks a rule of the API or a limit; nothing need be proposed then
+   * @param limits the limits to validate the request against
+   * @throws KvException if the request violates an API rule or a limit
    */
   public static Bytes encode(Request request, StoreLimits limits) {
     return encode(request, limits, Caller.TRUSTED);
   }
 
   /**
-   * As {@link #encode(Request, StoreLimits)}, for a caller whose permissions the store checks when
-   * it applies the command.
+   * Encodes a request like {@link #encode(Request, StoreLimits)}, for a caller whose permissions
+   * are checked when the command is applied.
    */
   public static Bytes encode(Request request, StoreLimits limits, Caller caller) {
     KvError wrong = limits.check(request);
@@ -67,9 +67,9 @@ public final class Commands {
   }
 
   /**
-   * Decodes a proposal. The result shares the given bytes.
+   * Decodes a command. The result shares the given bytes.
    *
-   * @throws MalformedBytesException if it is not a command of this version
+   * @throws MalformedBytesException if the bytes are not a valid command in this format
    */
   public static Command decode(Bytes encoded) {
     ByteReader in = start("a command", encoded);
@@ -85,12 +85,12 @@ public final class Commands {
     return command;
   }
 
-  /** Whether bytes begin as the commands of another version do. */
+  /** Returns whether the first byte is a different format version. */
   static boolean isOfAnotherFormat(Bytes encoded) {
     return !encoded.isEmpty() && encoded.at(0) != FORMAT;
   }
 
-  /** Encodes an answer. */
+  /** Encodes a response. */
   public static Bytes encodeResponse(Response response) {
     ByteWriter out = new ByteWriter(ResponseCodec.sizeHint(response));
     out.octet(FORMAT);
@@ -99,12 +99,12 @@ public final class Commands {
   }
 
   /**
-   * Decodes an answer. The result shares the given bytes.
+   * Decodes a response. The result shares the given bytes.
    *
-   * @throws MalformedBytesException if it is not an answer of this version
+   * @throws MalformedBytesException if the bytes are not a valid response in this format
    */
   public static Response decodeResponse(Bytes encoded) {
-    ByteReader in = start("an answer", encoded);
+    ByteReader in = start("a response", encoded);
     Response response = ResponseCodec.read(in);
     in.end();
     return response;
@@ -115,7 +115,7 @@ public final class Commands {
     int format = in.octet("its format");
     if (format != FORMAT) {
       throw in.malformed(
-          "is of format " + format + ", and this version reads format " + FORMAT + " only");
+          "has format " + format + ", but this version supports format " + FORMAT + " only");
     }
     return in;
   }

@@ -7,7 +7,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * 64-bit hashes of the parts of a store. Their sum is a hash of the store that a write can update.
+ * Computes 64-bit hashes of the parts of a store. The store's hash is their sum, so a write can
+ * update it incrementally.
  */
 public final class ContentHash {
   private static final VarHandle LONGS =
@@ -30,7 +31,7 @@ public final class ContentHash {
     return mixed(hash);
   }
 
-  /** Spreads every bit over all bits. */
+  /** Mixes the bits of a value so that each input bit affects all output bits. */
   public static long mixed(long value) {
     long mixed = value;
     mixed = (mixed ^ (mixed >>> 33)) * 0xff51afd7ed558ccdL;
@@ -38,12 +39,12 @@ public final class ContentHash {
     return mixed ^ (mixed >>> 33);
   }
 
-  /** The hash with one more number in it. */
+  /** Returns the hash combined with a number. */
   public static long add(long hash, long value) {
     return Long.rotateLeft((hash ^ value) * ODD, 31);
   }
 
-  /** The hash with more bytes, and their length, in it. */
+  /** Returns the hash combined with a byte string and its length. */
   public static long add(long hash, Bytes bytes) {
     return addContent(add(hash, bytes.length()), bytes);
   }

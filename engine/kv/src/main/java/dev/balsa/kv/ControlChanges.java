@@ -27,15 +27,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Does a {@link ControlRequest} on a draft. */
+/** Applies a {@link ControlRequest} to a draft. */
 final class ControlChanges {
   /**
-   * A tick ends no further lease once it has deleted this many keys. A lease without keys counts as
-   * one.
+   * The number of deleted keys after which a tick stops expiring leases. A lease without keys
+   * counts as one key.
    */
   static final int EXPIRED_KEYS_PER_TICK = 1000;
 
-  /** The most alarms that clients may raise. */
+  /** The maximum number of alarms that clients may raise. */
   static final int ALARMS_MAX = 256;
 
   private final StoreView before;
@@ -46,7 +46,7 @@ final class ControlChanges {
     this.draft = draft;
   }
 
-  /** Throws a {@link KvException} to refuse the request. */
+  /** Executes the request, or throws a {@link KvException} to reject it. */
   ControlResponse run(ControlRequest request) {
     return switch (request) {
       case CompactionRequest compaction -> compact(compaction.revision());
@@ -123,8 +123,8 @@ final class ControlChanges {
   }
 
   /**
-   * The same on every member. It depends on the index, so that the id of an ended lease does not
-   * come again.
+   * Returns a deterministic ID. It depends on the applied index, so that the ID of an expired or
+   * revoked lease is not reused.
    */
   private long unusedId() {
     long seed = ContentHash.add(before.stateHash(), before.appliedIndex());

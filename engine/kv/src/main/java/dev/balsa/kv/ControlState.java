@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The state of a store beside its keys and their history. Most writes leave it as it is.
+ * The state of a store other than its keys and their history. Most writes do not change it.
  *
- * @param restoring whether a restore waits for the next term to raise the revisions
+ * @param restoring whether a restore is waiting for the next term to raise the revisions
  */
 record ControlState(
     long logTimeMillis,
@@ -91,7 +91,6 @@ record ControlState(
     return new ControlState(logTimeMillis, leases, alarms, members, auth, quotas, isRestoring);
   }
 
-  /** As {@link StoreView#quotaBytes()}. */
   long quotaBytes() {
     long least = QuotaRequest.NONE;
     for (long bytes : quotas.values()) {
@@ -100,17 +99,16 @@ record ControlState(
     return least;
   }
 
-  /** As {@link StoreView#quotaBytes(long)}. */
   long quotaBytes(long member) {
     return Objects.requireNonNullElse(quotas.get(member), QuotaRequest.NONE);
   }
 
-  /** Whether anything here ends by log time, so that the leader has to propose ticks. */
+  /** Returns whether anything can expire, which requires the leader to propose ticks. */
   boolean needsTicks() {
     return !leases.isEmpty() || auth.tokenCount() > 0;
   }
 
-  /** The memory that counts against the quota. Alarms and members are few. */
+  /** Returns the memory that counts toward the quota. Alarms and members are negligible. */
   long sizeBytes() {
     return leases.sizeBytes();
   }
@@ -131,7 +129,10 @@ record ControlState(
     return out.written();
   }
 
-  /** Writes this part of a snapshot. The pairs say which keys a lease has. */
+  /**
+   * Writes this part of a snapshot. The keys of a lease are omitted because each pair records its
+   * lease.
+   */
   void write(SnapshotOutput out) throws IOException {
     out.buffer().varint(logTimeMillis).varint(leases.size());
     for (Lease lease : leases.all()) {

@@ -6,9 +6,9 @@ import dev.balsa.kv.tree.Tree;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store while one command changes it. It keeps pairs, history, leases, sizes and hash in step. It
- * shares its structures with the published view and alters none, so a command that fails half way
- * needs no undoing.
+ * The working copy of a store during one command. Keeps the pairs, history, leases, sizes and hash
+ * consistent. It shares structure with the published view but never modifies it, so a failed
+ * command needs no rollback.
  */
 final class Draft {
   private Tree tree;
@@ -49,7 +49,6 @@ final class Draft {
     return nextSub > 0 ? nextRevision : nextRevision - 1;
   }
 
-  /** As {@link StoreView#liveBytes}. */
   long liveBytes() {
     return pairBytes + control.sizeBytes();
   }
@@ -58,13 +57,13 @@ final class Draft {
     return hasPut;
   }
 
-  /** Gives the following changes a revision of their own. */
+  /** Starts a new revision for subsequent changes. */
   void endRevision() {
     nextRevision = revision() + 1;
     nextSub = 0;
   }
 
-  /** Writes a key whose present pair is {@code old}. The lease must be 0 or exist. */
+  /** Writes a key whose current pair is {@code old}. The lease must be 0 or must exist. */
   void put(@Nullable KeyValue old, Bytes key, Bytes value, long lease) {
     KeyValue pair =
         old == null
@@ -84,7 +83,6 @@ final class Draft {
     hasPut = true;
   }
 
-  /** Deletes a pair of the tree. */
   void delete(KeyValue pair) {
     subtract(pair, 0);
     tree = tree.without(pair.key());
@@ -99,13 +97,13 @@ final class Draft {
     }
   }
 
-  /** Raises the revision without a change, and lets the history begin there. */
+  /** Raises the revision without a change and compacts the history at the new revision. */
   void skipRevisions(long count) {
     nextRevision += count;
     compact(revision());
   }
 
-  /** Does nothing if the history begins there or later. */
+  /** Has no effect if the history is already compacted at this or a later revision. */
   void compact(long revision) {
     if (revision > history.compactRevision()) {
       history = history.compacted(revision);

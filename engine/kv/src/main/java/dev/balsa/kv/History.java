@@ -8,15 +8,18 @@ import java.util.Objects;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of a store from its latest compaction on, ordered by revision and sub. Immutable. */
+/**
+ * The changes to a store since its last compaction, ordered by revision and sub-revision.
+ * Immutable.
+ */
 public final class History {
   static final History EMPTY = startingAt(0);
 
   private static final int CHUNK = HistoryChunk.CHANGES_MAX;
 
   /*
-   * A position counts slots from the start of the first chunk. Members that have restored a snapshot
-   * cut their chunks elsewhere, so no answer may depend on a position.
+   * Positions count slots from the start of the first chunk. Chunk boundaries differ on members
+   * that restored a snapshot, so no response may depend on a position.
    */
   private final HistoryChunk[] full;
   private final HistoryChunk last;
@@ -44,25 +47,25 @@ public final class History {
     return new History(new HistoryChunk[0], HistoryChunk.EMPTY, 0, compactRevision, 0, 0);
   }
 
-  /** The oldest revision that can be read and watched; 0 before the first compaction. */
+  /** Returns the oldest revision that can be read or watched, or 0 before the first compaction. */
   public long compactRevision() {
     return compactRevision;
   }
 
-  /** The number of changes. */
+  /** Returns the number of changes. */
   public int size() {
     return end() - start;
   }
 
-  /** The memory of the changes and of the pairs that they have replaced, in bytes. */
+  /** Returns the memory used by the changes and the pairs that they replaced, in bytes. */
   public long sizeBytes() {
     return fullBytes + last.sizeBytes();
   }
 
   /**
-   * The kept changes of a revision and all later ones, as an immutable list with random access.
-   * Takes logarithmic time and copies nothing. A caller that must miss no change checks {@link
-   * #compactRevision} first.
+   * Returns the retained changes at and after a revision, as an immutable random-access list. Takes
+   * logarithmic time and copies nothing. To detect missing changes, check {@link #compactRevision}
+   * first.
    */
   public List<Change> from(long revision) {
     return new Suffix(position(revision));
@@ -88,7 +91,10 @@ public final class History {
         fullHash + grown.hash());
   }
 
-  /** Drops whole chunks unseen, and copies only those that hold the revision itself. */
+  /**
+   * Drops whole chunks without reading them, and copies only those that contain the revision
+   * itself.
+   */
   History compacted(long revision) {
     int first = position(revision);
     int lastTouched = position(revision + 1) / CHUNK;
@@ -112,7 +118,7 @@ public final class History {
         hash);
   }
 
-  /** The least revision after which the changes take at most so many bytes. */
+  /** Returns the lowest revision after which the changes use at most the given number of bytes. */
   long revisionThatLeaves(long bytes) {
     long left = sizeBytes();
     int position = start;
@@ -128,7 +134,7 @@ public final class History {
     return revision;
   }
 
-  /** The first change of a key after a revision, or null. It skips chunks without the key. */
+  /** Returns the first change to a key after a revision, or null if there is none. */
   public @Nullable Change firstAfter(long revision, Bytes key) {
     long keyHash = HistoryChunk.keyHash(key);
     int first = position(revision + 1);
@@ -154,8 +160,8 @@ public final class History {
   }
 
   /**
-   * The position of the first change that is not before a revision. Searches from the end, where
-   * watchers read.
+   * Returns the position of the first change at or after a revision. Searches from the end, where
+   * watchers usually read.
    */
   private int position(long revision) {
     int high = end();

@@ -5,14 +5,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Up to {@link #CHANGES_MAX} consecutive changes of a {@link History}. Immutable to its readers.
- */
+/** Up to {@link #CHANGES_MAX} consecutive changes of a {@link History}. Effectively immutable. */
 final class HistoryChunk {
   /*
-   * A chunk shares its array with the chunks that grow out of it, and reads only its own beginning.
-   * Two chunks may grow out of one, since any thread may try a write on a view. The first claims
-   * the next slot, and the second copies the array.
+   * A chunk shares its array with the chunks derived from it and reads only its own prefix. Two
+   * chunks can be derived from the same one, because any thread may attempt a write on a view. The
+   * first claims the next slot, and the second copies the array.
    */
 
   static final int CHANGES_MAX = 1024;
@@ -29,8 +27,8 @@ final class HistoryChunk {
   private final long hash;
 
   /**
-   * A hash table with linear probing: a cell has a part of the hash of a key above its slot. The
-   * first reader makes it, so writes do not pay for it.
+   * A hash table with linear probing. Each cell holds part of a key's hash in the high bits and its
+   * slot in the low bits. Built lazily by the first reader to keep writes cheap.
    */
   private volatile int @Nullable [] index;
 
@@ -68,7 +66,7 @@ final class HistoryChunk {
         grown, size + 1, sizeBytes + change.sizeBytes(), hash + change.contentHash());
   }
 
-  /** A copy in which the slots of changes before a revision are empty. */
+  /** Returns a copy in which the slots of changes before the revision are empty. */
   HistoryChunk compacted(long revision) {
     Change[] kept = new Change[size];
     long keptBytes = sizeBytes;
@@ -94,7 +92,7 @@ final class HistoryChunk {
     return ContentHash.mixed(ContentHash.add(0, key));
   }
 
-  /** The first change of a key from a slot on. */
+  /** Returns the first change to a key at or after the slot. */
   @Nullable Change first(Bytes key, long keyHash, int fromSlot) {
     if (size < CHANGES_MAX) {
       for (int slot = fromSlot; slot < size; slot++) {
@@ -105,7 +103,7 @@ final class HistoryChunk {
       return null;
     }
     int[] cells = index();
-    // Probing meets the changes of a key in the order in which they were entered.
+    // Probing finds the changes to a key in insertion order.
     for (int at = cell(keyHash); cells[at] != 0; at = cell(at + 1L)) {
       int slot = cells[at] & SLOT_BITS;
       if (cells[at] - slot == tag(keyHash) && slot >= fromSlot && changes[slot].key().equals(key)) {
@@ -138,7 +136,7 @@ final class HistoryChunk {
     return (int) number & (INDEX_CELLS - 1);
   }
 
-  /** Never 0, which marks a free cell. */
+  /** Never returns 0, which marks an empty cell. */
   private static int tag(long keyHash) {
     return ((int) (keyHash >>> 32) & ~SLOT_BITS) | CHANGES_MAX;
   }

@@ -12,17 +12,18 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history in a snapshot. An instance is a history that was read and waits for the live pairs.
+ * Reads and writes the history section of a snapshot. An instance holds a decoded history until it
+ * is linked to the live pairs.
  */
 final class HistorySnapshot {
   /*
-   *   compact revision, number of changes
-   *   for each change, the oldest first:
-   *     revision minus that of the change before, sub, kind
-   *     the replaced pair if there is one; else, for a deletion, the key
+   * Format: the compaction revision and the number of changes, followed by the changes, oldest
+   * first. Each change consists of its revision delta, sub-revision and kind, and then the replaced
+   * pair if there is one, or else the key if it is a deletion.
    *
-   * The new pair of a put is not written here. It comes later, as a replaced or a live pair, and names
-   * its change by revision and sub. So each pair is stored once, and reading searches for no key.
+   * <p>The new pair of a put is not written with its change. It appears later, as a replaced or
+   * live pair, and identifies its change by revision and sub-revision. Each pair is therefore
+   * stored once, and decoding needs no key lookups.
    */
   private static final int REPLACES = 1;
   private static final int PUTS = 2;
@@ -55,7 +56,7 @@ final class HistorySnapshot {
     }
   }
 
-  /** Reads a history, and reports its size so far after each change. */
+  /** Reads a history, reporting the accumulated size after each change. */
   HistorySnapshot(SnapshotInput in, long storeRevision, LongConsumer sizeCheck) throws IOException {
     this.in = in;
     this.compactRevision = in.varint("the compact revision", 0, storeRevision);
@@ -63,12 +64,12 @@ final class HistorySnapshot {
     long revision = compactRevision;
     for (; size < count; size++) {
       if (size == revisions.length) {
-        // A damaged count must cost no memory.
+        // Grow gradually, so that a corrupt count cannot cause a large allocation.
         grow((int) Math.min(count, 4L * size + 1024));
       }
-      revision += in.varint("a step between revisions", 0, storeRevision - revision);
+      revision += in.varint("a revision delta", 0, storeRevision - revision);
       revisions[size] = revision;
-      subs[size] = (int) in.varint("a sub", 0, Integer.MAX_VALUE);
+      subs[size] = (int) in.varint("a sub-revision", 0, Integer.MAX_VALUE);
       long kind = in.varint("the kind of a change", 0, REPLACES | PUTS);
       unlinked += (kind & PUTS) != 0 ? 1 : 0;
       if ((kind & REPLACES) != 0) {
@@ -97,14 +98,14 @@ final class HistorySnapshot {
     afters = Arrays.copyOf(afters, capacity);
   }
 
-  /** Gives a pair to the change that wrote it, if that change is kept. */
+  /** Links a pair to the change that wrote it, if that change is retained. */
   void link(KeyValue pair) {
     if (size == 0 || pair.modRevision() < revisions[0]) {
       return;
     }
     int low = 0;
     int high = size - 1;
-    // The first guess is right if each revision has one change.
+    // The first guess is correct if each revision has exactly one change.
     int at = (int) Math.min(high, pair.modRevision() - revisions[0]);
     for (; low <= high; at = (low + high) >>> 1) {
       long order =
@@ -123,10 +124,10 @@ final class HistorySnapshot {
     }
   }
 
-  /** The history, once every live pair was linked. */
+  /** Returns the history. All live pairs must have been linked. */
   History linked() throws IOException {
     if (unlinked != 0) {
-      throw in.malformed("has a history that does not fit its pairs");
+      throw in.malformed("has a history that does not match its pairs");
     }
     History history = History.startingAt(compactRevision);
     for (int i = 0; i < size; i++) {

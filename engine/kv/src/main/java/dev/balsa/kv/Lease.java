@@ -3,23 +3,26 @@ package dev.balsa.kv;
 import dev.balsa.kv.requests.TickRequest;
 
 /**
- * A lease. Leases are ordered as they expire: by time, then by id.
+ * A lease. Leases are ordered by expiration time, then by ID.
  *
- * @param id never 0
- * @param ttlSeconds the granted time to live, at least 1
- * @param expiryMillis the log time at which it ends unless it is renewed
+ * @param id the ID; never 0
+ * @param ttlSeconds the granted time to live; at least 1
+ * @param expiryMillis the log time at which the lease expires unless it is renewed
  */
 public record Lease(long id, long ttlSeconds, long expiryMillis) implements Comparable<Lease> {
   /**
-   * The next tick may count time that passed before the grant or renewal, so the lease gets that
-   * much more.
+   * Adds the maximum tick length, because the next tick may count time from before the grant or
+   * renewal.
    */
   static Lease startingAt(long logTimeMillis, long id, long ttlSeconds) {
     return new Lease(
         id, ttlSeconds, logTimeMillis + 1000 * ttlSeconds + TickRequest.ELAPSED_MILLIS_MAX);
   }
 
-  /** The full seconds that the lease is sure to live after a log time; 0 to {@link #ttlSeconds}. */
+  /**
+   * Returns the guaranteed remaining time at a log time, in whole seconds; 0 to {@link
+   * #ttlSeconds}.
+   */
   public long remainingSeconds(long logTimeMillis) {
     return Math.max(0, expiryMillis - TickRequest.ELAPSED_MILLIS_MAX - logTimeMillis) / 1000;
   }

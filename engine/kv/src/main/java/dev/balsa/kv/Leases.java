@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The leases of a store, and the keys that are attached to each. Immutable. */
+/** The leases of a store and their attached keys. Immutable. */
 public final class Leases {
-  /** The memory of a lease, in bytes. */
+  /** The memory used by a lease, in bytes. */
   static final int LEASE_BYTES = 256;
 
-  /** The memory that attaching a key takes beside a copy of the key, in bytes. */
+  /** The memory used by attaching a key, excluding the copy of the key, in bytes. */
   static final int ATTACHMENT_BYTES = 100;
 
   static final Leases EMPTY = new Leases(ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 0, 0);
@@ -35,34 +35,34 @@ public final class Leases {
     this.hash = hash;
   }
 
-  /** The number of leases. */
+  /** Returns the number of leases. */
   public int size() {
     return byId.size();
   }
 
-  /** Whether there is no lease. */
+  /** Returns whether there are no leases. */
   public boolean isEmpty() {
     return byId.isEmpty();
   }
 
-  /** The lease with an id, or null if there is none. */
+  /** Returns the lease with the given ID, or null if there is none. */
   public @Nullable Lease get(long id) {
     WithKeys found = byId.get(id);
     return found == null ? null : found.lease;
   }
 
-  /** A new list of all leases, the next to expire first. */
+  /** Returns a new list of all leases, in order of expiration. */
   public List<Lease> all() {
     return byExpiry.values();
   }
 
-  /** The keys of a lease, in order; none if there is no such lease. */
+  /** Returns the keys of a lease in order, or an empty list if the lease does not exist. */
   public List<Bytes> keys(long id) {
     WithKeys found = byId.get(id);
     return found == null ? List.of() : found.keys.keys();
   }
 
-  /** The next lease to expire, if its time has come. */
+  /** Returns the earliest lease that has expired at the log time, or null. */
   @Nullable Lease due(long logTimeMillis) {
     Lease next = byExpiry.first();
     return next != null && next.expiryMillis() <= logTimeMillis ? next : null;
@@ -77,12 +77,12 @@ public final class Leases {
     return sizeBytes;
   }
 
-  /** Leaves the keys out: the hash of a pair covers its lease. */
+  /** Excludes the keys, because each pair's hash covers its lease. */
   long hash() {
     return hash;
   }
 
-  /** Adds a lease, or replaces the one with its id and keeps the keys. */
+  /** Adds a lease, or replaces the lease with the same ID and retains its keys. */
   Leases with(Lease lease) {
     WithKeys old = byId.get(lease.id());
     if (old == null) {
@@ -101,7 +101,7 @@ public final class Leases {
             hash + lease.contentHash() - old.lease.contentHash());
   }
 
-  /** Removes a lease whose keys are detached. */
+  /** Removes a lease. Its keys must already be detached. */
   Leases without(Lease lease) {
     return new Leases(
         byId.without(lease.id()),
@@ -110,7 +110,7 @@ public final class Leases {
         hash - lease.contentHash());
   }
 
-  /** Attaches a pair to the lease that it names, which must exist. */
+  /** Attaches a pair to its lease, which must exist. */
   Leases attached(KeyValue pair) {
     WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
     Bytes key = pair.copyOfKey();

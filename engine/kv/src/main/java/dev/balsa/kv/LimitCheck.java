@@ -15,7 +15,7 @@ import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Holds a request against {@link StoreLimits}. */
+/** Validates a request against {@link StoreLimits}. */
 record LimitCheck(StoreLimits limits) {
   @Nullable KvError check(Request request) {
     return switch (request) {

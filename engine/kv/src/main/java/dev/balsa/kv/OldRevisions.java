@@ -8,25 +8,22 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.tree.Tree;
 import java.util.List;
 
-/**
- * Makes the pairs of an old revision from those of a later one, by undoing the changes between
- * them.
- */
+/** Reconstructs a past revision by undoing the changes made since. */
 final class OldRevisions {
-  /** Passing over so many changes counts as one visited key. */
+  /** The number of scanned changes that count as one visited key. */
   private static final int SCANNED_PER_VISIT = 16;
 
-  /** The same for one key, which each chunk finds by an index. */
+  /** The number of changes that count as one visited key in an indexed single-key lookup. */
   private static final int INDEXED_PER_VISIT = 256;
 
   private OldRevisions() {}
 
-  /** The number that etcd compares with: before its first compaction it is -1. */
+  /** Returns the compaction revision as etcd represents it: -1 before the first compaction. */
   static long etcdCompactRevision(StoreView view) {
     return view.compactRevision() == 0 ? -1 : view.compactRevision();
   }
 
-  /** Throws a {@link KvException} if the view cannot show a revision. */
+  /** Throws a {@link KvException} if the revision is compacted or in the future. */
   static void check(StoreView view, long revision) {
     if (revision > view.revision()) {
       throw new KvException(KvError.FUTURE_REVISION);
@@ -37,8 +34,8 @@ final class OldRevisions {
   }
 
   /**
-   * A tree in which the keys of a request are as they were at its revision. Other keys may be of
-   * any time.
+   * Returns a tree in which the requested keys have their state at the requested revision. The
+   * state of other keys is unspecified.
    */
   static Tree treeFor(StoreView view, RangeRequest request, RequestBudget budget) {
     List<Change> later = view.history().from(request.revision() + 1);
@@ -54,14 +51,14 @@ final class OldRevisions {
     return pair == null ? Tree.EMPTY : Tree.EMPTY.with(pair);
   }
 
-  /** Undoes, within a range, the changes that led from a revision to a tree. */
+  /** Undoes the changes made to a key range after the revision. */
   static Tree undo(
       Tree tree, List<Change> changes, long revision, KeyRange keys, RequestBudget budget) {
     budget.visit(changes.size() / SCANNED_PER_VISIT);
     Tree undone = tree;
     for (Change change : changes.reversed()) {
       KeyValue before = change.before();
-      // If the replaced pair is too new as well, an earlier change of the key decides.
+      // If the replaced pair is also too new, an earlier change to the key determines the result.
       if ((before == null || before.modRevision() <= revision) && keys.contains(change.key())) {
         budget.visit();
         if (before != null) {

@@ -15,14 +15,14 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a {@link RangeRequest} from a tree. */
+/** Evaluates a {@link RangeRequest} against a tree. */
 final class Ranges {
   private Ranges() {}
 
   /**
-   * Answers without regard to the request's revision.
+   * Evaluates the request, ignoring its revision.
    *
-   * @throws KvException if that takes more than the budget has
+   * @throws KvException if the budget is exceeded
    */
   static RangeResponse answer(
       Tree tree, long revision, RangeRequest request, RequestBudget budget) {
@@ -34,7 +34,7 @@ final class Ranges {
     if (request.countOnly() || count == 0) {
       return new RangeResponse(revision, List.of(), false, count);
     }
-    // No list is longer, and twice this is still a number.
+    // No list can be longer, and doubling this value cannot overflow.
     long limit = request.limit() > 0 ? Math.min(request.limit(), Integer.MAX_VALUE) : count;
     List<KeyValue> pairs;
     boolean more;
@@ -53,7 +53,7 @@ final class Ranges {
     return new RangeResponse(revision, pairs, more, count);
   }
 
-  /** Most reads are of one key, which needs no counting and no order. */
+  /** The fast path for single-key reads, which need no counting or sorting. */
   private static RangeResponse one(
       @Nullable KeyValue pair, long revision, RangeRequest request, RequestBudget budget) {
     if (pair == null || request.countOnly() || !isWithin(pair, request)) {
@@ -66,9 +66,9 @@ final class Ranges {
   }
 
   /**
-   * The first pairs by the order that was asked for. All that match have to be looked at, unless
-   * the keys come in that order, or there is none: etcd then takes the first keys, one more than
-   * asked for, and sorts those.
+   * Returns the first pairs in the requested order. All matching pairs must be scanned unless they
+   * are requested in ascending key order or no order is given. In the latter case, etcd takes the
+   * first limit + 1 keys and sorts only those.
    */
   private static BestPairs best(Tree tree, RangeRequest request, long limit, RequestBudget budget) {
     boolean bounded = isBounded(request);
@@ -129,7 +129,7 @@ final class Ranges {
     return (least == 0 || revision >= least) && (most == 0 || revision <= most);
   }
 
-  /** Pairs that are equal by it keep the order of their keys, also in descending order. */
+  /** Ties remain in ascending key order, even in a descending sort. */
   private static Comparator<KeyValue> order(RangeRequest request) {
     Comparator<KeyValue> order =
         switch (request.sortTarget()) {

@@ -10,23 +10,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers ranges, and keeps the revisions that clients page through. So the next page of a list
- * costs no more than the first, however much was written meanwhile. Safe for use by many threads.
+ * Serves range reads and caches the revisions that clients are paginating through, so that later
+ * pages cost no more than the first, regardless of concurrent writes. Thread-safe.
  */
 public final class RecentViews {
   /*
-   * The pairs of a kept tree are those of the store and its history, so a tree costs only the nodes
-   * that later writes have replaced. It must go when its revision is compacted.
+   * A cached tree shares its pairs with the store and its history, so it costs only the nodes that
+   * later writes replaced. It must be evicted when its revision is compacted.
    */
 
   static final int VIEWS_MAX = 32;
   static final long KEPT_NANOS = 60_000_000_000L;
   private static final long SWEEP_NANOS = 100_000_000;
 
-  /** All kept trees together may be this many changes behind, or as many as the store has keys. */
+  /**
+   * The cached trees may lag by this many changes in total, or by the store's key count if that is
+   * greater.
+   */
   private static final long BEHIND_LEAST = 10_000;
 
-  /** The keys of the range are in the tree as they were at the revision. */
+  /** A tree in which the keys of the range have their state at the revision. */
   private record Kept(long revision, KeyRange keys, Tree tree, long usedNanos) {
     boolean covers(long wantedRevision, KeyRange wanted) {
       Bytes to = keys.to();
@@ -36,19 +39,19 @@ public final class RecentViews {
     }
   }
 
-  /** The most recently used first. */
+  /** Ordered from most to least recently used. */
   private final List<Kept> kept = new ArrayList<>();
 
   private volatile long sweptCompactRevision;
   private volatile long sweptNanos;
 
-  /** Keeps nothing yet. */
+  /** Creates an empty cache. */
   public RecentViews() {}
 
   /**
-   * Answers as {@link StoreView#range(RangeRequest, RequestBudget)} does.
+   * Reads a range like {@link StoreView#range(RangeRequest, RequestBudget)}.
    *
-   * @param view of the same store in all calls
+   * @param view a view of the same store in every call
    */
   public RangeResponse range(
       StoreView view, RangeRequest request, RequestBudget budget, long nowNanos) {
@@ -73,8 +76,8 @@ public final class RecentViews {
   }
 
   /**
-   * Drops the revisions that are compacted, unused for a minute, or too costly. Cheap enough to be
-   * called with each new view.
+   * Evicts revisions that are compacted, unused for a minute, or too expensive to retain. Cheap
+   * enough to call for every new view.
    */
   public void expire(StoreView view, long nowNanos) {
     if (view.compactRevision() != sweptCompactRevision

@@ -8,15 +8,15 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
 /**
- * The keys that one request may still visit, and the bytes that its answer may still have. Both are
- * counted while the work goes on, so a request that asks for too much is refused before it has
- * taken the time or the memory. Each request has its own; one thread uses it.
+ * Limits the keys that one request may visit and the size of its response. Both are counted during
+ * execution, so an oversized request is rejected before it consumes excessive time or memory. Each
+ * request has a separate budget. Not thread-safe.
  */
 public final class RequestBudget {
-  /** Visited keys between two checks whether the client still waits. */
+  /** The number of visited keys between cancellation checks. */
   static final int KEYS_PER_QUESTION = 1024;
 
-  /** A value that is compared counts as one more key for each part of this many bytes. */
+  /** Comparing this many bytes of a value counts as visiting one more key. */
   static final int COMPARED_BYTES_PER_KEY = 1024;
 
   private final long visitedKeysMax;
@@ -27,12 +27,12 @@ public final class RequestBudget {
   private long nextQuestion = KEYS_PER_QUESTION;
 
   /**
-   * A budget of which nothing has been used.
+   * Creates an unused budget.
    *
-   * @param visitedKeysMax as {@link StoreLimits#visitedKeysMax()}
-   * @param answerBytesMax as {@link StoreLimits#answerBytesMax()}
-   * @param isOver whether the request was answered or given up meanwhile; asked once for every
-   *     1,024 keys. The work then ends with a {@link CancellationException}
+   * @param visitedKeysMax see {@link StoreLimits#visitedKeysMax()}
+   * @param answerBytesMax see {@link StoreLimits#answerBytesMax()}
+   * @param isOver returns whether the request has completed or been canceled; polled every 1,024
+   * keys. If it returns true, execution stops with a {@link CancellationException}
    */
   public RequestBudget(long visitedKeysMax, long answerBytesMax, BooleanSupplier isOver) {
     this.visitedKeysMax = visitedKeysMax;
@@ -40,28 +40,28 @@ public final class RequestBudget {
     this.isOver = isOver;
   }
 
-  /** The budget of a command, the same on every member that applies it. */
+  /** Returns the budget of a command, which is the same on every member. */
   static RequestBudget of(Command command) {
     long answerBytesMax = Math.min(command.answerBytesMax(), StoreLimits.ANSWER_BYTES_MOST);
     return new RequestBudget(command.visitedKeysMax(), answerBytesMax, () -> false);
   }
 
-  /** A budget without end. */
+  /** Returns a budget without limits. */
   public static RequestBudget unlimited() {
     return new RequestBudget(Long.MAX_VALUE, Long.MAX_VALUE, () -> false);
   }
 
   /**
-   * A key is looked at.
+   * Counts a visited key.
    *
-   * @throws KvException if those were too many
-   * @throws CancellationException if the request was cancelled
+   * @throws KvException if the limit is exceeded
+   * @throws CancellationException if the request was canceled
    */
   void visit() {
     visit(1);
   }
 
-  /** A pair is looked at, and its value compared with another one. */
+  /** Counts a visited pair whose value is compared. */
   void visitAndCompareValue(KeyValue pair) {
     visit(1 + pair.valueLength() / COMPARED_BYTES_PER_KEY);
   }
@@ -74,15 +74,15 @@ public final class RequestBudget {
     if (visitedKeys >= nextQuestion) {
       nextQuestion = visitedKeys + KEYS_PER_QUESTION;
       if (isOver.getAsBoolean()) {
-        throw new CancellationException("the request is over, and its answer not wanted any more");
+        throw new CancellationException("the request was canceled or has already completed");
       }
     }
   }
 
   /**
-   * A pair becomes part of the answer.
+   * Counts a pair toward the response size.
    *
-   * @throws KvException if the answer is too large with it
+   * @throws KvException if the response becomes too large
    */
   void answer(KeyValue pair) {
     answerBytes += pair.sizeBytes();
@@ -90,9 +90,9 @@ public final class RequestBudget {
   }
 
   /**
-   * The answer will have this many more pairs, which are not known yet.
+   * Checks that the given number of additional pairs can fit in the response.
    *
-   * @throws KvException if the answer is too large even if they are the shortest
+   * @throws KvException if the response would be too large even with the smallest pairs
    */
   void expectAnswers(int pairs) {
     checkAnswer(answerBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);

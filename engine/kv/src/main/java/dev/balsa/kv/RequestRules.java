@@ -22,16 +22,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of etcd's API for a request, which depend neither on the state nor on limits. */
+/** The validation rules of etcd's API that do not depend on state or limits. */
 final class RequestRules {
   /*
-   * The rule that a transaction writes no key twice is checked the way etcd checks it, because a
-   * transaction that etcd accepts must be accepted here:
-   *   - nested transactions are looked at in order, each with what its elders and this level's own
-   *     deletions enclose; so a put in an earlier one and a deletion in a later one may meet;
-   *   - the two lists of one transaction exclude each other and may share keys;
-   *   - a deletion without end, and one whose end is not above its key, encloses nothing. The
-   *     former was measured on 3.4.23: it takes a deletion of everything beside a put.
+   * The duplicate-key rule is checked exactly as in etcd, because every transaction that etcd
+   * accepts must be accepted here.
+   * <ul>
+   * <li>Nested transactions are checked in order, each against its earlier siblings and the
+   * deletions of the enclosing level. A put in an earlier one may therefore overlap a deletion in a
+   * later one.
+   * <li>The two branches of a transaction are mutually exclusive and may share keys.
+   * <li>An open-ended deletion, or one whose end is not greater than its key, covers no keys. The
+   * former was observed in etcd 3.4.23, which accepts a delete-all together with a put.
+   * </ul>
    */
 
   private RequestRules() {}
@@ -101,7 +104,7 @@ final class RequestRules {
     private final Set<Bytes> puts = new HashSet<>();
     private final TreeMap<Bytes, Bytes> deleted = new TreeMap<>();
 
-    /** Adds a list's writes; false if it writes a key twice. */
+    /** Adds the writes of a list, and returns false if a key is written twice. */
     boolean take(List<RequestOp> ops) {
       for (RequestOp op : ops) {
         if (op instanceof DeleteRangeRequest delete) {
@@ -156,7 +159,7 @@ final class RequestRules {
       }
     }
 
-    /** Joins the range with those it touches, so that none in the map overlap. */
+    /** Merges the range with those it touches, so that ranges in the map never overlap. */
     private void deletes(Bytes from, Bytes to) {
       Bytes first = from;
       Bytes last = to;

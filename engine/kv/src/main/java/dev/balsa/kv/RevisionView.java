@@ -9,8 +9,8 @@ import dev.balsa.kv.tree.Tree;
 import java.util.function.Predicate;
 
 /**
- * The pairs of a store at one revision. Immutable. Unlike a {@link StoreView} it keeps no history
- * in memory.
+ * The pairs of a store at one revision. Immutable. Unlike a {@link StoreView}, it retains no
+ * history.
  */
 public final class RevisionView {
   private final Tree tree;
@@ -21,7 +21,7 @@ public final class RevisionView {
     this.revision = revision;
   }
 
-  /** The revision of the latest write that this view shows. */
+  /** Returns the revision of the latest write in this view. */
   public long revision() {
     return revision;
   }
@@ -32,10 +32,10 @@ public final class RevisionView {
   }
 
   /**
-   * Reads within a budget. The revision in the request is ignored; the answer has that of this
-   * view.
+   * Reads a range within a budget. The request's revision is ignored, and the response has this
+   * view's revision.
    *
-   * @throws KvException if the budget does not suffice
+   * @throws KvException if the budget is exceeded
    */
   public RangeResponse range(RangeRequest request, RequestBudget budget) {
     return Ranges.answer(tree, revision, request, budget);

@@ -15,31 +15,32 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/** The bytes of a {@link StoreView}: the same for the same state on every member. */
+/**
+ * The serialized form of a {@link StoreView}. Equal states produce identical bytes on every member.
+ */
 public final class Snapshot {
   /*
-   * Numbers as ByteWriter writes them:
+   * Format, with numbers encoded by ByteWriter:
+   * <ol>
+   * <li>"balsakv" and a one-byte format version
+   * <li>applied index and revision
+   * <li>log time, leases, alarms, members and quotas (ControlState)
+   * <li>history (HistorySnapshot)
+   * <li>number of pairs
+   * <li>each pair, in key order: length-prefixed key and value, create revision, mod revision,
+   * version, lease and sub-revision
+   * <li>state hash
+   * <li>CRC32C of all preceding bytes
+   * </ol>
    *
-   *   "balsakv", one byte for the format
-   *   applied index, revision
-   *   log time, leases, alarms, members, quotas (ControlState)
-   *   history (HistorySnapshot)
-   *   number of pairs
-   *   for each pair, in the order of the keys:
-   *     key, value (a length and as many bytes each)
-   *     create revision, mod revision, version, lease, sub
-   *   state hash
-   *   CRC32C of everything before
-   *
-   * The checksum finds changes of the bytes since they were written. The hash is that of the store
-   * they came from and is computed anew from the pairs that were read, so it finds a field that
-   * this format or its reader forgot, which the checksum cannot.
+   * <p>The checksum detects corruption after writing. The state hash is recomputed from the decoded
+   * pairs, so it also detects a field that the format or the reader omits.
    */
 
-  /** The version of the format; the rest may look different in another version. */
+  /** The format version. Everything after it may differ between versions. */
   static final int FORMAT = 3;
 
-  /** The most pairs; a store can hold no more. */
+  /** The maximum number of pairs in a store. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;
 
   private static final Bytes MARK = Bytes.utf8("balsakv");
@@ -66,12 +67,12 @@ public final class Snapshot {
     out.end();
   }
 
-  /** Returns true, to be shown the next pair. */
+  /** Always returns true, so that the scan continues. */
   static boolean write(KeyValue pair, SnapshotOutput out) {
     Check.that(
         pair.key().length() <= SnapshotInput.BYTES_MAX
             && pair.valueLength() <= SnapshotInput.BYTES_MAX,
-        "no command makes a key or value that a snapshot cannot hold");
+        "key or value is too large for a snapshot");
     ByteWriter buffer = out.buffer();
     buffer.bytes(pair.key());
     buffer.varint(pair.valueLength());
@@ -92,9 +93,9 @@ public final class Snapshot {
   }
 
   /**
-   * Reads a view, up to the end of the stream.
+   * Reads a view, consuming the entire stream.
    *
-   * @throws IOException if the stream cannot be read or does not hold exactly one view
+   * @throws IOException if the stream cannot be read or does not contain exactly one view
    */
   static StoreView read(InputStream from, StoreCapacity capacity) throws IOException {
     SnapshotInput in = new SnapshotInput(from);
@@ -117,7 +118,7 @@ public final class Snapshot {
       history.link(pair);
       if (pair.lease() != 0) {
         if (leases.get(pair.lease()) == null) {
-          throw in.malformed("has a key of the unknown lease " + pair.lease());
+          throw in.malformed("has a key attached to unknown lease " + pair.lease());
         }
         leases = leases.attached(pair);
       }
@@ -139,7 +140,7 @@ public final class Snapshot {
             control.withLeases(leases));
     if (view.stateHash() != written) {
       throw in.malformed(
-          "has the state hash %016x, but its pairs make %016x"
+          "has state hash %016x, but the computed hash is %016x"
               .formatted(written, view.stateHash()));
     }
     return view;
@@ -149,7 +150,7 @@ public final class Snapshot {
     try {
       return ControlState.read(in);
     } catch (MalformedBytesException malformed) {
-      throw in.malformed("has a part that cannot be read (" + malformed.getMessage() + ")");
+      throw in.malformed("has a malformed section (" + malformed.getMessage() + ")");
     }
   }
 
@@ -181,6 +182,6 @@ public final class Snapshot {
         modRevision,
         version,
         in.varint(),
-        (int) in.varint("a sub", 0, Integer.MAX_VALUE));
+        (int) in.varint("a sub-revision", 0, Integer.MAX_VALUE));
   }
 }

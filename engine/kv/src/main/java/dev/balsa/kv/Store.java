@@ -21,28 +21,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key-value store that is the same on every member: etcd's keys, revisions and transactions, held
- * in memory.
+ * A replicated, in-memory key-value store with etcd's keys, revisions and transactions.
  *
- * <p>{@link #apply} and {@link #restore} are for one thread; everything else is safe for use by
- * many threads while that one goes on.
+ * <p>{@link #apply} and {@link #restore} must be called from a single thread. All other methods are
+ * thread-safe and may run concurrently with them.
  */
 public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
   private final StoreCapacity capacity;
   private volatile StoreView view = StoreView.EMPTY;
 
-  /** An empty store that assumes it can hold any amount of data. */
+  /** Creates an empty store with unlimited capacity. */
   public Store() {
     this.capacity = StoreCapacity.UNLIMITED;
   }
 
   /**
-   * An empty store whose {@link #apply} and {@link #restore} throw {@link
+   * Creates an empty store whose {@link #apply} and {@link #restore} throw {@link
    * CapacityExceededException} instead of exhausting the heap.
    *
-   * @param capacityBytes the largest quota that fits into the heap
-   * @param limits the limits of the member
+   * @param capacityBytes the largest quota that fits in the heap
+   * @param limits the member's limits
    */
   public Store(long capacityBytes, StoreLimits limits) {
     this.capacity = new StoreCapacity(capacityBytes, limits.commandBytesMax());
@@ -54,19 +53,19 @@ public final class Store implements StateMachine {
   }
 
   /**
-   * Applies a command that {@link Commands#encode} made. Bytes that no member of this version can
-   * read are answered with {@link KvError#MALFORMED}.
+   * Applies a command created by {@link Commands#encode}. A malformed command in this format yields
+   * {@link KvError#MALFORMED}.
    *
-   * @return the answer, for {@link Commands#decodeResponse}; its size is bounded by the command,
-   *     see {@link StoreLimits#answerBytesMax()}
-   * @throws MalformedBytesException if the command is of another format: members of the version
-   *     that made it can read it, so this one must not skip it
+   * @return the response, for {@link Commands#decodeResponse}; its size is limited by the command's
+   * {@link StoreLimits#answerBytesMax()}
+   * @throws MalformedBytesException if the command has a different format; members that support
+   * that format apply it, so this member must not skip it
    */
   @Override
   public Bytes apply(Entry entry) {
     if (entry.index() <= view.appliedIndex()) {
       throw new IllegalStateException(
-          "entry " + entry.index() + " comes after " + view.appliedIndex() + " was applied");
+          "entry " + entry.index() + " is not after applied index " + view.appliedIndex());
     }
     Response response;
     try {
@@ -86,7 +85,7 @@ public final class Store implements StateMachine {
                 "the command", entry.payload().at(0) & 0xff, Commands.FORMAT));
         throw malformed;
       }
-      // Members of this format find the same, so they go on alike.
+      // All members with this format reject the same bytes, so they stay consistent.
       response = new ErrorResponse(KvError.MALFORMED);
       view = view.unchangedAt(entry.index());
     }
@@ -105,7 +104,10 @@ public final class Store implements StateMachine {
     }
   }
 
-  /** Whether {@link #apply} can read a command, also if it then refuses it. For any thread. */
+  /**
+   * Returns why {@link #apply} cannot decode a command, or null if it can. A decodable command may
+   * still be rejected. May be called from any thread.
+   */
   @Override
   public @Nullable String refusal(Bytes command) {
     try {
@@ -116,18 +118,19 @@ public final class Store implements StateMachine {
     }
   }
 
-  /** The same as {@link #view}: takes no time, also for a large store. */
+  /** Returns {@link #view}, in constant time. */
   @Override
   public StoreView freeze() {
     return view;
   }
 
   /**
-   * Replaces the content by a snapshot of {@link StoreView#writeTo}. Until the last byte is read
-   * and checked, the store stays as it was for other readers; for that long both are in memory.
+   * Replaces the contents with a snapshot written by {@link StoreView#writeTo}. Readers see the old
+   * state until the entire snapshot has been read and verified, and both states are in memory
+   * during that time.
    *
-   * @throws IOException naming the error and its position if the stream cannot be read, holds no
-   *     whole snapshot or goes on after it, or one of another format
+   * @throws IOException if the stream cannot be read, or the snapshot is incomplete, has trailing
+   * data or has a different format
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
@@ -136,14 +139,14 @@ public final class Store implements StateMachine {
   }
 
   /**
-   * Calls a listener with each new view: after every command, and after a restore. The applier's
-   * thread calls it, so it must return at once. An exception from it stops the member.
+   * Adds a listener that is called with each new view, after every command and restore. It runs on
+   * the applier thread and must not block. If it throws an exception, the member stops.
    */
   public void addListener(Consumer<StoreView> listener) {
     listeners.add(listener);
   }
 
-  /** Ends the calls of a listener; one may still be under way. */
+  /** Removes a listener. A call may still be in progress when this method returns. */
   public void removeListener(Consumer<StoreView> listener) {
     listeners.remove(listener);
   }
@@ -154,41 +157,41 @@ public final class Store implements StateMachine {
     }
   }
 
-  /** The store as it is now. */
+  /** Returns the current view. */
   public StoreView view() {
     return view;
   }
 
   /**
-   * Reads the present state.
+   * Reads a range from the current view.
    *
-   * @throws KvException as {@link StoreView#range} does
+   * @throws KvException as specified by {@link StoreView#range}
    */
   public RangeResponse range(RangeRequest request) {
     return view.range(request);
   }
 
-  /** As {@link StoreView#revision()}. */
+  /** Returns the current {@link StoreView#revision()}. */
   public long revision() {
     return view.revision();
   }
 
-  /** As {@link StoreView#appliedIndex()}. */
+  /** Returns the current {@link StoreView#appliedIndex()}. */
   public long appliedIndex() {
     return view.appliedIndex();
   }
 
-  /** As {@link StoreView#stateHash()}. */
+  /** Returns the current {@link StoreView#stateHash()}. */
   public long stateHash() {
     return view.stateHash();
   }
 
-  /** As {@link StoreView#sizeBytes()}. */
+  /** Returns the current {@link StoreView#sizeBytes()}. */
   public long sizeBytes() {
     return view.sizeBytes();
   }
 
-  /** As {@link StoreView#keyCount()}. */
+  /** Returns the current {@link StoreView#keyCount()}. */
   public long keyCount() {
     return view.keyCount();
   }

@@ -14,9 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes a store outside of a cluster, from changes that have their revisions already: for an
- * import. Changes come in the order of revision and sub; leases may come at any time. For one
- * thread.
+ * Builds a store offline, for an import, from changes that already have revisions. Changes must be
+ * added in order of revision and sub-revision; leases may be added at any time. Not thread-safe.
  */
 public final class StoreBuilder {
   private Tree tree = Tree.EMPTY;
@@ -26,14 +25,13 @@ public final class StoreBuilder {
   private int sub = Integer.MAX_VALUE;
   private final Map<Long, Long> ttlSecondsById = new TreeMap<>();
 
-  /** Begins with an empty store. */
+  /** Creates a builder for an initially empty store. */
   public StoreBuilder() {}
 
   /**
-   * Writes a pair at its own {@link KeyValue#modRevision} and {@link KeyValue#sub}.
+   * Writes a pair at its {@link KeyValue#modRevision} and {@link KeyValue#sub}.
    *
-   * @throws IllegalArgumentException if it does not come after the last change, or no store can
-   *     have it
+   * @throws IllegalArgumentException if the pair is invalid or out of order
    */
   public void put(KeyValue pair) {
     Check.range("the length of a key", pair.key().length(), 1, SnapshotInput.BYTES_MAX);
@@ -47,7 +45,7 @@ public final class StoreBuilder {
   /**
    * Deletes a key, which may be absent if its pair was compacted.
    *
-   * @throws IllegalArgumentException if it does not come after the last change
+   * @throws IllegalArgumentException if the change is out of order
    */
   public void delete(Bytes key, long atRevision, int atSub) {
     KeyValue old = tree.find(key);
@@ -69,15 +67,15 @@ public final class StoreBuilder {
   }
 
   /**
-   * Adds or replaces a lease, which starts with its full time.
+   * Adds or replaces a lease, which starts with its full time to live.
    *
-   * @throws IllegalArgumentException if the id is 0, or the time is not 1 to {@link
-   *     LeaseGrantRequest#TTL_SECONDS_MAX}
+   * @throws IllegalArgumentException if the ID is 0, or the time to live is not 1 to {@link
+   * LeaseGrantRequest#TTL_SECONDS_MAX}
    */
   public void lease(long id, long ttlSeconds) {
     Check.range("ttlSeconds", ttlSeconds, 1, LeaseGrantRequest.TTL_SECONDS_MAX);
     if (id == 0) {
-      throw new IllegalArgumentException("no lease has the id 0");
+      throw new IllegalArgumentException("lease ID must not be 0");
     }
     ttlSecondsById.put(id, ttlSeconds);
   }
@@ -101,10 +99,10 @@ public final class StoreBuilder {
   }
 
   /**
-   * The store so far; takes a pass over all pairs. If a pair names an unknown lease, that lease has
-   * ended at the source, and it gets one second to live here.
+   * Builds a view of the current contents, in linear time. An unknown lease that a pair refers to
+   * has expired at the source, and is created with a time to live of one second.
    *
-   * @param appliedIndex less than the index of the first entry that the store will apply
+   * @param appliedIndex an index lower than that of the first entry that the store will apply
    */
   public StoreView build(long appliedIndex) {
     List<KeyValue> pairs = new ArrayList<>(tree.size());

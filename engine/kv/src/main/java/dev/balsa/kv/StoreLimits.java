@@ -7,31 +7,33 @@ import dev.balsa.kv.requests.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of a member for requests of clients, checked where a request arrives. Members may
- * differ: the last four limits matter when a command is applied, so they travel in the command.
+ * A member's limits for client requests, checked by the member that receives a request. Members may
+ * have different limits. The last four affect how a command is applied, so they are included in the
+ * command.
  *
- * @param keyBytesMax the longest key, prefix or range end, in bytes; 1 to 1 MiB, standard 64 KiB
- * @param valueBytesMax the longest value, in bytes; 0 to 64 MiB, standard 1.5 MiB
- * @param commandBytesMax the longest encoded command, in bytes; 64 to 64 MiB, standard 1.5 MiB;
- *     should not be above {@code commandBytesMax} of the core
- * @param txnOpsMax the most compares, and the most operations in each list of a transaction; a
- *     nested transaction may have as many as the longest of the three lists leaves over; 1 to
- *     10,000, standard 128
- * @param txnDepthMax how deep transactions may be nested, the outermost counted; 1 to 64, standard
- *     16
+ * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 1 MiB; the default
+ * is 64 KiB
+ * @param valueBytesMax the maximum length of a value. 0 to 64 MiB; the default is 1.5 MiB
+ * @param commandBytesMax the maximum size of an encoded command, which should not exceed the core's
+ * {@code commandBytesMax}. 64 bytes to 64 MiB; the default is 1.5 MiB
+ * @param txnOpsMax the maximum number of comparisons, and of operations per branch, in a
+ * transaction. For a nested transaction, the limit is reduced by the length of its parent's longest
+ * list. 1 to 10,000; the default is 128
+ * @param txnDepthMax the maximum nesting depth of transactions, including the outermost. 1 to 64;
+ * the default is 16
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
- *     (see {@link KeyValue#heapBytes}) is refused. The cluster uses the smallest quota of its
- *     members, see {@link StoreView#quotaBytes()}; 0 to 2^50, standard 2 GiB
- * @param answerBytesMax the largest answer of a command, which every member makes when it applies
- *     it, in bytes as {@link KeyValue#sizeBytes} counts its pairs; above it the command is refused
- *     as a whole; 0 to 16 MiB, standard 4 MiB
- * @param visitedKeysMax how many keys one request may look at; a pair whose value is compared with
- *     others counts once more for each KiB of it; 1 to 2^31, standard 1,000,000, which take some
- *     tenths of a second
- * @param historyBytesMax the memory for old revisions, in bytes; 0 to 2^50, standard 64 MiB. A
- *     write compacts the oldest revisions beyond it. History also gives way to pairs and leases,
- *     down to a sixteenth of the quota, and never causes a refusal. With {@link #HISTORY_UNLIMITED}
- *     no write compacts, and history counts against the quota, as in etcd
+ * (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its members;
+ * see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 2 GiB
+ * @param answerBytesMax the maximum size of a command's response, as measured by {@link
+ * KeyValue#sizeBytes}. Every member computes the response, and a command that exceeds the limit is
+ * rejected entirely. 0 to 16 MiB; the default is 4 MiB
+ * @param visitedKeysMax the maximum number of keys that one request may visit. Each KiB of a
+ * compared value counts as one more key. 1 to 2^31; the default is 1,000,000, which takes a few
+ * tenths of a second
+ * @param historyBytesMax the maximum memory for past revisions, beyond which a write compacts the
+ * oldest ones. 0 to 2^50; the default is 64 MiB. History also shrinks to free space for pairs and
+ * leases, down to 1/16 of the quota, and never causes a rejection. With {@link #HISTORY_UNLIMITED},
+ * writes never compact and history counts toward the quota, as in etcd
  */
 public record StoreLimits(
     int keyBytesMax,
@@ -43,13 +45,15 @@ public record StoreLimits(
     int answerBytesMax,
     long visitedKeysMax,
     long historyBytesMax) {
-  /** As {@code historyBytesMax}: only a request for it compacts the history. */
+  /** The {@code historyBytesMax} value with which only compaction requests compact the history. */
   public static final long HISTORY_UNLIMITED = 0;
 
-  /** The least {@code commandBytesMax}. */
+  /** The minimum value of {@code commandBytesMax}. */
   public static final int COMMAND_BYTES_LEAST = 64;
 
-  /** The greatest {@code answerBytesMax}: even the smallest member has memory for it. */
+  /**
+   * The maximum value of {@code answerBytesMax}, which fits in memory even on the smallest member.
+   */
   static final int ANSWER_BYTES_MOST = 16 << 20;
 
   private static final int KIB = 1 << 10;
@@ -59,14 +63,17 @@ public record StoreLimits(
   private static final long VISITED_KEYS_STANDARD = 1_000_000;
   private static final long HISTORY_BYTES_STANDARD = 64L * MIB;
 
-  /** Etcd's where it has one: 1.5 MiB for a request, 128 operations, a quota of 2 GiB. */
+  /**
+   * The default limits, which match etcd's where it has one: 1.5 MiB per request, 128 operations
+   * and a 2 GiB quota.
+   */
   public static final StoreLimits STANDARD =
       new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 16, 2048L * MIB);
 
   /**
-   * Checks every bound.
+   * Validates the limits.
    *
-   * @throws IllegalArgumentException naming the limit, its value and its range
+   * @throws IllegalArgumentException if a limit is out of range
    */
   public StoreLimits {
     Check.range("keyBytesMax", keyBytesMax, 1, MIB);
@@ -80,7 +87,7 @@ public record StoreLimits(
     Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);
   }
 
-  /** Limits with standard ones for the work of a request. */
+  /** Creates limits with the defaults for response size, visited keys and history. */
   public StoreLimits(
       int keyBytesMax,
       int valueBytesMax,
@@ -100,7 +107,7 @@ public record StoreLimits(
         HISTORY_BYTES_STANDARD);
   }
 
-  /** The same limits with another length of commands. */
+  /** Returns a copy with the given maximum command size. */
   public StoreLimits withCommandBytes(int newCommandBytesMax) {
     return new StoreLimits(
         keyBytesMax,
@@ -114,7 +121,7 @@ public record StoreLimits(
         historyBytesMax);
   }
 
-  /** The same limits with another quota. */
+  /** Returns a copy with the given quota. */
   public StoreLimits withStoreBytes(long newStoreBytesMax) {
     return new StoreLimits(
         keyBytesMax,
@@ -128,7 +135,7 @@ public record StoreLimits(
         historyBytesMax);
   }
 
-  /** The same limits with another amount of memory for old revisions. */
+  /** Returns a copy with the given history limit. */
   public StoreLimits withHistoryBytes(long newHistoryBytesMax) {
     return new StoreLimits(
         keyBytesMax,
@@ -142,7 +149,10 @@ public record StoreLimits(
         newHistoryBytesMax);
   }
 
-  /** Why a request breaks a rule of the API or one of these limits, or null if it does not. */
+  /**
+   * Returns the error if a request violates an API rule or one of these limits, or null if it is
+   * valid.
+   */
   public @Nullable KvError check(Request request) {
     KvError wrong = new LimitCheck(this).check(request);
     return wrong != null ? wrong : RequestRules.check(request);

@@ -6,27 +6,25 @@ import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.TakeRequest;
 
-/**
- * Keeps a store within the memory that a command allows; see {@link StoreLimits#historyBytesMax()}.
- */
+/** Enforces a command's quota and history limit; see {@link StoreLimits#historyBytesMax()}. */
 final class StoreQuota {
-  /** The alarm ends below this share of the quota. */
+  /** The percentage of the quota below which the alarm is cleared. */
   private static final int ALARM_PERCENT = 95;
 
   private StoreQuota() {}
 
   /**
-   * Judges the draft of a command that was done. If the quota allows it, this cuts its history and
-   * ends its alarm as needed.
+   * Checks the draft of an executed command against the quota. If it is admitted, compacts its
+   * history and clears the quota alarm as needed.
    *
-   * @return false if the command must be refused
+   * @return false if the command must be rejected
    */
   static boolean admit(Command command, StoreView before, Draft draft) {
     long quota = quotaBytes(command, draft.control());
     boolean keepsHistory = command.historyBytesMax() == StoreLimits.HISTORY_UNLIMITED;
     long bytesBefore = keepsHistory ? before.sizeBytes() : before.liveBytes();
     long bytes = draft.liveBytes() + (keepsHistory ? draft.history().sizeBytes() : 0);
-    // A deletion also adds a change to the history, but it is the way out of a full store.
+    // A deletion also adds to the history, but must be allowed so that a full store can recover.
     boolean adds = draft.hasPut() || draft.liveBytes() > before.liveBytes();
     if (adds
         && ((bytes > bytesBefore && bytes - reserveBytes(command, quota) > quota)
@@ -42,13 +40,14 @@ final class StoreQuota {
     return true;
   }
 
-  /** The cluster's quota, or that of the command's member if it has not recorded it yet. */
+  /** Returns the cluster's quota, or the command's quota if that is lower and not yet recorded. */
   static long quotaBytes(Command command, ControlState control) {
     return Math.min(command.storeBytesMax(), control.quotaBytes());
   }
 
   /**
-   * A consumer needs a lease and a marker before it can empty a queue that has filled the store.
+   * Reserves space for the lease and marker that a consumer needs to drain a queue that has filled
+   * the store.
    */
   private static long reserveBytes(Command command, long quota) {
     boolean consumes =
@@ -56,7 +55,7 @@ final class StoreQuota {
     return consumes && command.historyBytesMax() != StoreLimits.HISTORY_UNLIMITED ? quota / 64 : 0;
   }
 
-  /** The store after a command that was not admitted. */
+  /** Returns the view after a command was rejected for lack of space. */
   static StoreView refused(StoreView before) {
     return isClosedByClient(before)
         ? before
@@ -73,14 +72,14 @@ final class StoreQuota {
   }
 
   /**
-   * A full store keeps some history, and every store the changes of this command, so that watchers
-   * can follow. Cutting an eighth more than needed makes the cuts rare.
+   * Always retains this command's changes, and some history even in a full store, so that watchers
+   * can keep up. Compacts one eighth more than necessary to make compactions rare.
    */
   private static void cutHistory(Command command, long quota, StoreView before, Draft draft) {
     long spare = Math.max(quota - draft.liveBytes(), quota / 16);
     long room = Math.max(0, Math.min(command.historyBytesMax(), spare));
     if (draft.history().sizeBytes() > room) {
-      // The changes of one large revision may be too much even without their old pairs.
+      // The changes of one large revision may exceed the limit even without their previous pairs.
       long revision =
           Math.max(
               before.compactRevision() + 1, draft.history().revisionThatLeaves(room - room / 8));

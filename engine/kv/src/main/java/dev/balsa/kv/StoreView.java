@@ -26,11 +26,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as it was after one command. It never changes, and holding it only costs the memory of
- * the pairs that were replaced since. Safe for use by many threads.
+ * An immutable view of the store after one command. Retaining a view costs only the memory of the
+ * pairs that have since been replaced. Thread-safe.
  */
 public final class StoreView implements FrozenState {
-  /** A store before its first command; etcd's revisions start at 1. */
+  /** The store before its first command. Revisions start at 1, as in etcd. */
   static final StoreView EMPTY =
       new StoreView(Tree.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
 
@@ -59,7 +59,7 @@ public final class StoreView implements FrozenState {
     this.control = control;
   }
 
-  /** The same store after a later command that changed nothing. */
+  /** Returns the view after a command that changed nothing. */
   StoreView unchangedAt(long index) {
     return new StoreView(tree, revision, index, pairBytes, hash, history, control);
   }
@@ -68,24 +68,24 @@ public final class StoreView implements FrozenState {
     return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, changed);
   }
 
-  /** The revision of the latest write, 1 before the first one. */
+  /** Returns the revision of the latest write, or 1 before the first write. */
   public long revision() {
     return revision;
   }
 
-  /** Index of the latest command applied, 0 before the first one. */
+  /** Returns the index of the last applied command, or 0 if there is none. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
-  /** The memory of the whole state, in bytes: {@link #liveBytes} and the history. */
+  /** Returns the total memory used, in bytes: {@link #liveBytes} plus the history. */
   public long sizeBytes() {
     return liveBytes() + history.sizeBytes();
   }
 
   /**
-   * The memory that no compaction frees, in bytes: the sum of {@link KeyValue#heapBytes()}, and the
-   * leases.
+   * Returns the memory that compaction cannot free, in bytes: the sum of {@link
+   * KeyValue#heapBytes()} plus the leases.
    */
   public long liveBytes() {
     return pairBytes + control.sizeBytes();
@@ -99,12 +99,12 @@ public final class StoreView implements FrozenState {
     return control.quotaBytes();
   }
 
-  /** Returns the recorded quota of a member number in bytes, or {@link QuotaRequest#NONE}. */
+  /** Returns the recorded quota of a member in bytes, or {@link QuotaRequest#NONE}. */
   public long quotaBytes(long member) {
     return control.quotaBytes(member);
   }
 
-  /** Returns the numbers of the members that have recorded a quota, in order. */
+  /** Returns the IDs of the members that have recorded a quota, in order. */
   public List<Long> quotaMembers() {
     return control.quotas().keys();
   }
@@ -114,30 +114,33 @@ public final class StoreView implements FrozenState {
     return Math.min(limits.storeBytesMax(), quotaBytes());
   }
 
-  /** The changes from {@link #compactRevision} up to {@link #revision}. */
+  /** Returns the changes from {@link #compactRevision} through {@link #revision}. */
   public History history() {
     return history;
   }
 
-  /** The oldest revision that can be read and watched; 0 before the first compaction. */
+  /** Returns the oldest revision that can be read or watched, or 0 before the first compaction. */
   public long compactRevision() {
     return history.compactRevision();
   }
 
   /**
-   * The time that ticks have counted. It never runs faster than real time, and stands still without
-   * a leader.
+   * Returns the log time, which is advanced by ticks. It never runs faster than real time and stops
+   * while there is no leader.
    */
   public long logTimeMillis() {
     return control.logTimeMillis();
   }
 
-  /** The leases that have not ended. */
+  /** Returns the active leases. */
   public Leases leases() {
     return control.leases();
   }
 
-  /** Users, roles and tokens. Reads of a view check no permission; {@link Access} does. */
+  /**
+   * Returns the users, roles and tokens. A view does not check permissions; use {@link Access} for
+   * that.
+   */
   public AuthState auth() {
     return control.auth();
   }
@@ -147,32 +150,32 @@ public final class StoreView implements FrozenState {
     return control().needsTicks();
   }
 
-  /** The raised alarms, the oldest first. */
+  /** Returns the active alarms, oldest first. */
   public List<Alarm> alarms() {
     return control.alarms();
   }
 
-  /** The attributes that members have published, by their ids. */
+  /** Returns the attributes that members have published, by member ID. */
   public ImmutableTreeMap<Long, MemberAttributes> members() {
     return control.members();
   }
 
-  /** The present pair of a key, or null if the key is absent. */
+  /** Returns the current pair for a key, or null if the key is absent. */
   public @Nullable KeyValue get(Bytes key) {
     return tree.find(key);
   }
 
-  /** Visits the present pairs of a range in order, until the visitor returns false. */
+  /** Visits the current pairs of a range in order, until the visitor returns false. */
   public void scan(KeyRange keys, Predicate<KeyValue> visitor) {
     tree.scan(keys, visitor);
   }
 
   /**
-   * The pairs as they were at a revision. Takes about as long as a put for each key that was
-   * written since.
+   * Returns the pairs at a past revision. The cost is about that of one put for each key written
+   * since.
    *
-   * @param oldRevision 0 or less for the current one
-   * @throws KvException if the revision is compacted or has not come
+   * @param oldRevision the revision, or 0 or less for the current one
+   * @throws KvException if the revision is compacted or in the future
    */
   public RevisionView at(long oldRevision) {
     long wanted = oldRevision > 0 ? oldRevision : revision;
@@ -183,45 +186,45 @@ public final class StoreView implements FrozenState {
         wanted);
   }
 
-  /** The number of keys. */
+  /** Returns the number of keys. */
   public long keyCount() {
     return tree.size();
   }
 
   /**
-   * A hash of the whole state but the applied index. Equal content has equal hashes on every member
-   * and in every version of this format.
+   * Returns a hash of the entire state except the applied index. Equal states have equal hashes on
+   * every member and in every release that uses this format.
    */
   public long stateHash() {
     return ContentHash.mixed(hash + revision + history.hash() + control.hash());
   }
 
   /**
-   * Reads, however much that is.
+   * Reads a range without limits.
    *
-   * @throws KvException if the request is wrong or its revision is not kept
+   * @throws KvException if the request is invalid or its revision is unavailable
    */
   public RangeResponse range(RangeRequest request) {
     return range(request, RequestBudget.unlimited());
   }
 
   /**
-   * Reads within a budget.
+   * Reads a range within a budget.
    *
-   * @throws KvException if the request is wrong, its revision is not kept, or the budget does not
-   *     suffice
-   * @throws CancellationException if the budget says that the answer is not wanted any more
+   * @throws KvException if the request is invalid, its revision is unavailable, or the budget is
+   * exceeded
+   * @throws CancellationException if the budget reports that the request was canceled
    */
   public RangeResponse range(RangeRequest request, RequestBudget budget) {
     return new Changes(this, budget).run(request).as(RangeResponse.class);
   }
 
   /**
-   * Does a transaction that cannot change anything, within a budget.
+   * Executes a read-only transaction within a budget.
    *
-   * @throws KvException as {@link #range(RangeRequest, RequestBudget)} does
-   * @throws CancellationException as {@link #range(RangeRequest, RequestBudget)} does
-   * @throws IllegalArgumentException if the transaction could change something
+   * @throws KvException as specified by {@link #range(RangeRequest, RequestBudget)}
+   * @throws CancellationException as specified by {@link #range(RangeRequest, RequestBudget)}
+   * @throws IllegalArgumentException if the transaction is not read-only
    */
   public TxnResponse txn(TxnRequest request, RequestBudget budget) {
     if (!request.isReadOnly()) {
@@ -231,8 +234,8 @@ public final class StoreView implements FrozenState {
   }
 
   /**
-   * The answer to a request, and the store after it. This view, and the store that it is of, stay
-   * as they are: so a program can try writes before it proposes them.
+   * Executes a request as a dry run and returns the response and the resulting view. Neither this
+   * view nor its store changes, so an application can test writes before proposing them.
    */
   public Trial attempt(Request request) {
     Changes changes = new Changes(this, RequestBudget.unlimited());
@@ -242,24 +245,24 @@ public final class StoreView implements FrozenState {
   }
 
   /**
-   * A request that was tried.
+   * The result of executing a request on a view.
    *
-   * @param response its answer
-   * @param after the store after it; unchanged if the request was refused
+   * @param response the response
+   * @param after the resulting view; unchanged if the request was rejected
    */
   public record Trial(Response response, StoreView after) {}
 
   /**
-   * How many keys a request could read. A read of many keys should not run on a thread that others
-   * wait for.
+   * Returns the number of keys in a range. Callers can use it to move large reads off
+   * latency-sensitive threads.
    */
   public long count(Bytes key, Bytes rangeEnd) {
     return tree.count(KeyRange.of(key, rangeEnd));
   }
 
   /**
-   * Writes the whole state, for {@link Store#restore}. Takes as much memory as the largest pair and
-   * a buffer, and blocks no other thread.
+   * Writes the entire state, for {@link Store#restore}. Needs memory only for the largest pair and
+   * a buffer, and does not block other threads.
    */
   @Override
   public void writeTo(OutputStream out) throws IOException {

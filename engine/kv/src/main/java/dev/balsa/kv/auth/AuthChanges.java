@@ -7,14 +7,14 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Permission;
 import java.util.List;
 
-/** The rules by which a request changes users, roles and tokens. They are etcd's. */
+/** Applies requests that change users, roles and tokens, following etcd's rules. */
 public final class AuthChanges {
   private AuthChanges() {}
 
   /**
-   * The state after a request that {@link dev.balsa.kv.Access} has permitted.
+   * Returns the state after a request that {@link dev.balsa.kv.Access} has authorized.
    *
-   * @throws KvException if the request is refused
+   * @throws KvException if the request is rejected
    */
   public static AuthState apply(AuthState state, AuthRequest request, long logTimeMillis) {
     AuthState next =

@@ -12,11 +12,14 @@ import dev.balsa.core.Bytes;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Users, roles and tokens as bytes. */
+/** Encodes and decodes users, roles and tokens. */
 public final class AuthSnapshot {
   private AuthSnapshot() {}
 
-  /** The whole state, for a snapshot. The limits of {@link AuthState} bound its length. */
+  /**
+   * Encodes the entire state for a snapshot. The length is bounded by the limits in {@link
+   * AuthState}.
+   */
   public static Bytes encodeState(AuthState state) {
     ByteWriter out = new ByteWriter(64).octet(state.enabled() ? 1 : 0).varint(state.revision());
     List<User> users = state.users();
@@ -30,7 +33,7 @@ public final class AuthSnapshot {
 
   /** Reads the output of {@link #encodeState}. */
   public static AuthState decodeState(Bytes encoded) {
-    ByteReader in = new ByteReader("the section of users and roles", encoded);
+    ByteReader in = new ByteReader("the users and roles section", encoded);
     boolean enabled = in.bool("enabled");
     long revision = in.varint("authRevision");
     List<User> users = readList(in, () -> readUser(in));

@@ -7,32 +7,33 @@ import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The users, roles and tokens of a store, and whether it checks permissions. Immutable. */
+/** The users, roles and tokens of a store, and whether authentication is enabled. Immutable. */
 public final class AuthState {
-  /** The name of the role that may do everything, and of the user who must have it. */
+  /** The name of the role that has all permissions, and of the user that must have that role. */
   public static final String ROOT = "root";
 
-  /** The longest name of a user or a role. */
+  /** The maximum length of a user or role name. */
   public static final int NAME_CHARS_MAX = 1024;
 
   /**
-   * The most memory for users and roles. It is outside of the quota, so a full store admits root.
+   * The maximum memory for users and roles. It is separate from the quota, so that root can log in
+   * to a full store.
    */
   public static final long BYTES_MAX = 32 << 20;
 
   /**
-   * The most tokens; each takes about 250 bytes. A further login ends the oldest token of the user
-   * who has the most.
+   * The maximum number of tokens, each of which uses about 250 bytes. At the limit, a login
+   * invalidates the oldest token of the user with the most tokens.
    */
   public static final int TOKENS_MAX = 50_000;
 
   /** The state of a new store. */
   public static final AuthState EMPTY = of(false, 1, List.of(), List.of());
 
-  /** The memory of a user, a role, a grant or a permission beside its bytes. */
+  /** The fixed memory overhead of a user, role, grant or permission. */
   private static final int OVERHEAD_BYTES = 256;
 
-  /** Sums over users and roles, which a change can update. */
+  /** The total size and hash of all users and roles, updated incrementally. */
   private record Sums(long bytes, long hash) {
     Sums add(int sign, @Nullable User user) {
       return user == null ? this : add(sign, AuthSnapshot.encodeUser(user), user.roles().size());
@@ -73,7 +74,7 @@ public final class AuthState {
     this.sums = sums;
   }
 
-  /** A state without tokens, from its parts; for an import. */
+  /** Creates a state without tokens, for an import. */
   public static AuthState of(boolean enabled, long revision, List<User> users, List<Role> roles) {
     AuthState state =
         new AuthState(
@@ -92,62 +93,73 @@ public final class AuthState {
     return state;
   }
 
-  /** Whether permissions are checked. */
+  /** Returns whether authentication is enabled. */
   public boolean enabled() {
     return enabled;
   }
 
-  /** Begins at 1 and rises with each change of a user or a role, and when checks are disabled. */
+  /**
+   * Returns the auth revision. It starts at 1 and increases with each change to a user or role, and
+   * when authentication is disabled.
+   */
   public long revision() {
     return revision;
   }
 
-  /** In the order of their names. */
+  /** Returns the users, sorted by name. */
   public List<User> users() {
     return users.values();
   }
 
-  /** In the order of their names. */
+  /** Returns the roles, sorted by name. */
   public List<Role> roles() {
     return roles.values();
   }
 
-  /** The user of this name, or null. */
+  /** Returns the user with the given name, or null. */
   public @Nullable User user(String name) {
     return users.get(name);
   }
 
-  /** The role of this name, or null. */
+  /** Returns the role with the given name, or null. */
   public @Nullable Role role(String name) {
     return roles.get(name);
   }
 
-  /** The user of this name; throws a {@link KvException} if there is none. */
+  /**
+   * Returns the user with the given name.
+   *
+   * @throws KvException if there is none
+   */
   public User requireUser(String name) {
     return found(user(name), KvError.USER_NOT_FOUND);
   }
 
-  /** The role of this name; throws a {@link KvException} if there is none. */
+  /**
+   * Returns the role with the given name.
+   *
+   * @throws KvException if there is none
+   */
   public Role requireRole(String name) {
     return found(role(name), KvError.ROLE_NOT_FOUND);
   }
 
-  /** The valid token with this SHA-256, or null. */
+  /** Returns the valid token with the given SHA-256 hash, or null. */
   public @Nullable Token token(Bytes hash) {
     return tokens.byHash().get(hash);
   }
 
-  /** The number of valid tokens. Log time must run while there are some. */
+  /** Returns the number of valid tokens. Log time must advance while there are any. */
   public int tokenCount() {
     return tokens.byHash().size();
   }
 
-  /** This state without the tokens that have expired at a log time. */
+  /** Returns a copy without the tokens that have expired at the given log time. */
   public AuthState at(long logTimeMillis) {
     return with(tokens.at(logTimeMillis));
   }
 
-  /** Returns this state at a higher revision, in which every JWT issued before is invalid. */
+  /** Returns a copy at a higher revision, which invalidates all previously issued JWTs. */
   public AuthState raisedTo(long newRevision) {
     AuthState state = new AuthState(enabled, newRevision, users, roles, tokens, sums);
     for (User user : users()) {
@@ -159,7 +171,7 @@ public final class AuthState {
     return state;
   }
 
-  /** Equal for equal states on all members; takes constant time. */
+  /** Returns a hash that is the same for equal states on all members. Takes constant time. */
   public long hash() {
     return ((sums.hash() * 31 + tokens.hash()) * 31 + revision) * 2 + (enabled ? 1 : 0);
   }

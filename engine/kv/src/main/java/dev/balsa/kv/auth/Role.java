@@ -19,7 +19,7 @@ public final class Role {
   private final NavigableMap<Bytes, KeyRange> readable;
   private final NavigableMap<Bytes, KeyRange> writable;
 
-  /** A role with copies of the permissions, which may come in any order. */
+  /** Creates a role with copies of the permissions, which may be in any order. */
   public Role(String name, List<Permission> permissions) {
     this.name = name;
     this.permissions =
@@ -33,17 +33,20 @@ public final class Role {
     writable = merged(this.permissions, Permission.Type.WRITE);
   }
 
-  /** Not empty. */
+  /** Returns the name, which is never empty. */
   public String name() {
     return name;
   }
 
-  /** In the order of their keys, and for equal keys in the order of granting. */
+  /** Returns the permissions, sorted by key and then in the order they were granted. */
   public List<Permission> permissions() {
     return permissions;
   }
 
-  /** The longest range around a key that this role may READ or WRITE; null if it may not. */
+  /**
+   * Returns the largest range that contains the key and that this role may READ or WRITE, or null
+   * if there is none.
+   */
   public @Nullable KeyRange around(Bytes key, Permission.Type type) {
     var floor = (type == Permission.Type.READ ? readable : writable).floorEntry(key);
     return floor != null && floor.getValue().contains(key) ? floor.getValue() : null;

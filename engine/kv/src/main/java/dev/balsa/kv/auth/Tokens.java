@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The tokens that are valid.
+ * The valid tokens.
  *
- * @param byUser the tokens of each user who has some, in the order of their expiry
+ * @param byUser each user's tokens, in order of expiration
  * @param hash the sum of the tokens' checksums
  */
 record Tokens(
@@ -35,7 +35,10 @@ record Tokens(
     return own(user).values();
   }
 
-  /** At the limit the user with the most tokens loses one, so a flood of logins hurts no other. */
+  /**
+   * At the limit, evicts a token of the user with the most, so that a flood of logins does not
+   * affect other users.
+   */
   Tokens with(Token token) {
     Token replaced = byHash.get(token.hash());
     if (replaced == null && byHash.size() >= AuthState.TOKENS_MAX) {

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A user of etcd's API.
+ * A user in etcd's API.
  *
- * @param passwordHash by bcrypt; empty with {@code noPassword}
- * @param passwordRevision the auth revision that set the password or restored the user; 0 for a
- *     user that was imported with its revisions
- * @param roles names, which the constructor sorts
+ * @param passwordHash the bcrypt hash; empty if {@code noPassword} is set
+ * @param passwordRevision the auth revision at which the password was set or the user was restored;
+ * 0 for a user imported with its revisions
+ * @param roles the role names, which the constructor sorts
  */
 public record User(
     String name,
@@ -19,13 +19,13 @@ public record User(
     boolean noPassword,
     long passwordRevision,
     List<String> roles) {
-  /** Copies the hash, which would else keep a whole batch of the log in memory. */
+  /** Copies the hash, which would otherwise keep an entire log batch in memory. */
   public User {
     passwordHash = noPassword ? Bytes.EMPTY : Bytes.wrap(passwordHash.toArray());
     roles = roles.stream().distinct().sorted().toList();
   }
 
-  /** Whether the role was granted to this user. */
+  /** Returns whether this user has the given role. */
   public boolean has(String role) {
     return Collections.binarySearch(roles, role) >= 0;
   }

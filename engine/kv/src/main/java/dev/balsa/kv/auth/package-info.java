@@ -1,4 +1,4 @@
-/** Users, roles and tokens as immutable state, and the checks of permissions against it. */
+/** The immutable state of users, roles and tokens, and the rules for changing it. */
 @NullMarked
 package dev.balsa.kv.auth;
 

@@ -8,13 +8,16 @@ import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Permission;
 import java.util.List;
 
-/** Callers and auth requests as bytes. Readers throw MalformedBytesException. */
+/**
+ * Encodes and decodes callers and auth requests. The read methods throw MalformedBytesException on
+ * invalid input.
+ */
 public final class AuthCodec {
   private static final List<Permission.Type> TYPES = List.of(Permission.Type.values());
 
   private AuthCodec() {}
 
-  /** Writes the caller of a command: one byte if it has no credentials. */
+  /** Writes the caller of a command. A caller without credentials takes one byte. */
   public static void writeCaller(Caller caller, ByteWriter out) {
     switch (caller) {
       case Caller.Trusted trusted -> out.octet(0);
@@ -34,7 +37,7 @@ public final class AuthCodec {
       case 2 -> new Caller.Bearer(in.bytes("tokenHash"));
       case 3 -> new Caller.Named(name(in));
       case 4 -> new Caller.Signed(name(in), in.varint("authRevision"));
-      default -> throw in.malformed("has a caller of kind " + kind);
+      default -> throw in.malformed("has unknown caller kind " + kind);
     };
   }
 
@@ -90,7 +93,7 @@ public final class AuthCodec {
               in.bytes("tokenHash"),
               in.varint("ttlMillis"));
       case 13 -> new AuthRequest.TokenRenew(in.bytes("tokenHash"));
-      default -> throw in.malformed("has an auth request of kind " + kind);
+      default -> throw in.malformed("has unknown auth request kind " + kind);
     };
   }
 
@@ -103,7 +106,7 @@ public final class AuthCodec {
   public static Permission readPermission(ByteReader in) {
     int type = in.octet("the type of a permission");
     if (type >= TYPES.size()) {
-      throw in.malformed("has a permission of type " + type);
+      throw in.malformed("has unknown permission type " + type);
     }
     return new Permission(TYPES.get(type), in.bytes("key"), in.bytes("rangeEnd"));
   }

@@ -4,15 +4,15 @@ import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Request;
 
 /**
- * A request as it is stored in the log, with the limits of the member that received it. They are
- * part of the command because members may be configured differently and must answer the same.
+ * A request as stored in the log, with the limits of the member that received it. The limits are
+ * included because members may be configured differently but must compute the same response.
  *
- * @param storeBytesMax as {@link dev.balsa.kv.StoreLimits#storeBytesMax()}
- * @param answerBytesMax as {@link dev.balsa.kv.StoreLimits#answerBytesMax()}
- * @param visitedKeysMax as {@link dev.balsa.kv.StoreLimits#visitedKeysMax()}
- * @param historyBytesMax as {@link dev.balsa.kv.StoreLimits#historyBytesMax()}
- * @param caller who asks
- * @param request what to do
+ * @param storeBytesMax see {@link dev.balsa.kv.StoreLimits#storeBytesMax()}
+ * @param answerBytesMax see {@link dev.balsa.kv.StoreLimits#answerBytesMax()}
+ * @param visitedKeysMax see {@link dev.balsa.kv.StoreLimits#visitedKeysMax()}
+ * @param historyBytesMax see {@link dev.balsa.kv.StoreLimits#historyBytesMax()}
+ * @param caller the requester's credentials
+ * @param request the request
  */
 public record Command(
     long storeBytesMax,

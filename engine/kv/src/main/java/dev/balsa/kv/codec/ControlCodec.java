@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** {@link ControlRequest}s and their answers as bytes. */
+/** Encodes and decodes {@link ControlRequest}s and their responses. */
 public final class ControlCodec {
   private static final int REVISION = 0;
   private static final int COMPACTION = 1;
@@ -99,7 +99,7 @@ public final class ControlCodec {
           new QuotaRequest(
               in.varint("member"), in.varint("quotaBytes"), in.varint("capacityBytes"));
       case MEMBER -> new MemberAttributesRequest(readMember(in));
-      default -> throw in.malformed("has a control request of type " + type);
+      default -> throw in.malformed("has unknown control request type " + type);
     };
   }
 
@@ -112,7 +112,7 @@ public final class ControlCodec {
       case RENEW -> new LeaseRenewResponse(revision, readList(in, () -> in.varint("ttlSeconds")));
       case TICK -> new TickResponse(revision, readList(in, () -> in.anyLong("id")));
       case ALARM -> new AlarmResponse(revision, readList(in, () -> readAlarm(in)));
-      default -> throw in.malformed("has a control answer of type " + type);
+      default -> throw in.malformed("has unknown control response type " + type);
     };
   }
 

@@ -17,12 +17,9 @@ import dev.balsa.kv.requests.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Requests as bytes. */
+/** Encodes and decodes requests. */
 public final class RequestCodec {
-  /**
-   * The deepest nesting of transactions that a command may have, also if a member's limits allow
-   * more.
-   */
+  /** The maximum nesting depth of transactions in a command, regardless of a member's limits. */
   static final int DEPTH_MAX = 64;
 
   private static final int PUT = 1;
@@ -119,7 +116,7 @@ public final class RequestCodec {
       case DELETE_RANGE ->
           new DeleteRangeRequest(in.bytes("key"), in.bytes("rangeEnd"), has(flags(in, 1), 0));
       case TXN -> readTxn(in, depth);
-      default -> throw in.malformed("has a request of type " + type);
+      default -> throw in.malformed("has unknown request type " + type);
     };
   }
 
@@ -210,21 +207,23 @@ public final class RequestCodec {
         in.bytes("value"));
   }
 
-  /** The order of the constants of every type written so is declared to be part of the format. */
+  /**
+   * Writes the ordinal. Every enum written this way documents that its order is part of the format.
+   */
   @SuppressWarnings("EnumOrdinal")
   static void constant(Enum<?> value, ByteWriter out) {
     out.octet(value.ordinal());
   }
 
   static <E extends Enum<E>> E constant(ByteReader in, E[] constants) {
-    int ordinal = in.octet("a choice");
+    int ordinal = in.octet("an enum constant");
     if (ordinal >= constants.length) {
-      throw in.malformed("has " + ordinal + " for one of " + constants.length + " choices");
+      throw in.malformed("has ordinal " + ordinal + " for an enum with " + constants.length + " constants");
     }
     return constants[ordinal];
   }
 
-  /** Flags, of which only the lowest {@code known} mean something. */
+  /** Reads a flags byte in which only the lowest {@code known} bits may be set. */
   static int flags(ByteReader in, int known) {
     int flags = in.octet("flags");
     if (flags >>> known != 0) {

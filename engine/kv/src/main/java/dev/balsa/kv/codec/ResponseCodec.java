@@ -17,7 +17,7 @@ import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Responses as bytes. */
+/** Encodes and decodes responses. */
 public final class ResponseCodec {
   private static final int PUT = 1;
   private static final int RANGE = 2;
@@ -28,12 +28,15 @@ public final class ResponseCodec {
   private static final int ADD = 7;
   private static final int CONTROL = 8;
 
-  /** Room for the numbers of an answer without pairs. */
+  /** The space for the numeric fields of a response. */
   private static final int SIZE_LEAST = 32;
 
   private ResponseCodec() {}
 
-  /** The length of an answer with many or long pairs, nearly; less than it for others. */
+  /**
+   * Estimates the encoded size. The estimate is close for responses with many or large pairs, and
+   * may be too low for others.
+   */
   public static int sizeHint(Response response) {
     return switch (response) {
       case PutResponse put -> {
@@ -139,7 +142,7 @@ public final class ResponseCodec {
       case DELETE_RANGE ->
           new DeleteRangeResponse(in.varint("revision"), in.varint("deleted"), readPairs(in));
       case TXN -> readTxn(in, depth);
-      default -> throw in.malformed("has an answer of type " + type);
+      default -> throw in.malformed("has unknown response type " + type);
     };
   }
 
@@ -147,7 +150,7 @@ public final class ResponseCodec {
     long revision = in.varint("revision");
     List<KeyValue> previous = readPairs(in);
     if (previous.size() > 1) {
-      throw in.malformed("has " + previous.size() + " previous pairs of one key");
+      throw in.malformed("has " + previous.size() + " previous pairs for one key");
     }
     return new PutResponse(revision, previous.isEmpty() ? null : previous.getFirst());
   }

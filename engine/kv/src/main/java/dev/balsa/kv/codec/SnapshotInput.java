@@ -8,13 +8,13 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Reads the output of {@link SnapshotOutput}, a buffer at a time. An announced length costs no
- * memory before as many bytes have arrived.
+ * Reads the output of {@link SnapshotOutput} through a buffer. Memory for a declared length is
+ * allocated only as the bytes arrive.
  */
 public final class SnapshotInput {
   /**
-   * The longest key or value, in bytes: as long as any command can make one, as none is longer than
-   * 64 MiB and {@link PutSequentialRequest} adds its digits.
+   * The maximum length of a key or value, in bytes: the 64 MiB command limit plus the digits that
+   * {@link PutSequentialRequest} appends.
    */
   public static final int BYTES_MAX = (64 << 20) + PutSequentialRequest.DIGITS;
 
@@ -34,7 +34,7 @@ public final class SnapshotInput {
 
   public int octet() throws IOException {
     if (position == limit && !more()) {
-      throw malformed("ends in the middle");
+      throw malformed("is truncated");
     }
     return buffer[position++] & 0xff;
   }
@@ -63,12 +63,12 @@ public final class SnapshotInput {
   }
 
   private IOException outOfRange(String name, long number, long least, long most) {
-    return malformed("has " + number + " for " + name + ", which is not " + least + " to " + most);
+    return malformed("has " + number + " for " + name + ", outside the range " + least + " to " + most);
   }
 
   /**
-   * A key that is valid until the next one is read. Pairs copy it, so a restore makes little
-   * garbage.
+   * Reads a key, which is valid until the next key is read. Reusing the array reduces garbage
+   * during a restore.
    */
   public Bytes key() throws IOException {
     Bytes read = bytes("a key", key);
@@ -76,14 +76,14 @@ public final class SnapshotInput {
     return read;
   }
 
-  /** A value that is valid until the next one is read. */
+  /** Reads a value, which is valid until the next value is read. */
   public Bytes value() throws IOException {
     Bytes read = bytes("a value", value);
     value = read.sharedArray();
     return read;
   }
 
-  /** Bytes with an array of their own. */
+  /** Reads a byte string into a new array. */
   public Bytes bytes(String name) throws IOException {
     return bytes(name, new byte[0]);
   }
@@ -98,7 +98,7 @@ public final class SnapshotInput {
     int read = 0;
     while (read < length) {
       if (position == limit && !more()) {
-        throw malformed("ends in the middle of " + name + ", " + (length - read) + " bytes short");
+        throw malformed("is truncated in " + name + ", " + (length - read) + " bytes short");
       }
       if (read == array.length) {
         array = Arrays.copyOf(array, (int) Math.min(length, 2L * read));
@@ -111,17 +111,17 @@ public final class SnapshotInput {
     return Bytes.wrap(array, 0, length);
   }
 
-  /** Reads the checksum of everything before it, and finds nothing after it. */
+  /** Verifies the checksum of all preceding bytes, and that no data follows it. */
   public void end() throws IOException {
     sum();
     long computed = checksum.getValue();
     long written = varint();
     if (computed != written) {
       throw malformed(
-          "has the checksum %08x, but its bytes make %08x".formatted(written, computed));
+          "has checksum %08x, but the computed checksum is %08x".formatted(written, computed));
     }
     if (position < limit || more()) {
-      throw malformed("goes on after its end");
+      throw malformed("has trailing data");
     }
   }
 
@@ -131,7 +131,7 @@ public final class SnapshotInput {
             + what
             + ", at byte "
             + (bytesBefore + position)
-            + "; it is damaged or incomplete and nothing of it was taken over: use another copy");
+            + "; it is corrupt or incomplete and was not restored: use another copy");
   }
 
   private boolean more() throws IOException {

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.zip.CRC32C;
 
-/** Writes to a stream a buffer at a time, with a checksum over everything. */
+/** Writes to a stream through a buffer and computes a checksum of all bytes. */
 public final class SnapshotOutput {
   /** The size of the buffer, in bytes. */
   public static final int BUFFER_BYTES = 64 << 10;
 
-  /** Most states of tests, and many others, are small. */
+  /** The initial buffer size. Many states are small, especially in tests. */
   private static final int FIRST_BYTES = 1 << 10;
 
   private final OutputStream to;
@@ -22,19 +22,19 @@ public final class SnapshotOutput {
     this.to = to;
   }
 
-  /** The buffer for the next bytes. {@link #flow} must be called from time to time. */
+  /** Returns the buffer to write to. The caller must call {@link #flow} periodically. */
   public ByteWriter buffer() {
     return buffer;
   }
 
-  /** Writes the buffer out if it is full. */
+  /** Flushes the buffer if it is full. */
   public void flow() throws IOException {
     if (buffer.length() >= BUFFER_BYTES) {
       drain();
     }
   }
 
-  /** Ends with the checksum of everything before. */
+  /** Writes the checksum of all preceding bytes and flushes the buffer. */
   public void end() throws IOException {
     drain();
     buffer.varint(checksum.getValue());

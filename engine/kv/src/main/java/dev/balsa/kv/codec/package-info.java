@@ -1,4 +1,4 @@
-/** Commands, answers and snapshots as bytes. */
+/** The binary encodings of commands, responses and snapshots. */
 @NullMarked
 package dev.balsa.kv.codec;
 

@@ -12,15 +12,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on the requests that a leader proposes by itself: ticks of log time, and compactions. It
- * reads no clock and needs no answers. Its requests stay safe if they are lost, delayed, repeated
- * or forwarded to another leader. Each running member has one, for one thread at a time.
+ * Generates the requests that a leader proposes automatically: log time ticks and compactions. It
+ * does not read a clock or need responses. Its requests are safe even if they are lost, delayed,
+ * duplicated or forwarded to another leader. Each running member has one instance. Not thread-safe.
  */
 public final class LeaderDuties {
-  /** The time between two calls of {@link #poll}. */
+  /** The interval between calls to {@link #poll}. */
   public static final int POLL_MILLIS = 100;
 
-  /** The least time between two compactions for the quota. */
+  /** The minimum interval between quota-triggered compactions. */
   private static final long AT_QUOTA_MILLIS = 1000;
 
   private final AutoCompaction settings;
@@ -30,14 +30,17 @@ public final class LeaderDuties {
   private final Retention atQuota = new Retention(AutoCompaction.STANDARD);
   private @Nullable Long compactedNanos;
 
-  /** The duties of a member with these settings. */
+  /** Creates an instance for a member with the given settings. */
   public LeaderDuties(AutoCompaction settings, StoreLimits limits) {
     this.settings = settings;
     this.limits = limits;
     this.regular = new Retention(settings);
   }
 
-  /** Whether polling has to begin. Until then a member needs no timer. For any thread. */
+  /**
+   * Returns whether polling must start. Until then, a member needs no timer. May be called from any
+   * thread.
+   */
   public boolean isNeeded(StoreView view) {
     return view.needsTicks()
         || watchesQuota()
@@ -46,11 +49,12 @@ public final class LeaderDuties {
   }
 
   /**
-   * The requests to propose now. Followers call it, too, so that a new leader knows the age of
-   * revisions. One more call after a tick was applied makes many leases that are due end sooner.
+   * Returns the requests to propose now. Followers also call this method, so that a new leader has
+   * the age of each revision. An extra call after a tick is applied speeds up the expiration of
+   * many due leases.
    *
-   * @param view the member's newest one
-   * @param nowNanos a monotonic clock, read <em>after</em> the view was taken
+   * @param view the member's latest view
+   * @param nowNanos the monotonic time, read <em>after</em> the view was obtained
    */
   public List<ControlRequest> poll(StoreView view, boolean isLeader, long nowNanos) {
     List<ControlRequest> requests = new ArrayList<>();
@@ -72,7 +76,8 @@ public final class LeaderDuties {
   }
 
   /**
-   * Whether the store is nine tenths full, and compacting for the quota is allowed and may help.
+   * Returns whether the store is 90% full and a quota-triggered compaction is both enabled and
+   * likely to help.
    */
   public boolean historyFillsQuota(StoreView view) {
     long quota = view.quotaBytes(limits);

@@ -5,11 +5,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Remembers which revision was current when, to find the oldest one that an {@link AutoCompaction}
- * keeps.
+ * Samples the current revision over time to find the oldest one that an {@link AutoCompaction}
+ * retains.
  */
 final class Retention {
-  /** The number of samples in the kept time. Up to one such part of it is kept too long. */
+  /**
+   * The number of samples per retention period. History may be retained for up to one extra sample
+   * interval.
+   */
   private static final int SAMPLES = 50;
 
   private record Sample(long nanos, long revision) {}
@@ -25,7 +28,8 @@ final class Retention {
   }
 
   /**
-   * Notes the current revision, and returns the revision to compact at; 0 or less if all must stay.
+   * Records the current revision and returns the revision to compact at, or 0 or less if all must
+   * be retained.
    */
   public long oldestKept(long revision, long nowNanos) {
     if (samples.isEmpty() || nowNanos - samples.getLast().nanos >= keptNanos / SAMPLES) {

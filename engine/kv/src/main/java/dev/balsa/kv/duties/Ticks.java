@@ -3,27 +3,28 @@ package dev.balsa.kv.duties;
 import dev.balsa.kv.requests.TickRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Decides on the ticks of a leader, so that no lease ends early in real time. */
+/** Schedules a leader's ticks so that no lease expires early in real time. */
 final class Ticks {
   /*
-   * Let S be TickRequest.ELAPSED_MILLIS_MAX, and let a renewal be committed at real time c and log
-   * time L. The lease ends at L + TTL + S. So it is enough that no tick proposed at a time t aims
-   * above L + S + max(0, t - c).
+   * Let S be TickRequest.ELAPSED_MILLIS_MAX, and let a renewal commit at real time c and log time
+   * L. The lease expires at L + TTL + S, so it suffices that no tick proposed at time t targets a
+   * log time above L + S + max(0, t - c).
    *
-   * A tick aims at a log time that this member has seen, plus at most S of the time since it saw it.
-   * If the seen time is not above L, the bound holds at once. Otherwise it was seen after c, and the
-   * tick that set it was within the bound. Nothing here asks who leads, or how late, how often and
-   * in which order ticks arrive.
+   * <p>A tick targets a log time that this member has observed, plus at most S of the time since
+   * that observation. If the observed time is at most L, the bound holds trivially. Otherwise, it
+   * was observed after c, and the tick that set it was within the bound. The argument does not
+   * depend on which member is leader, or on the delay, duplication or order of ticks.
    *
-   * That alone would lose the time that each tick is under way, and long leases would end late. So
-   * after its own tick of e milliseconds a member counts from the end of those, but goes back at most
-   * S - e: that is the part of S which a renewal that overtook the tick has left.
+   * <p>This alone would lose the time that each tick is in flight, and long leases would expire
+   * late. After its own tick of e milliseconds, a member therefore counts from the end of that
+   * interval, but goes back at most S - e, the part of S that remains for a renewal that overtook
+   * the tick.
    */
 
-  /** The time between two ticks, unless a lease is due sooner. */
+  /** The interval between ticks, unless a lease is due sooner. */
   private static final long EVERY_MILLIS = 200;
 
-  /** A tick that has not shown after this time is taken for lost. */
+  /** The time after which an unapplied tick is considered lost. */
   private static final long RETRY_MILLIS = 500;
 
   private static final long MILLI = 1_000_000;
@@ -34,17 +35,17 @@ final class Ticks {
   private @Nullable TickRequest proposed;
   private long proposedNanos;
 
-  /** The time until the next {@link #poll} is not counted. */
+  /** Stops counting time until the next {@link #poll}. */
   public void pause() {
     seenMillis = NOT_COUNTING;
     proposed = null;
   }
 
   /**
-   * The tick to propose now, if any.
+   * Returns the tick to propose now, or null.
    *
-   * @param expiryMillis the log time at which the next lease ends
-   * @param nowNanos read after the log time
+   * @param expiryMillis the log time at which the next lease expires
+   * @param nowNanos the monotonic time, read after the log time
    */
   public @Nullable TickRequest poll(long logTimeMillis, long expiryMillis, long nowNanos) {
     if (logTimeMillis != seenMillis) {

@@ -1,4 +1,4 @@
-/** The commands that a leader proposes on its own: ticks of log time, and compactions. */
+/** The commands that a leader proposes automatically: log time ticks and compactions. */
 @NullMarked
 package dev.balsa.kv.duties;
 

@@ -1,22 +1,22 @@
 package dev.balsa.kv.requests;
 
 /**
- * Lists, raises or ends alarms, as etcd's {@code AlarmRequest}. The answer is an {@link
+ * Lists, raises or clears alarms, like etcd's {@code AlarmRequest}. The response is an {@link
  * dev.balsa.kv.responses.AlarmResponse}.
  *
- * @param action what to do
- * @param memberId the member; not used for a list
- * @param type the kind of alarm
+ * @param action the action to perform
+ * @param memberId the member; ignored when listing
+ * @param type the type of alarm
  */
 public record AlarmRequest(Action action, long memberId, Alarm.Type type)
     implements ControlRequest {
-  /** The order of the constants is part of the command format. */
+  /** The alarm actions. The order of the constants is part of the command format. */
   public enum Action {
     /** Lists the alarms of the type. */
     GET,
     /** Raises the alarm. */
     ACTIVATE,
-    /** Ends the alarm. Ending any member's NOSPACE also ends {@link Alarm#QUOTA}. */
+    /** Clears the alarm. Clearing any member's NOSPACE alarm also clears {@link Alarm#QUOTA}. */
     DEACTIVATE
   }
 }

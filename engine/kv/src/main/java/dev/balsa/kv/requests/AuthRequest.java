@@ -3,36 +3,36 @@ package dev.balsa.kv.requests;
 import dev.balsa.core.Bytes;
 
 /**
- * A change of users, roles or tokens, named as in etcd's Auth service. Passwords and tokens appear
- * only as hashes, because requests go into the log. The answer is a {@link
+ * A change to users, roles or tokens, named as in etcd's Auth service. Passwords and tokens appear
+ * only as hashes, because requests are stored in the log. The response is a {@link
  * dev.balsa.kv.responses.RevisionResponse}.
  */
 public sealed interface AuthRequest extends ControlRequest {
-  /** Starts to check permissions. Needs the user "root" with the role "root". */
+  /** Enables authentication. Requires a user "root" with the role "root". */
   record Enable() implements AuthRequest {}
 
-  /** Stops checking permissions and ends all tokens. */
+  /** Disables authentication and invalidates all tokens. */
   record Disable() implements AuthRequest {}
 
   /** Adds a user without roles. A user with {@code noPassword} needs a certificate. */
   record UserAdd(String user, Bytes passwordHash, boolean noPassword) implements AuthRequest {}
 
-  /** Deletes a user and ends the user's tokens. */
+  /** Deletes a user and invalidates the user's tokens. */
   record UserDelete(String user) implements AuthRequest {}
 
-  /** Replaces the bcrypt hash of a password and ends the user's tokens. */
+  /** Replaces the bcrypt hash of a password and invalidates the user's tokens. */
   record UserChangePassword(String user, Bytes passwordHash) implements AuthRequest {}
 
-  /** Gives a user a role. Granting a role twice is no error. */
+  /** Grants a role to a user. Granting a role twice is not an error. */
   record UserGrantRole(String user, String role) implements AuthRequest {}
 
-  /** Takes a role from a user. */
+  /** Revokes a role from a user. */
   record UserRevokeRole(String user, String role) implements AuthRequest {}
 
   /** Adds a role without permissions. */
   record RoleAdd(String role) implements AuthRequest {}
 
-  /** Deletes a role and takes it from all users. */
+  /** Deletes a role and revokes it from all users. */
   record RoleDelete(String role) implements AuthRequest {}
 
   /** Adds a permission, or replaces the one with the same key and range end. */
@@ -42,14 +42,17 @@ public sealed interface AuthRequest extends ControlRequest {
   record RoleRevokePermission(String role, Bytes key, Bytes rangeEnd) implements AuthRequest {}
 
   /**
-   * Records a token after a member has checked the password. Only a member may ask this.
+   * Records a token after a member has verified the password. Only members may send this request.
    *
-   * @param passwordRevision of the password that was checked; if it has changed, the login fails
-   * @param ttlMillis the log time for which the token lives without a renewal
+   * @param passwordRevision the revision of the verified password; the login fails if it has
+   * changed
+   * @param ttlMillis how long the token is valid without renewal, in log time
    */
   record Authenticate(String user, long passwordRevision, Bytes tokenHash, long ttlMillis)
       implements AuthRequest {}
 
-  /** Gives a token its full time again, if it still exists. Only a member may ask this. */
+  /**
+   * Resets a token's time to live, if the token still exists. Only members may send this request.
+   */
   record TokenRenew(Bytes tokenHash) implements AuthRequest {}
 }

@@ -10,8 +10,8 @@ public final class CapacityExceededException extends RuntimeException {
   /** Creates the exception for a store of at least the given size; both arguments are in bytes. */
   public CapacityExceededException(long sizeBytes, long capacityBytes) {
     super(
-        ("the cluster's store has at least %,d bytes, but this member's heap has room for a quota of"
-                + " only %,d bytes; give it as much heap (-Xmx) as the other members")
+        ("the cluster's store is at least %,d bytes, but this member's heap supports a "
+            + "quota of only %,d bytes; give it as much heap (-Xmx) as the other members")
             .formatted(sizeBytes, capacityBytes));
   }
 }

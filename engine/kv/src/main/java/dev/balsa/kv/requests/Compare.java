@@ -3,19 +3,19 @@ package dev.balsa.kv.requests;
 import dev.balsa.core.Bytes;
 
 /**
- * A condition of a transaction, as etcd's {@code Compare}.
+ * A transaction condition, equivalent to etcd's {@code Compare}.
  *
- * @param key the first key, at least one byte
- * @param rangeEnd as in {@link KeyRange#of}; of several keys each must meet the condition
- * @param relation how the stored value must relate to the operand
- * @param target the field to compare. A missing key has 0 for every number, and meets no condition
- *     on its value
- * @param number the operand for every target but the value
+ * @param key the first key; not empty
+ * @param rangeEnd as in {@link KeyRange#of}; every key in the range must satisfy the condition
+ * @param relation the required relation between the stored field and the operand
+ * @param target the field to compare. For a missing key, numeric fields are 0 and value comparisons
+ * fail
+ * @param number the operand for numeric targets
  * @param value the operand if the target is the value
  */
 public record Compare(
     Bytes key, Bytes rangeEnd, Relation relation, Target target, long number, Bytes value) {
-  /** How two things relate. The order of the constants is part of the command format. */
+  /** The comparison operators. The order of the constants is part of the command format. */
   public enum Relation {
     /** Equal. */
     EQUAL,
@@ -40,7 +40,7 @@ public record Compare(
   public enum Target {
     /** The version. */
     VERSION,
-    /** The revision of creation. */
+    /** The create revision. */
     CREATE,
     /** The revision of the latest write. */
     MOD,
@@ -50,22 +50,22 @@ public record Compare(
     LEASE
   }
 
-  /** A condition on a number of one key. */
+  /** Returns a condition on a numeric field of one key. */
   public static Compare of(Bytes key, Target target, Relation relation, long number) {
     return new Compare(key, Bytes.EMPTY, relation, target, number, Bytes.EMPTY);
   }
 
-  /** A condition on the value of one key. */
+  /** Returns a condition on the value of one key. */
   public static Compare ofValue(Bytes key, Relation relation, Bytes value) {
     return new Compare(key, Bytes.EMPTY, relation, Target.VALUE, 0, value);
   }
 
-  /** The condition that a key is not there. */
+  /** Returns a condition that the key does not exist. */
   public static Compare absent(Bytes key) {
     return of(key, Target.VERSION, Relation.EQUAL, 0);
   }
 
-  /** The condition that a key has not been written since a revision. */
+  /** Returns a condition that the key was last modified at the given revision. */
   public static Compare unchanged(Bytes key, long modRevision) {
     return of(key, Target.MOD, Relation.EQUAL, modRevision);
   }

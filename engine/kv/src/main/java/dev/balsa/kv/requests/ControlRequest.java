@@ -1,6 +1,6 @@
 package dev.balsa.kv.requests;
 
-/** A request that names no key: it concerns history, leases, alarms, users or members. */
+/** A request that concerns history, leases, alarms, users or members rather than specific keys. */
 public sealed interface ControlRequest extends Request
     permits CompactionRequest,
         LeaseGrantRequest,

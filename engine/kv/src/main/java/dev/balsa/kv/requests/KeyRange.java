@@ -5,24 +5,27 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys from one key up to another, in unsigned lexicographic order.
+ * A half-open range of keys, in unsigned lexicographic order.
  *
- * @param from the first key of the range
- * @param to the first key after the range, or null if the range has no end
+ * @param from the start of the range, inclusive
+ * @param to the end of the range, exclusive, or null if the range is unbounded
  */
 public record KeyRange(Bytes from, @Nullable Bytes to) {
-  /** As a range end: no end. One zero byte, which as an ordinary end would enclose nothing. */
+  /**
+   * The range end that means "unbounded": a single zero byte, which would otherwise denote an empty
+   * range.
+   */
   public static final Bytes NO_END = Bytes.wrap(new byte[] {0});
 
-  /** Every key. */
+  /** The range of all keys. */
   public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
 
   /**
-   * The keys that a request of etcd's API means by a key and a range end.
+   * Returns the range that a key and range end denote in etcd's API.
    *
    * @param key the first key
-   * @param rangeEnd empty for that key alone, {@link #NO_END} for all keys from it on, else the
-   *     first key after the range
+   * @param rangeEnd empty for a single key, {@link #NO_END} for all keys from {@code key} onward,
+   * or otherwise the exclusive end
    */
   public static KeyRange of(Bytes key, Bytes rangeEnd) {
     if (rangeEnd.isEmpty()) {
@@ -31,7 +34,7 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
     return new KeyRange(key, rangeEnd.equals(NO_END) ? null : rangeEnd);
   }
 
-  /** The range end with which a key that is a prefix encloses all keys that start with it. */
+  /** Returns the range end that selects all keys with the given prefix. */
   public static Bytes prefixEnd(Bytes prefix) {
     byte[] end = prefix.toArray();
     for (int i = end.length - 1; i >= 0; i--) {
@@ -43,12 +46,12 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
     return NO_END;
   }
 
-  /** Whether a key lies in the range. */
+  /** Returns whether this range contains the key. */
   public boolean contains(Bytes key) {
     return from.compareTo(key) <= 0 && (to == null || key.compareTo(to) < 0);
   }
 
-  /** Whether no key can lie in the range. */
+  /** Returns whether this range cannot contain any key. */
   public boolean isEmpty() {
     return to != null && from.compareTo(to) >= 0;
   }

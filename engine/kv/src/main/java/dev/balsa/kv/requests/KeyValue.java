@@ -5,26 +5,30 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key with its value and history, as etcd's {@code KeyValue}. Immutable. A short value shares one
- * array with its key, so a holder of {@link #key} keeps it in memory, too. A long value is stored
- * in chunks, because garbage collectors round a large array up to whole pages or regions: under
- * ZGC, 265 kB can occupy 2 MiB.
+ * A key-value pair with its revision metadata, equivalent to etcd's {@code KeyValue}. Immutable.
+ *
+ * <p>A short value shares an array with its key, so retaining {@link #key} also retains the value.
+ * A long value is stored in chunks, because garbage collectors round large arrays up to whole pages
+ * or regions: with ZGC, 265 kB can occupy 2 MiB.
  */
 public final class KeyValue {
   /**
-   * The memory of a pair beside its key and value, in bytes; counted so that the quota bounds the
-   * heap and not only the payload. {@code bin/bench store} measures less; the rest is for the nodes
-   * that older views keep.
+   * The memory charged for a pair in addition to its key and value, in bytes, so that the quota
+   * limits heap usage rather than just payload. {@code bin/bench store} measures less; the
+   * remainder covers tree nodes retained by older views.
    */
   public static final int OVERHEAD_BYTES = 144;
 
-  /** The length of every chunk of a value but the last. A multiple of 8, as the hash requires. */
+  /** The length of every value chunk except the last. The hash requires a multiple of 8. */
   private static final int CHUNK_BYTES = 32 << 10;
 
   /** The longest array that ZGC and G1 pack densely at every heap size. */
   private static final int SMALL_ARRAY_BYTES = 128 << 10;
 
-  /** ZGC rounds a large array up to this. G1 allocates no more for the longest key. */
+  /**
+   * The size to which ZGC rounds up a large array. G1 allocates no more than this for the longest
+   * key.
+   */
   private static final long PAGE_BYTES = 2 << 20;
 
   private static final byte[][] NO_CHUNKS = {};
@@ -40,13 +44,13 @@ public final class KeyValue {
   private final long version;
   private final long lease;
 
-  /** A pair that was the first change of its revision. Copies key and value. */
+  /** Creates a pair with sub-revision 0, copying the key and value. */
   public KeyValue(
       Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
     this(key, value, createRevision, modRevision, version, lease, 0);
   }
 
-  /** Copies key and value. */
+  /** Creates a pair, copying the key and value. */
   public KeyValue(
       Bytes key,
       Bytes value,
@@ -88,12 +92,12 @@ public final class KeyValue {
     return length <= SMALL_ARRAY_BYTES ? length : (length / PAGE_BYTES + 1) * PAGE_BYTES;
   }
 
-  /** At least one byte. */
+  /** Returns the key, which is never empty. */
   public Bytes key() {
     return Bytes.wrap(keyAndValue, 0, keyLength);
   }
 
-  /** The key in an array of its own, for a holder that outlives the pair. */
+  /** Returns a copy of the key, for callers that retain it longer than the pair. */
   public Bytes copyOfKey() {
     return Bytes.wrap(Arrays.copyOf(keyAndValue, keyLength));
   }
@@ -149,40 +153,42 @@ public final class KeyValue {
     return order != 0 ? order : valueLength() - other.valueLength();
   }
 
-  /** The revision of the write that created the key. */
+  /** Returns the revision at which the key was created. */
   public long createRevision() {
     return createRevision;
   }
 
-  /** The revision of the latest write to the key. */
+  /** Returns the revision at which the key was last modified. */
   public long modRevision() {
     return modRevision;
   }
 
   /**
-   * The place of that write among the changes of its revision, from 0. Answers do not carry it, and
-   * {@link #equals} ignores it.
+   * Returns the zero-based position of the last write within its revision. It is not included in
+   * responses, and {@link #equals} ignores it.
    */
   public int sub() {
     return sub;
   }
 
-  /** The number of writes since creation, from 1. */
+  /** Returns the number of writes since the key was created, starting at 1. */
   public long version() {
     return version;
   }
 
-  /** The id of the lease that the key is attached to, 0 for none. */
+  /** Returns the ID of the lease that the key is attached to, or 0 if there is none. */
   public long lease() {
     return lease;
   }
 
-  /** The size that counts against the limits of a response, in bytes. */
+  /** Returns the size that counts toward response limits, in bytes. */
   public long sizeBytes() {
     return (long) OVERHEAD_BYTES + keyLength + valueLength();
   }
 
-  /** The size that counts against the quota: {@link #sizeBytes}, or more for a very long key. */
+  /**
+   * Returns the size that counts toward the quota: {@link #sizeBytes}, or more for a very long key.
+   */
   public long heapBytes() {
     return sizeBytes() - keyAndValue.length + arrayBytes(keyAndValue.length);
   }

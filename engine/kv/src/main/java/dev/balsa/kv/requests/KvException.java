@@ -1,23 +1,23 @@
 package dev.balsa.kv.requests;
 
-/** A request was refused, and nothing was changed. */
+/** Thrown when a request is rejected. The request has no effect. */
 public final class KvException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final KvError error;
 
-  /** Creates one. */
+  /** Creates an exception for the given error. */
   public KvException(KvError error) {
     super(error.text(), null, false, false);
     this.error = error;
   }
 
-  /** Why. */
+  /** Returns the reason for the rejection. */
   public KvError error() {
     return error;
   }
 
-  /** Throws this exception again unless it has the error that the caller can handle. */
+  /** Rethrows this exception unless it has the expected error. */
   public void throwUnless(KvError expected) {
     if (error != expected) {
       throw this;

@@ -3,10 +3,10 @@ package dev.balsa.kv.requests;
 import java.util.List;
 
 /**
- * Gives leases their full time to live again. The answer is a {@link
+ * Resets the time to live of leases. The response is a {@link
  * dev.balsa.kv.responses.LeaseRenewResponse}.
  *
- * @param ids the leases; an id may be unknown or repeated
+ * @param ids the lease IDs, which may be unknown or repeated
  */
 public record LeaseRenewRequest(List<Long> ids) implements ControlRequest {
   /** Copies the list. */

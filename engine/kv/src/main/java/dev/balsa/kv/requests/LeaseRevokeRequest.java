@@ -1,9 +1,9 @@
 package dev.balsa.kv.requests;
 
 /**
- * Ends a lease and deletes its keys in one revision. The answer is a {@link
+ * Revokes a lease and deletes its keys in one revision. The response is a {@link
  * dev.balsa.kv.responses.RevisionResponse} or {@link KvError#LEASE_NOT_FOUND}.
  *
- * @param id the id of the lease
+ * @param id the lease ID
  */
 public record LeaseRevokeRequest(long id) implements ControlRequest {}

@@ -3,13 +3,13 @@ package dev.balsa.kv.requests;
 import java.util.List;
 
 /**
- * The facts about a member that etcd's clients ask for. The configuration in the log alone says
- * which members exist.
+ * The attributes of a member that are exposed to etcd clients. Membership itself is determined only
+ * by the configuration in the log.
  *
- * @param id the id of the member
- * @param name empty until the member has started
- * @param peerUrls as advertised to members
- * @param clientUrls as advertised to clients
+ * @param id the member ID
+ * @param name the member's name; empty until it has started
+ * @param peerUrls the URLs advertised to other members
+ * @param clientUrls the URLs advertised to clients
  */
 public record MemberAttributes(
     long id, String name, List<String> peerUrls, List<String> clientUrls) {
@@ -19,7 +19,7 @@ public record MemberAttributes(
     clientUrls = List.copyOf(clientUrls);
   }
 
-  /** Whether nothing but the id is known. */
+  /** Returns whether all attributes except the ID are empty. */
   public boolean isEmpty() {
     return name.isEmpty() && peerUrls.isEmpty() && clientUrls.isEmpty();
   }

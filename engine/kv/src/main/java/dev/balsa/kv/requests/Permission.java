@@ -3,20 +3,22 @@ package dev.balsa.kv.requests;
 import dev.balsa.core.Bytes;
 
 /**
- * A right to a key or a range of keys.
+ * A permission to access a key or key range.
  *
  * @param key the first key
  * @param rangeEnd as in {@link KeyRange#of}
  */
 public record Permission(Type type, Bytes key, Bytes rangeEnd) {
-  /** The kinds of access. The order is etcd's and is part of the formats. */
+  /**
+   * The access types. The order matches etcd's and is part of the command and snapshot formats.
+   */
   public enum Type {
     READ,
     WRITE,
     READWRITE
   }
 
-  /** The keys that the permission covers. */
+  /** Returns the keys that this permission covers. */
   public KeyRange range() {
     return KeyRange.of(key, rangeEnd);
   }

@@ -4,34 +4,33 @@ import dev.balsa.core.Bytes;
 import java.util.Arrays;
 
 /**
- * Writes a value behind all others of a prefix: the key is the prefix and the next number, decimal
- * in {@value #DIGITS} digits so that the order of keys is the order of writes. The number is chosen
- * when the command is applied, so writers never collide and never try again. Not part of etcd's
- * API; it writes ordinary keys.
+ * Appends a value under a prefix. The key is the prefix followed by the next sequence number in
+ * {@value #DIGITS} decimal digits, so key order matches write order. The number is chosen when the
+ * command is applied, so concurrent writers never conflict or retry. This request is not part of
+ * etcd's API, but it writes ordinary keys.
  *
- * <p>The next number is the least whose key is greater than every key that starts with the prefix
- * and lies between those of number 1 and the greatest one: 1 at first, one more each time. So a
- * number is used again after the last key of a prefix was deleted; createRevision tells the two
- * keys apart.
+ * <p>The next number is the lowest one whose key is greater than every existing key in the prefix's
+ * numbered range. Numbers start at 1 and normally increase by one. A number is reused if the last
+ * key of the prefix is deleted; createRevision distinguishes the two keys.
  *
- * @param prefix at least one byte
- * @param value may be empty
+ * @param prefix the prefix; not empty
+ * @param value the value, which may be empty
  */
 public record PutSequentialRequest(Bytes prefix, Bytes value) implements Request {
-  /** The number of digits. */
+  /** The number of digits in a sequence number. */
   public static final int DIGITS = 16;
 
-  /** The greatest number. */
+  /** The maximum sequence number. */
   public static final long NUMBER_MAX = 9_999_999_999_999_999L;
 
-  /** The range of the keys of a prefix that have a number. */
+  /** Returns the range of the numbered keys under a prefix. */
   public static KeyRange numbered(Bytes prefix) {
     byte[] end = Arrays.copyOf(prefix.toArray(), prefix.length() + 1);
     end[prefix.length()] = '9' + 1;
     return new KeyRange(key(prefix, 1), Bytes.wrap(end));
   }
 
-  /** The key with a number. */
+  /** Returns the key for a sequence number. */
   public static Bytes key(Bytes prefix, long number) {
     byte[] key = Arrays.copyOf(prefix.toArray(), prefix.length() + DIGITS);
     long rest = number;
@@ -43,7 +42,8 @@ public record PutSequentialRequest(Bytes prefix, Bytes value) implements Request
   }
 
   /**
-   * The least number with a key greater than a given key of {@link #numbered}; may be too great.
+   * Returns the lowest number whose key is greater than the given key from {@link #numbered}. The
+   * result may exceed {@link #NUMBER_MAX}.
    */
   public static long numberAbove(Bytes prefix, Bytes key) {
     long number = 0;

@@ -3,23 +3,22 @@ package dev.balsa.kv.requests;
 import dev.balsa.core.Bytes;
 
 /**
- * Reads keys, as etcd's {@code RangeRequest}.
+ * Reads keys, like etcd's {@code RangeRequest}.
  *
- * @param key the first key, at least one byte
+ * @param key the first key; not empty
  * @param rangeEnd as in {@link KeyRange#of}
- * @param limit the most pairs to answer with, 0 for all
- * @param revision the revision to read at, 0 for the current one; a compacted one is answered with
- *     {@link KvError#COMPACTED} and one that has not come with {@link KvError#FUTURE_REVISION}
- * @param sortOrder ascending by key unless asked otherwise
- * @param sortTarget what to sort by
- * @param serializable whether the answer may come from the asked member's own state, which may be
- *     old
- * @param keysOnly whether to leave values out
- * @param countOnly whether to answer with the count alone
- * @param minModRevision leave out pairs modified before this revision, 0 for no bound
- * @param maxModRevision leave out pairs modified after it, 0 for no bound
- * @param minCreateRevision leave out pairs created before it, 0 for no bound
- * @param maxCreateRevision leave out pairs created after it, 0 for no bound
+ * @param limit the maximum number of pairs to return, or 0 for no limit
+ * @param revision the revision to read at, or 0 for the current one; a compacted revision yields
+ * {@link KvError#COMPACTED} and a future one {@link KvError#FUTURE_REVISION}
+ * @param sortOrder the sort order; ascending by default
+ * @param sortTarget the field to sort by
+ * @param serializable whether the member may serve the read from its local, possibly stale, state
+ * @param keysOnly whether to omit values
+ * @param countOnly whether to return only the count
+ * @param minModRevision the minimum mod revision of returned pairs, or 0 for no limit
+ * @param maxModRevision the maximum mod revision of returned pairs, or 0 for no limit
+ * @param minCreateRevision the minimum create revision of returned pairs, or 0 for no limit
+ * @param maxCreateRevision the maximum create revision of returned pairs, or 0 for no limit
  */
 public record RangeRequest(
     Bytes key,
@@ -36,13 +35,13 @@ public record RangeRequest(
     long minCreateRevision,
     long maxCreateRevision)
     implements RequestOp {
-  /** Which way to sort. The order of the constants is part of the command format. */
+  /** The sort direction. The order of the constants is part of the command format. */
   public enum SortOrder {
-    /** By key ascending; by any other target ascending too. */
+    /** Unspecified, which sorts in ascending order. */
     NONE,
-    /** Smallest first. */
+    /** Ascending order. */
     ASCEND,
-    /** Greatest first. */
+    /** Descending order. */
     DESCEND
   }
 
@@ -52,7 +51,7 @@ public record RangeRequest(
     KEY,
     /** The version. */
     VERSION,
-    /** The revision of creation. */
+    /** The create revision. */
     CREATE,
     /** The revision of the latest write. */
     MOD,
@@ -60,23 +59,23 @@ public record RangeRequest(
     VALUE
   }
 
-  /** Everything in a range. */
+  /** Returns a request for all keys in a range. */
   public static RangeRequest range(Bytes key, Bytes rangeEnd) {
     return new RangeRequest(
         key, rangeEnd, 0, 0, SortOrder.NONE, SortTarget.KEY, false, false, false, 0, 0, 0, 0);
   }
 
-  /** One key. */
+  /** Returns a request for one key. */
   public static RangeRequest of(Bytes key) {
     return range(key, Bytes.EMPTY);
   }
 
-  /** All keys that start with a prefix. */
+  /** Returns a request for all keys with the given prefix. */
   public static RangeRequest prefix(Bytes prefix) {
     return range(prefix, KeyRange.prefixEnd(prefix));
   }
 
-  /** The same request with a limit for the number of pairs. */
+  /** Returns a copy with the given limit on the number of pairs. */
   public RangeRequest withLimit(long newLimit) {
     return new RangeRequest(
         key,
@@ -94,7 +93,7 @@ public record RangeRequest(
         maxCreateRevision);
   }
 
-  /** The same request for another revision. */
+  /** Returns a copy that reads at the given revision. */
   public RangeRequest at(long newRevision) {
     return new RangeRequest(
         key,
@@ -112,7 +111,7 @@ public record RangeRequest(
         maxCreateRevision);
   }
 
-  /** The same request, answered with the count alone. */
+  /** Returns a copy that requests only the count. */
   public RangeRequest counting() {
     return new RangeRequest(
         key,
@@ -130,7 +129,7 @@ public record RangeRequest(
         maxCreateRevision);
   }
 
-  /** The same request, answered from the asked member's own state. */
+  /** Returns a serializable copy, which is served from the member's local state. */
   public RangeRequest local() {
     return new RangeRequest(
         key,
@@ -148,7 +147,7 @@ public record RangeRequest(
         maxCreateRevision);
   }
 
-  /** The same request in another order. */
+  /** Returns a copy with the given sort order. */
   public RangeRequest sorted(SortTarget target, SortOrder order) {
     return new RangeRequest(
         key,

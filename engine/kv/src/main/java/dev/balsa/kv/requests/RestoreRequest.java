@@ -2,13 +2,13 @@ package dev.balsa.kv.requests;
 
 /**
  * The last command in the log of a member that was restored, recovered, or imported. It drops the
- * alarms, tokens, and member attributes of the former cluster, and gives leases their full time
- * again. When the first leader starts its term, the store raises the revision and the auth revision
- * to {@link #revisionAfter} and compacts the history there. The response is a {@link
+ * alarms, tokens, and member attributes of the former cluster, and resets the time to live of all
+ * leases. When the first leader starts its term, the store raises the revision and the auth
+ * revision to {@link #revisionAfter} and compacts the history there. The response is a {@link
  * dev.balsa.kv.responses.RevisionResponse}.
  */
 public record RestoreRequest() implements ControlRequest {
-  /** The increase of a revision that is already ahead of the clock. */
+  /** The amount added to a revision that is already ahead of the clock. */
   private static final long REVISION_BUMP = 1_000_000_000;
 
   private static final long REVISIONS_PER_TERM = 1000;

@@ -1,17 +1,17 @@
 package dev.balsa.kv.requests;
 
 /**
- * Advances log time to {@code fromMillis + elapsedMillis}, unless it is there already, and ends the
- * leases that are due. So a tick that arrives twice, or after those of a later leader, counts no
- * time twice. The answer is a {@link dev.balsa.kv.responses.TickResponse}.
+ * Advances log time to at least {@code fromMillis + elapsedMillis} and expires the leases that are
+ * due. A tick that is duplicated, or arrives after those of a later leader, therefore never counts
+ * time twice. The response is a {@link dev.balsa.kv.responses.TickResponse}.
  *
- * @param fromMillis the log time that the proposer has seen in its store
- * @param elapsedMillis real time since then; more than {@link #ELAPSED_MILLIS_MAX} may end leases
- *     early
+ * @param fromMillis the log time that the proposer observed in its store
+ * @param elapsedMillis the real time since that observation; more than {@link #ELAPSED_MILLIS_MAX}
+ * may expire leases early
  */
 public record TickRequest(long fromMillis, long elapsedMillis) implements ControlRequest {
   /**
-   * The most that a leader counts in one tick. Each lease gets this much beyond its time to live.
+   * The maximum time that a leader counts in one tick. It is added to each lease's time to live.
    */
   public static final long ELAPSED_MILLIS_MAX = 500;
 }

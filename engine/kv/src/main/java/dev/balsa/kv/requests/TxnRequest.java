@@ -3,13 +3,13 @@ package dev.balsa.kv.requests;
 import java.util.List;
 
 /**
- * Does one of two lists of operations, all or nothing, as etcd's {@code TxnRequest}. All compares,
- * those of nested transactions too, look at the state before the first operation; each operation
- * sees what the ones before it did.
+ * Atomically executes one of two lists of operations, like etcd's {@code TxnRequest}. All
+ * comparisons, including those of nested transactions, are evaluated against the state before the
+ * first operation. Each operation sees the effects of the preceding ones.
  *
- * @param compare all must hold for {@code success} to be done, else {@code failure} is
- * @param success what to do if all hold
- * @param failure what to do if one does not
+ * @param compare the conditions
+ * @param success the operations to execute if all conditions hold
+ * @param failure the operations to execute otherwise
  */
 public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<RequestOp> failure)
     implements RequestOp {
@@ -20,12 +20,14 @@ public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<Re
     failure = List.copyOf(failure);
   }
 
-  /** Whether neither list can change anything. */
+  /** Returns whether both branches contain only range requests. */
   public boolean isReadOnly() {
     return ops(RangeRequest.class);
   }
 
-  /** Whether it reads and every read may be answered from old state. */
+  /**
+   * Returns whether this transaction consists of one or more reads, all of which are serializable.
+   */
   public boolean isSerializable() {
     return isReadOnly()
         && !(success.isEmpty() && failure.isEmpty())

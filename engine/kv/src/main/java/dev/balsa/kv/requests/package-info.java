@@ -1,4 +1,4 @@
-/** The requests to the store, in the shapes of etcd's KV service. */
+/** Requests to the store, modeled on etcd's KV service. */
 @NullMarked
 package dev.balsa.kv.requests;
 

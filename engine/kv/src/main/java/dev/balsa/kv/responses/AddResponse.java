@@ -3,9 +3,9 @@ package dev.balsa.kv.responses;
 import dev.balsa.kv.requests.AddRequest;
 
 /**
- * The answer to {@link AddRequest}.
+ * The response to {@link AddRequest}.
  *
  * @param revision the revision of the write
- * @param sum the number afterwards
+ * @param sum the new value
  */
 public record AddResponse(long revision, long sum) implements Response {}

@@ -5,10 +5,10 @@ import dev.balsa.kv.requests.AlarmRequest;
 import java.util.List;
 
 /**
- * The answer to {@link AlarmRequest}.
+ * The response to {@link AlarmRequest}.
  *
- * @param revision the store's revision afterwards
- * @param alarms the alarms that were listed, raised or ended
+ * @param revision the store's revision after the request
+ * @param alarms the alarms that were listed, raised or cleared
  */
 public record AlarmResponse(long revision, List<Alarm> alarms) implements ControlResponse {
   /** Copies the list. */

@@ -2,9 +2,9 @@ package dev.balsa.kv.responses;
 
 import dev.balsa.kv.requests.ControlRequest;
 
-/** The answer to a {@link ControlRequest}. */
+/** The response to a {@link ControlRequest}. */
 public sealed interface ControlResponse extends Response
     permits RevisionResponse, LeaseGrantResponse, LeaseRenewResponse, TickResponse, AlarmResponse {
-  /** The store's revision afterwards. */
+  /** Returns the store's revision after the request. */
   long revision();
 }

@@ -5,11 +5,11 @@ import dev.balsa.kv.requests.KeyValue;
 import java.util.List;
 
 /**
- * The answer to {@link DeleteRangeRequest}.
+ * The response to {@link DeleteRangeRequest}.
  *
- * @param revision the revision of the deletion; the store's revision if nothing was there
- * @param deleted how many keys were deleted
- * @param prevKvs the deleted pairs, if asked for
+ * @param revision the revision of the deletion, or the store's revision if no key matched
+ * @param deleted the number of deleted keys
+ * @param prevKvs the deleted pairs, if requested
  */
 public record DeleteRangeResponse(long revision, long deleted, List<KeyValue> prevKvs)
     implements ResponseOp {

@@ -3,8 +3,8 @@ package dev.balsa.kv.responses;
 import dev.balsa.kv.requests.KvError;
 
 /**
- * The answer to a request that could not be done; nothing was changed.
+ * The response to a rejected request, which has no effect.
  *
- * @param error why
+ * @param error the reason for the rejection
  */
 public record ErrorResponse(KvError error) implements Response {}

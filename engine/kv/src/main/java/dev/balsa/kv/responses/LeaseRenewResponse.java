@@ -4,10 +4,10 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import java.util.List;
 
 /**
- * The answer to {@link LeaseRenewRequest}.
+ * The response to {@link LeaseRenewRequest}.
  *
- * @param revision the store's revision afterwards
- * @param ttlSeconds for each id of the request the time to live, or 0 if there is no such lease
+ * @param revision the store's revision after the request
+ * @param ttlSeconds the time to live of each requested lease, or 0 if the lease does not exist
  */
 public record LeaseRenewResponse(long revision, List<Long> ttlSeconds) implements ControlResponse {
   /** Copies the list. */

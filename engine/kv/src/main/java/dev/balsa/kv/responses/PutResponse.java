@@ -5,9 +5,9 @@ import dev.balsa.kv.requests.PutRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to {@link PutRequest}.
+ * The response to {@link PutRequest}.
  *
  * @param revision the revision of the write
- * @param prevKv the pair that was there before, if asked for and there
+ * @param prevKv the previous pair, if it was requested and existed
  */
 public record PutResponse(long revision, @Nullable KeyValue prevKv) implements ResponseOp {}

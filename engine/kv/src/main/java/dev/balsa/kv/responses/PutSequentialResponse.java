@@ -4,7 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.PutSequentialRequest;
 
 /**
- * The answer to {@link PutSequentialRequest}.
+ * The response to {@link PutSequentialRequest}.
  *
  * @param revision the revision of the write
  * @param key the key that was written

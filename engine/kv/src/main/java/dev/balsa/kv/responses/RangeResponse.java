@@ -5,13 +5,12 @@ import dev.balsa.kv.requests.RangeRequest;
 import java.util.List;
 
 /**
- * The answer to {@link RangeRequest}.
+ * The response to {@link RangeRequest}.
  *
  * @param revision the store's revision
- * @param kvs the pairs, in the order asked for
- * @param more whether the limit left some out
- * @param count how many keys the range holds, without regard to the limit and the bounds on
- *     revisions
+ * @param kvs the pairs, in the requested order
+ * @param more whether the limit excluded any pairs
+ * @param count the number of keys in the range, ignoring the limit and the revision filters
  */
 public record RangeResponse(long revision, List<KeyValue> kvs, boolean more, long count)
     implements ResponseOp {

@@ -3,14 +3,14 @@ package dev.balsa.kv.responses;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Request;
 
-/** The answer to a {@link Request}. */
+/** The response to a {@link Request}. */
 public sealed interface Response
     permits ResponseOp, PutSequentialResponse, AddResponse, ControlResponse, ErrorResponse {
   /**
-   * This answer as the kind it must be.
+   * Casts this response to the expected type.
    *
    * @throws KvException if it is an {@link ErrorResponse}
-   * @throws ClassCastException if it answers another kind of request
+   * @throws ClassCastException if it has a different type
    */
   default <T extends Response> T as(Class<T> kind) {
     if (this instanceof ErrorResponse refused) {

@@ -2,9 +2,9 @@ package dev.balsa.kv.responses;
 
 import dev.balsa.kv.requests.RequestOp;
 
-/** The answer to a {@link RequestOp}, as etcd's {@code ResponseOp}. */
+/** The response to a {@link RequestOp}, equivalent to etcd's {@code ResponseOp}. */
 public sealed interface ResponseOp extends Response
     permits PutResponse, RangeResponse, DeleteRangeResponse, TxnResponse {
-  /** The store's revision when the answer was made. */
+  /** Returns the store's revision when the response was created. */
   long revision();
 }

@@ -3,8 +3,8 @@ package dev.balsa.kv.responses;
 import dev.balsa.kv.requests.ControlRequest;
 
 /**
- * The answer to a {@link ControlRequest} that was done and has no other result.
+ * The response to a successful {@link ControlRequest} that has no other result.
  *
- * @param revision the store's revision afterwards
+ * @param revision the store's revision after the request
  */
 public record RevisionResponse(long revision) implements ControlResponse {}

@@ -4,10 +4,10 @@ import dev.balsa.kv.requests.TickRequest;
 import java.util.List;
 
 /**
- * The answer to {@link TickRequest}.
+ * The response to {@link TickRequest}.
  *
- * @param revision the store's revision afterwards
- * @param expired the ids of the leases that the tick has ended, in that order
+ * @param revision the store's revision after the request
+ * @param expired the IDs of the leases that expired, in order of expiration
  */
 public record TickResponse(long revision, List<Long> expired) implements ControlResponse {
   /** Copies the list. */

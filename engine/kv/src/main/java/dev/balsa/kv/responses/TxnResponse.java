@@ -4,11 +4,11 @@ import dev.balsa.kv.requests.TxnRequest;
 import java.util.List;
 
 /**
- * The answer to {@link TxnRequest}.
+ * The response to {@link TxnRequest}.
  *
- * @param revision the revision of the writes; the store's revision if there were none
- * @param succeeded whether all compares held
- * @param responses one for each operation done, in order
+ * @param revision the revision of the writes, or the store's revision if there were none
+ * @param succeeded whether all conditions held
+ * @param responses one response per executed operation, in order
  */
 public record TxnResponse(long revision, boolean succeeded, List<ResponseOp> responses)
     implements ResponseOp {

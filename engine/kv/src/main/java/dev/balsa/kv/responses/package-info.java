@@ -1,4 +1,4 @@
-/** The responses of the store, in the shapes of etcd's KV service. */
+/** Responses from the store, modeled on etcd's KV service. */
 @NullMarked
 package dev.balsa.kv.responses;
 

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A node that holds nodes, all of the same height. */
+/** An internal node. All of its children have the same height. */
 final class Branch extends Node {
-  /** Keys below {@code separators[i]} are in a child up to i, the others in a later one. */
+  /**
+   * Keys less than {@code separators[i]} are in children 0 to i; the others are in later children.
+   */
   private final Bytes[] separators;
 
   private final long[] heads;
@@ -133,9 +135,9 @@ final class Branch extends Node {
             Arrays.copyOfRange(children, middle, children.length)));
   }
 
-  /** A copy in which a child has been replaced and brought back to a width it may have. */
+  /** Returns a copy with one child replaced, and split or merged if its width is out of range. */
   private Branch replaced(int at, Node child) {
-    // A sum over the children would miss the cache once for each.
+    // Summing over the children would cause a cache miss for each one.
     int newSize = size - children[at].size() + child.size();
     if (child.width() >= WIDTH_MIN && child.width() <= WIDTH_MAX) {
       Node[] nodes = children.clone();

@@ -9,25 +9,25 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a node in short: their common prefix, and of each the next 8 bytes as a number. A
- * search reads these few cache lines, and looks at a key itself only if its head is that of the
- * wanted key.
+ * Abbreviated keys for a node: their common prefix, and the next 8 bytes of each key as a number
+ * (its head). A search reads only these few cache lines, and compares full keys only if their heads
+ * are equal.
  */
 final class Heads {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  /** Bounds the memory of a node. */
+  /** Limits the memory used by a node. */
   private static final int PREFIX_BYTES_MAX = 128;
 
   private Heads() {}
 
   /*
-   * All of it is one array, since each further object would be a cache miss:
-   *   the length of the prefix, the prefix in words of 8 bytes, a head for each key.
+   * Everything is stored in one array to avoid cache misses: the prefix length, the prefix in
+   * 8-byte words, and one head per key.
    */
 
-  /** The heads of keys that are in order. */
+  /** Returns the heads of sorted keys. */
   static long[] of(int count, IntFunction<Bytes> keys) {
     if (count == 0) {
       return new long[1];
@@ -51,7 +51,7 @@ final class Heads {
     return heads;
   }
 
-  /** A copy with one more key, or null if that key has another prefix. */
+  /** Returns a copy with an additional key, or null if the key does not share the prefix. */
   static long @Nullable [] with(long[] heads, int at, Bytes key) {
     if (comparePrefix(heads, key) != 0) {
       return null;
@@ -71,7 +71,7 @@ final class Heads {
   }
 
   /**
-   * Finds a key among those of a node, with the result of {@link Arrays#binarySearch(long[],
+   * Searches a node for a key, returning the same result as {@link Arrays#binarySearch(long[],
    * long)}.
    */
   static int search(long[] heads, Node node, Bytes key) {
@@ -119,7 +119,7 @@ final class Heads {
     return word(key, (int) heads[0], key.length());
   }
 
-  /** Eight bytes of a key, with zeros from {@code end} on. */
+  /** Returns eight bytes of a key, padded with zeros from {@code end}. */
   private static long word(Bytes key, int from, int end) {
     byte[] array = key.sharedArray();
     int offset = key.sharedOffset() + from;

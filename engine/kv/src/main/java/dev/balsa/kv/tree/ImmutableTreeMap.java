@@ -6,11 +6,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map that never changes: a write takes logarithmic time and makes a new map, which shares
- * all but one path with the old one. An AVL tree. Safe for use by many threads.
+ * A persistent sorted map, implemented as an AVL tree. A write takes logarithmic time and returns a
+ * new map that shares all but one path with the old one. Immutable and thread-safe.
  *
- * @param <K> the keys, in their natural order
- * @param <V> the values
+ * @param <K> the type of keys, which are sorted in natural order
+ * @param <V> the type of values
  */
 public final class ImmutableTreeMap<K extends Comparable<? super K>, V> {
   private record Node<K, V>(
@@ -29,22 +29,22 @@ public final class ImmutableTreeMap<K extends Comparable<? super K>, V> {
     this.size = size;
   }
 
-  /** A map without keys. */
+  /** Returns an empty map. */
   public static <K extends Comparable<? super K>, V> ImmutableTreeMap<K, V> empty() {
     return new ImmutableTreeMap<>(null, 0);
   }
 
-  /** The number of keys. */
+  /** Returns the number of keys. */
   public int size() {
     return size;
   }
 
-  /** Whether there is no key. */
+  /** Returns whether this map is empty. */
   public boolean isEmpty() {
     return size == 0;
   }
 
-  /** The value of a key, or null if the key is absent. */
+  /** Returns the value for a key, or null if the key is absent. */
   public @Nullable V get(K key) {
     Node<K, V> node = root;
     while (node != null) {
@@ -57,29 +57,29 @@ public final class ImmutableTreeMap<K extends Comparable<? super K>, V> {
     return null;
   }
 
-  /** The value of the least key, or null if the map is empty. */
+  /** Returns the value for the lowest key, or null if this map is empty. */
   public @Nullable V first() {
     return root == null ? null : least(root).value;
   }
 
-  /** A map in which the key has this value. */
+  /** Returns a map in which the key has the given value. */
   public ImmutableTreeMap<K, V> with(K key, V value) {
     return new ImmutableTreeMap<>(put(root, key, value), get(key) == null ? size + 1 : size);
   }
 
-  /** A map without the key, which may be absent. */
+  /** Returns a map without the key, which may be absent. */
   public ImmutableTreeMap<K, V> without(K key) {
     return get(key) == null ? this : new ImmutableTreeMap<>(remove(root, key), size - 1);
   }
 
-  /** A new list of the keys, in order. */
+  /** Returns a new list of the keys, in order. */
   public List<K> keys() {
     List<K> keys = new ArrayList<>(size);
     visit(root, node -> keys.add(node.key));
     return keys;
   }
 
-  /** A new list of the values, in the order of their keys. */
+  /** Returns a new list of the values, in key order. */
   public List<V> values() {
     List<V> values = new ArrayList<>(size);
     visit(root, node -> values.add(node.value));
@@ -133,7 +133,7 @@ public final class ImmutableTreeMap<K extends Comparable<? super K>, V> {
   }
 
   /**
-   * Joins two subtrees, whose heights differ by 2 at most, with the key of {@code top} between
+   * Joins two subtrees, whose heights differ by at most 2, with the key of {@code top} between
    * them.
    */
   private Node<K, V> balanced(

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A node that holds pairs, in the order of their keys. */
+/** A node that holds pairs in key order. */
 final class Leaf extends Node {
   static final Leaf EMPTY = new Leaf(new KeyValue[0]);
 
@@ -23,7 +23,7 @@ final class Leaf extends Node {
     this.heads = heads;
   }
 
-  /** Takes the array over without a copy. */
+  /** Wraps the array without copying it. */
   static Leaf of(KeyValue[] pairs) {
     return new Leaf(pairs);
   }

@@ -5,45 +5,51 @@ import dev.balsa.kv.requests.KeyValue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A node of {@link Tree}; never changed once it is reachable from a tree. */
+/** A node of a {@link Tree}. It is never modified once it is reachable from a tree. */
 abstract sealed class Node permits Leaf, Branch {
-  /** The most pairs of a leaf and children of a branch. */
+  /** The maximum number of pairs in a leaf or children in a branch. */
   static final int WIDTH_MAX = 32;
 
-  /** The fewest, except in the root. */
+  /** The minimum width of any node except the root. */
   static final int WIDTH_MIN = WIDTH_MAX / 2;
 
-  /** Pairs or children. */
+  /** Returns the number of pairs in a leaf or children in a branch. */
   abstract int width();
 
-  /** Pairs in and below this node. */
+  /** Returns the number of pairs in this subtree. */
   abstract int size();
 
-  /** The key of a pair in a leaf, or a separator in a branch. */
+  /** Returns the key of a pair in a leaf, or a separator in a branch. */
   abstract Bytes key(int at);
 
   abstract @Nullable KeyValue find(Bytes key);
 
-  /** The number of keys in and below this node that are less than {@code key}. */
+  /** Returns the number of keys in this subtree that are less than {@code key}. */
   abstract int rank(Bytes key);
 
-  /** The pair that has {@code rank} smaller ones. */
+  /** Returns the pair at the given zero-based rank. */
   abstract KeyValue at(int rank);
 
-  /** Visits in order until the visitor says false; returns its last answer. */
+  /**
+   * Visits pairs in order until the visitor returns false or the range ends, and returns whether
+   * the scan should continue.
+   */
   abstract boolean scan(Bytes from, @Nullable Bytes to, Predicate<KeyValue> visitor);
 
-  /** A copy with the pair put in; may be one wider than {@link #WIDTH_MAX}. */
+  /** Returns a copy that contains the pair. Its width may exceed {@link #WIDTH_MAX} by one. */
   abstract Node with(KeyValue pair);
 
-  /** A copy without the key, which must be there; may be one narrower than {@link #WIDTH_MIN}. */
+  /**
+   * Returns a copy without the key, which must exist. Its width may be one below {@link
+   * #WIDTH_MIN}.
+   */
   abstract Node without(Bytes key);
 
-  /** This node and its right neighbour as one; may be wider than {@link #WIDTH_MAX}. */
+  /** Merges this node with its right sibling. The result may be wider than {@link #WIDTH_MAX}. */
   abstract Node joined(Bytes separator, Node right);
 
   abstract Halves halves();
 
-  /** A node cut in two: keys below the separator are on the left. */
+  /** The result of a split. Keys less than the separator are in the left node. */
   record Halves(Node left, Bytes separator, Node right) {}
 }

@@ -7,20 +7,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ordered map from key to pair that never changes: a write makes a new tree which shares all but
- * one path with the old one. A reference to a tree is a consistent snapshot. Safe for use by many
- * threads.
+ * A persistent ordered map from keys to pairs. A write returns a new tree that shares all but one
+ * path with the old one, so a reference to a tree is a consistent snapshot. Immutable and
+ * thread-safe.
  */
 public final class Tree {
   /*
-   * A B+tree. Each write copies the nodes from the root to one leaf, about a kilobyte at a million
-   * pairs, and leaves everything else shared. Branches know how many pairs are below them, so
-   * counting a range and finding the n-th pair take a path each and no scan.
+   * This is a B+tree. Each write copies the path from the root to one leaf, about a kilobyte for a
+   * million pairs. Branches store their subtree sizes, so counting a range or finding the n-th pair
+   * needs no scan.
    *
-   * A node that became too wide or too narrow is handed to its parent as it is; the parent splits
-   * it, or joins it with a neighbour and splits the result if that is too wide. So there is one
-   * repair for both, and the only other rule is the root's: too wide grows a level, one child
-   * loses one.
+   * <p>A node that overflows or underflows is repaired by its parent, which splits it, or merges it
+   * with a sibling and splits the result if necessary. The tree grows a level when the root
+   * overflows, and loses one when the root has a single child.
    */
 
   public static final Tree EMPTY = new Tree(Leaf.EMPTY);
@@ -55,14 +54,17 @@ public final class Tree {
     return (to == null ? root.size() : root.rank(to)) - root.rank(range.from());
   }
 
-  /** The part of a range that holds its greatest {@code wanted} keys; there must be that many. */
+  /**
+   * Returns the subrange that contains the last {@code wanted} keys of a range, which must have at
+   * least that many.
+   */
   public KeyRange lastOf(KeyRange range, int wanted) {
     Bytes to = range.to();
     int end = to == null ? root.size() : root.rank(to);
     return new KeyRange(root.at(end - wanted).key(), to);
   }
 
-  /** Visits the pairs of a range in order until the visitor says false. */
+  /** Visits the pairs of a range in order, until the visitor returns false. */
   public void scan(KeyRange range, Predicate<KeyValue> visitor) {
     root.scan(range.from(), range.to(), visitor);
   }
@@ -72,7 +74,7 @@ public final class Tree {
     return new Tree(changed.width() > Node.WIDTH_MAX ? Branch.above(changed.halves()) : changed);
   }
 
-  /** A tree without a key, which must be there. */
+  /** Returns a tree without the key, which must exist. */
   public Tree without(Bytes key) {
     Node changed = root.without(key);
     return new Tree(

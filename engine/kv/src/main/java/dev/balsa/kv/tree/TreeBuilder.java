@@ -6,15 +6,15 @@ import dev.balsa.kv.requests.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes a {@link Tree} of pairs that come in the order of their keys, without a path for each. */
+/** Bulk-loads a {@link Tree} from pairs in key order, without copying a path for each pair. */
 public final class TreeBuilder {
   /*
-   * Leaves first, then a level of branches above them, and so on. The number of pairs is known from
-   * the start, so they are dealt out evenly and no node is left over too narrow. The nodes are
-   * filled to three quarters: a full tree would have to split at nearly every write that follows.
+   * The tree is built bottom-up. The number of pairs is known in advance, so they are distributed
+   * evenly and no node underflows. Nodes are filled to three quarters, because a full tree would
+   * split on nearly every subsequent write.
    */
 
-  /** The approximate size of new nodes, between the least and the most they may have. */
+  /** The target width of new nodes, between the minimum and the maximum. */
   private static final int WIDTH_AIM = Node.WIDTH_MAX / 4 * 3;
 
   private final int size;
@@ -28,7 +28,7 @@ public final class TreeBuilder {
     this.pairs = nextLeaf();
   }
 
-  /** Takes the next pair; its key must be greater than the one before. */
+  /** Adds the next pair. Its key must be greater than the previous one. */
   public void add(KeyValue pair) {
     pairs[filled++] = pair;
     if (filled == pairs.length) {
@@ -39,9 +39,9 @@ public final class TreeBuilder {
     }
   }
 
-  /** The tree, once all pairs have come. */
+  /** Returns the tree. All pairs must have been added. */
   public Tree built() {
-    Check.that(leaves.size() == groups(size), "a tree must be given all its pairs");
+    Check.that(leaves.size() == groups(size), "not all pairs have been added");
     List<Node> nodes = leaves;
     List<Bytes> firsts = firstKeys;
     while (nodes.size() > 1) {

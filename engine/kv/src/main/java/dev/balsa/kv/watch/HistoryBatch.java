@@ -10,13 +10,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded part of the history that ends between two revisions.
+ * A size-limited batch of history that ends at a revision boundary.
  *
- * @param changes the wanted changes, in order
- * @param lastRevision the history was read up to and including this revision
+ * @param changes the matching changes, in order
+ * @param lastRevision the last revision that was read
  */
 record HistoryBatch(List<Change> changes, long lastRevision) {
-  /** Reads from revision {@code first} until a limit is reached or {@code last} is read. */
+  /** Reads from revision {@code first} through {@code last}, or until a limit is reached. */
   static HistoryBatch read(
       StoreView view, long first, long last, Predicate<Change> wanted, WatchLimits limits) {
     List<Change> changes = new ArrayList<>();

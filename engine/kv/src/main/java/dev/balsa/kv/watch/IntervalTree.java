@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from ranges to values that finds the ranges around a key. It is an AVL tree in which each
- * node knows the greatest end below it (Cormen et al., Introduction to Algorithms, "Interval
- * trees").
+ * A map from ranges to values that finds all ranges containing a key. It is an AVL tree in which
+ * each node stores the maximum range end of its subtree (Cormen et al., Introduction to Algorithms,
+ * "Interval trees").
  */
 final class IntervalTree<V> {
   private static final class Node<V> {
@@ -18,7 +18,7 @@ final class IntervalTree<V> {
     @Nullable Node<V> right;
     int height;
 
-    /** Null if a range of the subtree has no end. */
+    /** Null if any range in the subtree is unbounded. */
     @Nullable Bytes endMax;
 
     Node(KeyRange range, V value) {
@@ -100,7 +100,7 @@ final class IntervalTree<V> {
     return balance(node.left, successor, without(node.right, successor.range));
   }
 
-  /** Joins subtrees whose heights differ by two at most. */
+  /** Joins subtrees whose heights differ by at most two. */
   private Node<V> balance(@Nullable Node<V> left, Node<V> node, @Nullable Node<V> right) {
     if (left != null && left.height > heightOf(right) + 1) {
       Node<V> inner = left.right;

@@ -6,23 +6,23 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Carries views from the applier to the thread of a hub. It keeps the latest view, and the last one
- * before each compaction: a write and its compaction may both be applied before the hub runs, and a
- * watcher that keeps up must not end for that. Safe for use by many threads.
+ * Passes views from the applier to a hub's thread. It retains the latest view and the last view
+ * before each compaction, because a write and its compaction may both be applied before the hub
+ * runs, which must not cancel an up-to-date watcher. Thread-safe.
  */
 public final class ViewQueue {
-  /** Bounds the compacted history that stays in memory if the thread of the hub hangs. */
+  /** Limits the compacted history that is retained if the hub's thread stalls. */
   static final int VIEWS_MAX = 16;
 
   private final Deque<StoreView> views = new ArrayDeque<>();
 
-  /** An empty queue. */
+  /** Creates an empty queue. */
   public ViewQueue() {}
 
   /**
-   * Adds the next view of the store.
+   * Adds the store's next view.
    *
-   * @return whether the queue was empty, so that the caller has to wake the thread of the hub
+   * @return whether the queue was empty, in which case the caller must wake the hub's thread
    */
   public synchronized boolean add(StoreView view) {
     StoreView last = views.peekLast();
@@ -34,7 +34,7 @@ public final class ViewQueue {
     return last == null;
   }
 
-  /** Removes all views and returns them, oldest first, each for {@link WatchHub#advance}. */
+  /** Removes and returns all views, oldest first, to be passed to {@link WatchHub#advance}. */
   public synchronized List<StoreView> drain() {
     List<StoreView> drained = List.copyOf(views);
     views.clear();

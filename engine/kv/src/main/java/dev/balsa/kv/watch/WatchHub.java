@@ -11,15 +11,15 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * Sends the changes of a store to watchers: in order, once, without gaps, and in whole revisions.
- * For one thread at a time.
+ * Delivers a store's changes to watchers in order, exactly once, and in whole revisions. Not
+ * thread-safe.
  *
  * <p>The hub reads each new change once and looks up the <em>synced</em> watchers of its key. A
- * watcher that starts in the past, or whose sink has no room for a change, is <em>unsynced</em>: it
- * remembers a revision and reads the history from there when the sink is ready. So nothing is
- * queued, and a slow watcher ends only if compaction passes it.
+ * watcher that starts in the past, or whose sink is not ready, is <em>unsynced</em>: it records a
+ * revision and reads the history from there when the sink is ready. Nothing is queued, and a slow
+ * watcher is canceled only if its next revision is compacted.
  *
- * <p>The owner runs this after a new view, after a call of a stream, and at {@link
+ * <p>The owner runs the following after each new view, after each call to a stream, and at {@link
  * #deadlineMillis()}:
  *
  * <pre>{@code
@@ -28,7 +28,7 @@ import java.util.Set;
  * }</pre>
  */
 public final class WatchHub {
-  /** The batches that unsynced watchers may read in one turn. */
+  /** The maximum number of batches that unsynced watchers may read in one turn. */
   private static final int BATCHES_PER_TURN = 4;
 
   private final WatchLimits limits;
@@ -36,29 +36,31 @@ public final class WatchHub {
   private final Set<WatchStream> streams = new LinkedHashSet<>();
   private final Set<WatchStream> progressRequested = new LinkedHashSet<>();
 
-  /** The streams that may have something to send, served round robin. */
+  /** The streams that may have messages to send, served round-robin. */
   private final SequencedSet<WatchStream> runnable = new LinkedHashSet<>();
 
-  /** The watchers that get progress notices, in the order in which these are due. */
+  /** The watchers that receive progress notifications, in deadline order. */
   private final SequencedSet<Watcher> notified = new LinkedHashSet<>();
 
   private StoreView view;
   private long nowMillis;
 
-  /** Synced watchers have all changes up to this revision. The view has all changes after it. */
+  /**
+   * The revision up to which synced watchers have all changes. The view contains all later changes.
+   */
   private long dispatched;
 
   private int watcherCount;
   private long watcherBytes;
 
-  /** A hub without streams, at time 0. */
+  /** Creates a hub without streams, at time 0. */
   public WatchHub(StoreView view, WatchLimits limits) {
     this.view = view;
     this.limits = limits;
     dispatched = view.revision();
   }
 
-  /** Opens a stream without watchers. The caller closes it. */
+  /** Opens a stream without watchers. The caller must close it. */
   public WatchStream open(WatchSink sink) {
     WatchStream stream = new WatchStream(this, sink);
     streams.add(stream);
@@ -66,11 +68,11 @@ public final class WatchHub {
   }
 
   /**
-   * Takes a later view and the time. The view may come from a snapshot; an earlier one is ignored.
-   * Views may be left out. But if a revision is compacted before the hub has seen it, the watchers
-   * that might need it end; {@link ViewQueue} prevents that.
+   * Updates the view and the time. The view may come from a snapshot; an older view is ignored.
+   * Views may be skipped, but if a revision is compacted before the hub has processed it, the
+   * watchers that might need it are canceled. {@link ViewQueue} prevents this.
    *
-   * @param nowMillis by a monotonic clock
+   * @param nowMillis the monotonic time
    */
   public void advance(StoreView next, long nowMillis) {
     this.nowMillis = nowMillis;
@@ -86,17 +88,20 @@ public final class WatchHub {
     }
   }
 
-  /** The latest view that the hub was given. */
+  /** Returns the hub's latest view. */
   public StoreView view() {
     return view;
   }
 
-  /** Whether {@link #turn} has something to do. */
+  /** Returns whether {@link #turn} has work to do. */
   public boolean hasWork() {
     return dispatched < view.revision() || !runnable.isEmpty() || deadlineMillis() <= nowMillis;
   }
 
-  /** Sends a few batches and the notices that are due, so that the thread is soon free again. */
+  /**
+   * Sends a limited number of batches and any due progress notifications, so that it returns
+   * quickly.
+   */
   public void turn() {
     if (dispatched < view.revision()) {
       dispatch();
@@ -109,7 +114,7 @@ public final class WatchHub {
     }
   }
 
-  /** When the next periodic progress notice is due, or {@link Long#MAX_VALUE}. */
+  /** Returns when the next periodic progress notification is due, or {@link Long#MAX_VALUE}. */
   public long deadlineMillis() {
     return notified.isEmpty() ? Long.MAX_VALUE : notified.getFirst().progressDueMillis;
   }
@@ -122,7 +127,7 @@ public final class WatchHub {
     return watcherCount;
   }
 
-  /** The number of unsynced watchers. */
+  /** Returns the number of unsynced watchers. */
   public int slowWatcherCount() {
     return watcherCount - synced.size();
   }
@@ -150,7 +155,10 @@ public final class WatchHub {
     }
   }
 
-  /** The hub never saw some revisions, so it cannot know whose keys they changed. */
+  /**
+   * Some revisions were compacted before they were dispatched, so any watcher may have missed
+   * changes.
+   */
   private void skipCompacted() {
     long missed = dispatched + 1;
     dispatched = view.compactRevision() - 1;
@@ -202,7 +210,10 @@ public final class WatchHub {
     }
   }
 
-  /** After a reconnect thousands of watchers of one quiet key each would read the same history. */
+  /**
+   * Uses the key index, because after a reconnect, thousands of watchers of idle keys would
+   * otherwise each scan the same history.
+   */
   private long firstToRead(Watcher watcher) {
     KeyRange keys = watcher.request.keys();
     if (!WatchIndex.isOneKey(keys)) {
@@ -225,7 +236,10 @@ public final class WatchHub {
     }
   }
 
-  /** A client resumes after a notice. From below its start it would get changes it never wanted. */
+  /**
+   * A client resumes from the notified revision. If that preceded its start revision, it would
+   * receive unwanted changes.
+   */
   private boolean isAtDispatched(Watcher watcher) {
     return watcher.state == State.SYNCED && watcher.next - 1 <= dispatched;
   }
@@ -237,7 +251,7 @@ public final class WatchHub {
     }
   }
 
-  /** Sets the cursor. Only this method makes a watcher synced or unsynced. */
+  /** Sets the cursor. This is the only method that marks a watcher as synced or unsynced. */
   private void move(Watcher watcher, long next) {
     detach(watcher);
     watcher.next = next;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the synced watchers of a key: single keys in a hash map, ranges in an interval tree. */
 final class WatchIndex {
-  /** The watchers of one range. They share the search and its result. */
+  /** The watchers of one range, which share a lookup and its result. */
   private static final class Group {
     final Set<Watcher> watchers = new LinkedHashSet<>(2);
   }

@@ -1,23 +1,29 @@
 package dev.balsa.kv.watch;
 
 /**
- * The bounds of one {@link WatchHub}. A batch holds whole revisions, so its last revision may take
- * it beyond its bounds.
+ * The limits of a {@link WatchHub}. A batch contains whole revisions, so its last revision may
+ * exceed these limits.
  *
- * @param batchBytesMax the bytes of pairs after which a batch ends; at least 1
- * @param batchChangesMax the number of changes read after which a batch ends; at least 1
- * @param watcherBytesMax the memory of all watchers, in bytes; see {@link WatchRequest#sizeBytes()}
- * @param progressIntervalMillis how long a watcher with {@link WatchRequest.Option#PROGRESS_NOTIFY}
- *     goes without a message; at least 1
+ * @param batchBytesMax the total size of pairs at which a batch is complete; at least 1
+ * @param batchChangesMax the number of changes read at which a batch is complete; at least 1
+ * @param watcherBytesMax the maximum memory for all watchers, in bytes; see {@link
+ * WatchRequest#sizeBytes()}
+ * @param progressIntervalMillis the idle time after which a watcher with {@link
+ * WatchRequest.Option#PROGRESS_NOTIFY} is notified; at least 1
  */
 public record WatchLimits(
     long batchBytesMax, int batchChangesMax, long watcherBytesMax, long progressIntervalMillis) {
   /**
-   * Batches of 256 KiB or 1,000 changes, 256 MiB of watchers, and etcd's interval of 10 minutes.
+   * The default limits: batches of 256 KiB or 1,000 changes, 256 MiB for watchers, and etcd's
+   * 10-minute progress interval.
    */
   public static final WatchLimits DEFAULT = new WatchLimits(256 << 10, 1000, 256 << 20, 600_000);
 
-  /** Refuses a bound below 1 with an {@link IllegalArgumentException}. */
+  /**
+   * Validates the limits.
+   *
+   * @throws IllegalArgumentException if a limit is less than 1
+   */
   public WatchLimits {
     requirePositive("batchBytesMax", batchBytesMax);
     requirePositive("batchChangesMax", batchChangesMax);
@@ -35,7 +41,7 @@ public record WatchLimits(
 
   private static void requirePositive(String name, long value) {
     if (value < 1) {
-      throw new IllegalArgumentException(name + " must be at least 1, and is " + value);
+      throw new IllegalArgumentException(name + " must be at least 1, but is " + value);
     }
   }
 }

@@ -1,17 +1,19 @@
 package dev.balsa.kv.watch;
 
-/** Takes the messages of one {@link WatchStream}. The thread of the hub calls it. */
+/**
+ * Receives the messages of one {@link WatchStream}. Its methods are called on the hub's thread.
+ */
 public interface WatchSink {
   /**
-   * Takes a message without blocking. It may call the methods of streams, but neither {@link
-   * WatchHub#advance} nor {@link WatchHub#turn}. The answers to {@link WatchStream#create} and
-   * {@link WatchStream#cancel} arrive during these calls, also if the sink is not ready.
+   * Accepts a message without blocking. It may call stream methods, but not {@link
+   * WatchHub#advance} or {@link WatchHub#turn}. Responses to {@link WatchStream#create} and {@link
+   * WatchStream#cancel} are delivered during those calls, even if the sink is not ready.
    */
   void send(WatchResponse response);
 
   /**
-   * Whether the sink has room for a message. After answering false, the sink calls {@link
-   * WatchStream#onReady} when it has room again.
+   * Returns whether the sink can accept a message. After returning false, the sink must call {@link
+   * WatchStream#onReady} when it is ready again.
    */
   default boolean isReady() {
     return true;

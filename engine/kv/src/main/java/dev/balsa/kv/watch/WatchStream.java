@@ -10,8 +10,8 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watchers that share a sink, as those of one call of etcd's {@code Watch} do. Only the thread
- * of its hub may use it. Each method may leave work for {@link WatchHub#turn}.
+ * A set of watchers that share a sink, like those of one etcd {@code Watch} call. It must be used
+ * only on its hub's thread. Any method may leave work for {@link WatchHub#turn}.
  */
 public final class WatchStream {
   private final WatchHub hub;
@@ -19,7 +19,7 @@ public final class WatchStream {
   final Map<Long, Watcher> watchers = new LinkedHashMap<>();
   final SequencedSet<Watcher> unsynced = new LinkedHashSet<>();
 
-  /** The least revision that answers the open progress request. */
+  /** The minimum revision that satisfies the pending progress request. */
   long progressRevision;
 
   private long nextId;
@@ -32,10 +32,10 @@ public final class WatchStream {
 
   /**
    * Adds a watcher and sends {@link WatchResponse.Created}, or sends {@link WatchResponse.Refused}.
-   * "The next revision" is that after the hub's view, so call {@link WatchHub#advance} first. A
+   * The next revision is relative to the hub's view, so call {@link WatchHub#advance} first. A
    * closed stream sends nothing.
    *
-   * @return the id of the watcher, or {@link WatchResponse#NO_WATCH_ID} if there is none
+   * @return the watcher's ID, or {@link WatchResponse#NO_WATCH_ID} if none was created
    */
   public long create(WatchRequest request) {
     if (closed) {
@@ -54,7 +54,7 @@ public final class WatchStream {
     return id;
   }
 
-  /** Ends a watcher and sends {@link WatchResponse.Canceled}. An unknown id gets no answer. */
+  /** Cancels a watcher and sends {@link WatchResponse.Canceled}. An unknown ID is ignored. */
   public void cancel(long watchId) {
     Watcher watcher = watchers.get(watchId);
     if (watcher != null) {
@@ -64,9 +64,10 @@ public final class WatchStream {
   }
 
   /**
-   * Asks for one {@link WatchResponse.Progress} for the whole stream. It is sent when every watcher
-   * has all changes of the hub's present view. Requests that wait share one answer. As in etcd,
-   * there is none if the stream has no watcher, or one that starts beyond the next revision.
+   * Requests one {@link WatchResponse.Progress} for the entire stream. It is sent when every
+   * watcher has received all changes in the hub's current view. Pending requests share one
+   * response. As in etcd, nothing is sent if the stream has no watchers, or has one that starts
+   * after the next revision.
    */
   public void requestProgress() {
     progressRevision = hub.view().revision();
@@ -78,7 +79,7 @@ public final class WatchStream {
     hub.schedule(this);
   }
 
-  /** Ends all watchers without a message. */
+  /** Cancels all watchers without sending a message. */
   public void close() {
     closed = true;
     List.copyOf(watchers.values()).forEach(hub::remove);
@@ -93,7 +94,7 @@ public final class WatchStream {
       return "mvcc: watcher range is empty";
     }
     if (request.watchId() == NO_WATCH_ID) {
-      return "balsa: the watch ID -1 stands for the whole stream; choose another ID";
+      return "balsa: watch ID -1 is reserved for the whole stream; choose another ID";
     }
     if (request.watchId() != 0 && watchers.containsKey(request.watchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";

@@ -6,11 +6,11 @@ import java.util.List;
 
 /** A cursor into the history. It holds no changes. */
 final class Watcher {
-  /** The first two names are etcd's. */
+  /** The states of a watcher. SYNCED and UNSYNCED are etcd's terms. */
   enum State {
-    /** In the index: it has everything that the hub has dispatched. */
+    /** The watcher is in the index and has received all dispatched changes. */
     SYNCED,
-    /** In the queue of its stream: it reads the history by itself. */
+    /** The watcher is in its stream's queue and is catching up from the history. */
     UNSYNCED,
     ENDED
   }
@@ -24,8 +24,8 @@ final class Watcher {
   State state = State.UNSYNCED;
 
   /**
-   * The first revision that it may be sent. While it is synced this field stands still, so that a
-   * change of other keys costs it nothing.
+   * The first revision that may be sent. It is not updated while the watcher is synced, so changes
+   * to other keys cost nothing.
    */
   long next;
 
@@ -40,12 +40,16 @@ final class Watcher {
     wantsDeletions = !request.has(Option.NO_DELETE);
   }
 
-  /** Whether a change of one of its keys passes its start revision and its filters. */
+  /**
+   * Returns whether a change to one of the watched keys matches the start revision and the filters.
+   */
   boolean wants(Change change) {
     return change.revision() >= next && (change.after() == null ? wantsDeletions : wantsPuts);
   }
 
-  /** The changes that it wants. Usually that is the same list, which a sink then encodes once. */
+  /**
+   * Returns the matching changes. This is usually the same list, so a sink can encode it only once.
+   */
   List<Change> select(List<Change> changes) {
     return wantsPuts && wantsDeletions && changes.getFirst().revision() >= next
         ? changes

@@ -1,7 +1,7 @@
 /**
- * Watchers as cursors into the history of the store. Begin at {@link dev.balsa.kv.watch.WatchHub}.
- * These classes start no thread and read no clock, so the server, the embedded listeners and the
- * simulator run the same code.
+ * Watchers, implemented as cursors into the store's history. The entry point is {@link
+ * dev.balsa.kv.watch.WatchHub}. These classes do not start threads or read a clock, so the server,
+ * embedded listeners and the simulator all run the same code.
  */
 @NullMarked
 package dev.balsa.kv.watch;
