@@ -71,7 +71,7 @@ class SmallHeapTest {
       }
       assertThat(cluster.member(1).output())
           .content()
-          .containsSubsequence("cannot run: the cluster's store has at least", "-Xmx");
+          .containsSubsequence("cannot run: the cluster's store is at least", "-Xmx");
     }
   }
 
@@ -99,7 +99,7 @@ class SmallHeapTest {
     }
     assertThatThrownBy(() -> client.call(Rpc.TXN, txn.build()))
         .isInstanceOf(ClientException.Rejected.class)
-        .hasMessageContaining("the answer would be too large");
+        .hasMessageContaining("response is too large");
   }
 
   private static void put(EtcdClient client, int i) {

@@ -22,7 +22,7 @@ class ByteReaderTest {
   }
 
   @Test
-  void whatIsWrittenComesBack() {
+  void roundTripsValues() {
     long[] numbers = {0, 1, 127, 128, Integer.MAX_VALUE, Long.MAX_VALUE, -1, Long.MIN_VALUE};
     ByteWriter out = new ByteWriter(0).octet(255).unsignedShort(0xfedc);
     for (long number : numbers) {
@@ -45,23 +45,23 @@ class ByteReaderTest {
   }
 
   @Test
-  void aPartOfAnArrayIsReadFromItsOwnBeginningToItsOwnEnd() {
+  void readsOnlyWithinSlice() {
     ByteReader in = new ByteReader("a thing", bytes(9, 0, 0, 0, 7, 9).slice(1, 5));
     assertThat(in.size("size")).isEqualTo(7);
     in.end();
     refused(
         bytes(9, 1, 9).slice(1, 2),
         part -> part.unsignedShort("port"),
-        "a thing of 1 bytes ends in the middle of port, at byte 0");
+        "a thing of 1 bytes is truncated in port, at byte 0");
   }
 
   @Test
-  void whatIsOutOfRangeIsRefused() {
+  void rejectsOutOfRangeValues() {
     refused(bytes(2), in -> in.bool("flag"), "flag is 2; it must be 0 or 1");
     refused(
         bytes(255, 255, 255, 255),
         in -> in.size("size"),
-        "size is 4294967295; the most is 2147483647");
+        "size is 4294967295; the maximum is 2147483647");
     refused(
         bytes(255, 255, 255, 255, 255, 255, 255, 255, 255, 2),
         in -> in.varint("term"),
@@ -69,14 +69,15 @@ class ByteReaderTest {
     refused(
         bytes(3, 0, 0),
         in -> in.bytes("key"),
-        "a thing of 3 bytes announces 3 for key where less is left, at byte 1");
+        "a thing of 3 bytes declares 3 for key, which exceeds the remaining bytes, at "
+            + "byte 1");
     refused(
         bytes(0, 0, 0, 2, 0),
         in -> in.elements("pairs", 1),
-        "pairs announces 2 elements of at least 1 bytes; 1 bytes are left");
+        "pairs declares 2 elements of at least 1 bytes; 1 bytes remain");
     refused(
         bytes(0, 0),
         ByteReader::end,
-        "a thing of 2 bytes goes on for 2 bytes after its end, at byte 0");
+        "a thing of 2 bytes has 2 trailing bytes, at byte 0");
   }
 }

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When followers learn the commit index. */
+/** Tests when the leader sends the commit index to followers. */
 class CommitsToldTest {
   @Test
-  void aCommitWaitsForTheNextEntries() {
+  void piggybacksCommitIndexOnNextEntries() {
     OneServer server = committed();
     assertThat(server.propose(2, "y"))
         .contains("send AppendEntries 1->2 term=1 prev=2/1 [3/1 y] commit=2 round=1")
@@ -18,7 +18,7 @@ class CommitsToldTest {
   }
 
   @Test
-  void aCommitWaitsNoLongerThanAMillisecond() {
+  void sendsCommitIndexWithinOneMillisecond() {
     OneServer server = committed();
     assertThat(server.on()).isEmpty();
     assertThat(server.elapse(1))
@@ -28,7 +28,7 @@ class CommitsToldTest {
   }
 
   @Test
-  void aFollowerWhoseClientWaitsIsToldAtOnce() {
+  void sendsCommitIndexImmediatelyToForwarder() {
     OneServer server = OneServer.of(3).settled();
     server.elapse(1);
     server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
@@ -39,7 +39,7 @@ class CommitsToldTest {
         .containsExactly("send AppendEntries 1->2 term=1 prev=2/1 commit=2 round=1 match=1");
   }
 
-  /** A leader with an entry 2 that both followers have just committed. */
+  /** Returns a leader that has just committed entry 2. */
   private static OneServer committed() {
     OneServer server = OneServer.of(3).settled();
     server.elapse(1);

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The voters in every phase of a change, and their encoding. */
+/** Tests configurations in every phase of a membership change, and their encoding. */
 class ConfigurationTest {
   private static final List<Long> NONE = List.of();
 
@@ -29,7 +29,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void membersHaveOnePlaceAndSomeMustCatchUpForNewVoters() {
+  void validatesLearnersAndTargetVoters() {
     refused(() -> of(List.of(1L, 2L), NONE, NONE, List.of(1L)));
     refused(() -> of(List.of(1L), NONE, List.of(1L), NONE));
     refused(() -> of(List.of(1L), NONE, List.of(2L), List.of(1L, 2L)));
@@ -71,14 +71,14 @@ class ConfigurationTest {
   }
 
   @Test
-  void whoDoesNotVoteIsNotCounted() {
+  void quorumExcludesNonVoters() {
     Configuration staging = of(ids(1, 3), NONE, List.of(9L), ids(1, 5));
     assertThat(staging.isQuorum(member -> member == 1 || member >= 4)).isFalse();
     assertThat(staging.isQuorum(member -> member <= 2)).isTrue();
   }
 
   @Test
-  void whatQuorumsHaveReachedAgreesWithCounting() {
+  void quorumMatchIndexAgreesWithIsQuorum() {
     SplittableRandom random = new SplittableRandom(3);
     for (int i = 0; i < 2000; i++) {
       Configuration configuration = draw(random);
@@ -100,7 +100,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void bytesGoThereAndBack() {
+  void encodingRoundTrips() {
     SplittableRandom random = new SplittableRandom(4);
     for (int i = 0; i < 500; i++) {
       Configuration configuration = withAddresses(draw(random), random);
@@ -117,22 +117,22 @@ class ConfigurationTest {
   }
 
   @Test
-  void bytesOfNoVersionAreRefused() {
+  void rejectsMalformedEncoding() {
     byte[] bytes = ConfigurationCodec.encode(new Configuration(List.of(1L))).toArray();
     byte[] longer = java.util.Arrays.copyOf(bytes, bytes.length + 1);
     assertThatThrownBy(() -> ConfigurationCodec.decode(Bytes.wrap(longer)))
-        .hasMessage("a configuration of 15 bytes goes on for 1 bytes after its end, at byte 14");
+        .hasMessage("a configuration of 15 bytes has 1 trailing bytes, at byte 14");
     byte[] newer = bytes.clone();
     newer[0] = 2;
     assertThatThrownBy(() -> ConfigurationCodec.decode(Bytes.wrap(newer)))
-        .hasMessage("a configuration has format version 2, and this version reads 1");
+        .hasMessage("unsupported configuration format version 2; expected 1");
     byte[] noAddress =
         ConfigurationCodec.encode(
                 new Configuration(List.of(1L), NONE, NONE, NONE, List.of(new Address(1, "a"))))
             .toArray();
     noAddress[noAddress.length - 1] = (byte) 0xff;
     assertThatThrownBy(() -> ConfigurationCodec.decode(Bytes.wrap(noAddress)))
-        .hasMessage("an address in a configuration is not UTF-8");
+        .hasMessage("an address in a configuration is not valid UTF-8");
     assertThatThrownBy(() ->
             new Entry(7, 1, EntryKind.CONFIGURATION, ConfigurationCodec.encode(Configuration.NONE)))
         .hasMessage("the configuration in entry 7 has no voters");
@@ -140,7 +140,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void theLongestFits() {
+  void largestConfigurationFitsLimit() {
     List<Address> addresses = new ArrayList<>();
     for (long member : ids(1, 34)) {
       addresses.add(new Address(member, "x".repeat(Configuration.ADDRESS_BYTES_MAX)));

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a core says of itself after a turn. */
+/** Tests the status that the core reports after a turn. */
 class CoreStatusTest {
   private static final List<Long> THREE = List.of(1L, 2L, 3L);
 
@@ -29,7 +29,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void beginsWithWhatTheDiskHeld() {
+  void startsWithRecoveredState() {
     assertThat(status(OneServer.inTerm(3, 2, 3, 1, 3)))
         .isEqualTo(
             new CoreStatus(
@@ -48,7 +48,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void followsRoleTermVoteLeaderAndCommit() {
+  void tracksRoleTermVoteLeaderAndCommit() {
     OneServer server = OneServer.of(3, 1, 1).candidate();
     assertThat(status(server).role()).isEqualTo(RoleName.CANDIDATE);
     assertThat(status(server).term()).isEqualTo(2);
@@ -63,7 +63,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void knowsTheMembersAndWhetherTheyAreCommitted() {
+  void reportsConfigurationAndWhetherCommitted() {
     OneServer server = OneServer.of(3, 1);
     Entry two = configuration(2, 1, List.of(1L, 2L), List.of(), List.of(), List.of());
     server.receive(append(2, 1, 1, 1, 1, 1, two));
@@ -76,7 +76,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void knowsTheMembersThatTheDiskHeld() {
+  void reportsRecoveredConfiguration() {
     Configuration left = new Configuration(List.of(1L, 2L));
     Recovered recovered =
         new Recovered(
@@ -94,7 +94,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void aLeaderKnowsHowFarThoseAreThatHaveAnswered() {
+  void leaderReportsProgressOfRespondingFollowers() {
     OneServer server = OneServer.of(3).leader();
     assertThat(status(server).followers()).isEmpty();
     server.persisted();
@@ -107,9 +107,9 @@ class CoreStatusTest {
     assertThat(status(server).followers()).isEmpty();
   }
 
-  /** A driver keeps the status of each turn for other threads, which read followers late. */
+  /** A driver publishes the status of each turn, and other threads read the followers later. */
   @Test
-  void followersAreReadWhenTheyAreAskedForUntilTheStatusIsSettled() {
+  void followerListIsLiveUntilCopied() {
     OneServer server = OneServer.of(3).settled();
     CoreStatus live = status(server);
     CoreStatus settled = live.settled();
@@ -119,7 +119,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void aLeaderKnowsForHowLongAFollowerGetsNoFurther() {
+  void leaderReportsHowLongFollowerIsStuck() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "a", "b");
     server.persisted();
@@ -134,7 +134,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void knowsWhetherTheDiskIsFullAndHowFarSnapshotsAre() {
+  void reportsDiskFullAndSnapshotIndex() {
     OneServer server = OneServer.of(3, 1, 1, 1);
     server.receive(append(2, 1, 3, 1, 3, 1));
     server.on(new Event.DiskFull(100));
@@ -146,7 +146,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void aSnapshotOfAnotherMemberMovesAllIndexes() {
+  void receivedSnapshotAdvancesAllIndexes() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 1, 1));
     Configuration two = new Configuration(List.of(1L, 2L));
@@ -159,7 +159,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void aWriteMovesTheEndAndItsCompletionTheDurableEnd() {
+  void appendAdvancesLastIndexAndCompletionAdvancesDurableIndex() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1), entry(3, 1)));
     server.receive(append(2, 1, 3, 1, 0, 1, entry(4, 1)));
@@ -171,7 +171,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void aCompletionSettlesTheLowerNumbersToo() {
+  void completionCoversEarlierWrites() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1), entry(3, 1)));
     server.receive(append(2, 1, 3, 1, 0, 1, entry(4, 1)));
@@ -180,7 +180,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void aCutLowersTheEndsOfWritesInFlight() {
+  void truncationLimitsInFlightWrites() {
     OneServer server = OneServer.of(3, 1, 1);
     server.receive(append(2, 1, 2, 1, 0, 1, entry(3, 1), entry(4, 1), entry(5, 1), entry(6, 1)));
     server.receive(append(3, 2, 3, 1, 0, 1, entry(4, 2)));
@@ -196,7 +196,7 @@ class CoreStatusTest {
   }
 
   @Test
-  void aWriteOfTheVoteAloneMovesNoEnd() {
+  void voteOnlyWriteChangesNoIndex() {
     OneServer server = OneServer.of(3, 1, 1);
     server.receive(OneServer.vote(2, 6, 2, 1));
     server.persisted();

@@ -6,7 +6,7 @@ import java.util.LongSummaryStatistics;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The election timeout of a follower of server 2 whose connections close (decision 0039). */
+/** Tests the election timeout of a follower of server 2 when connections close (decision 0039). */
 class DisconnectedTest {
   private static final Event HEARTBEAT = new Event.Received(OneServer.append(2, 1, 1, 1, 1, 1));
   private static final Event LEADER_LOST = new Event.Disconnected(2);
@@ -14,7 +14,7 @@ class DisconnectedTest {
   private final OneServer server = OneServer.of(3, 1);
 
   @Test
-  void withoutItsLeaderItWaitsLittleMoreThanTheMinimum() {
+  void leaderDisconnectShortensElectionTimeout() {
     LongSummaryStatistics millis = waits(HEARTBEAT, LEADER_LOST, LEADER_LOST);
     assertThat(millis.getMin()).isBetween(100L, 102L);
     assertThat(millis.getMax()).isBetween(117L, 119L);
@@ -22,17 +22,17 @@ class DisconnectedTest {
   }
 
   @Test
-  void theLossOfAnotherFollowerChangesNothing() {
+  void followerDisconnectKeepsElectionTimeout() {
     assertThat(waits(HEARTBEAT, new Event.Disconnected(3)).getMax()).isGreaterThan(190);
   }
 
   @Test
-  void aLeaderThatIsHeardAgainGetsTheWholeTime() {
+  void heartbeatRestoresFullElectionTimeout() {
     assertThat(waits(HEARTBEAT, LEADER_LOST, HEARTBEAT).getMax()).isGreaterThan(190);
   }
 
   @Test
-  void lateNewsStartsNoCampaign() {
+  void lateDisconnectStartsNoElection() {
     do {
       server.on(HEARTBEAT);
     } while (deadlineMillis() < 150);
@@ -40,7 +40,7 @@ class DisconnectedTest {
   }
 
   @Test
-  void itStillIgnoresCandidatesWithinTheMinimum() {
+  void ignoresCandidatesWithinMinimumTimeout() {
     server.on(HEARTBEAT, LEADER_LOST);
     assertThat(server.wait(99).receive(OneServer.preVote(3, 1, 1, 1), OneServer.vote(3, 2, 1, 1)))
         .containsExactly(

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A full disk is a state that passes: less is taken in, nothing is lost, reads go on. */
+/** Tests that a full disk limits writes temporarily, loses no data and does not prevent reads. */
 class DiskFullTest {
   private static final Event FULL = new Event.DiskFull(1_000_000);
   private static final Event EXHAUSTED = new Event.DiskFull(0);
@@ -19,7 +19,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aLeaderWithAFullDiskStepsDownForAMemberWithRoomAndAllEntries() {
+  void fullLeaderStepsDownForUpToDateVoterWithSpace() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.on(FULL))
         .containsExactly(
@@ -29,7 +29,7 @@ class DiskFullTest {
   }
 
   @Test
-  void itLeadsOnWhileNobodyCouldTakeOverAndRefusesProposals() {
+  void fullLeaderWithoutSuccessorStaysAndRejectsProposals() {
     OneServer server = OneServer.of(3).settled();
     server.receive(full(2, 1, 1, 1, 1), full(3, 1, 1, 1, 1));
     assertThat(server.on(FULL)).isEmpty();
@@ -43,7 +43,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aLoneVoterRefusesUntilThereIsRoom() {
+  void soleVoterRejectsProposalsUntilSpaceIsFreed() {
     OneServer server = OneServer.of(1).leader();
     server.persisted();
     assertThat(server.on(FULL)).isEmpty();
@@ -53,7 +53,7 @@ class DiskFullTest {
   }
 
   @Test
-  void proposalsAreRefusedWhenTheDisksOfAMajorityAreFull() {
+  void rejectsProposalsWhenMajorityIsFull() {
     OneServer server = OneServer.of(3).settled();
     server.receive(full(2, 1, 1, 1, 1));
     assertThat(server.propose(1, "x")).contains("proposed #1 at=2/1");
@@ -64,7 +64,7 @@ class DiskFullTest {
   }
 
   @Test
-  void theRoomOfAFullFollowerIsSparedWhileOthersSuffice() {
+  void skipsFullFollowerWhileOthersFormQuorum() {
     OneServer server = OneServer.of(3).settled();
     server.receive(full(2, 1, 1, 1, 1));
     assertThat(server.propose(1, "x"))
@@ -75,7 +75,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aFollowerThatHasRoomAgainGetsWhatItMissed() {
+  void followerCatchesUpAfterSpaceIsFreed() {
     OneServer server = OneServer.of(3).settled();
     server.receive(full(2, 1, 1, 1, 1));
     server.propose(1, "x");
@@ -84,7 +84,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aFollowerTakesWhatFitsAndAcknowledgesNoMore() {
+  void followerAcknowledgesOnlyEntriesThatFit() {
     OneServer server = OneServer.of(3);
     Entry first = entry(1, 1);
     server.on(new Event.DiskFull(first.sizeBytes()));
@@ -106,7 +106,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aTailIsNotCutForEntriesThatDoNotFit() {
+  void doesNotTruncateForEntriesThatDoNotFit() {
     OneServer server = OneServer.inTerm(2, HardState.NONE, 3, 1, 1);
     server.on(EXHAUSTED);
     assertThat(server.receive(append(2, 2, 1, 1, 1, 1, entry(2, 2))))
@@ -116,7 +116,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aMemberWithAFullDiskVotes() {
+  void memberWithFullDiskVotes() {
     OneServer server = OneServer.of(3);
     server.on(EXHAUSTED);
     assertThat(server.receive(OneServer.vote(2, 1, 0, 0)))
@@ -126,7 +126,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aMemberWithAFullDiskLetsOthersCampaignFirst() {
+  void memberWithFullDiskDelaysItsCampaign() {
     OneServer server = OneServer.of(3);
     server.on(EXHAUSTED);
     assertThat(server.elapse(200))
@@ -136,7 +136,7 @@ class DiskFullTest {
   }
 
   @Test
-  void whoIsElectedWithAFullDiskLeadsAWhileBeforeItGivesWay() {
+  void leaderElectedWithFullDiskDelaysSteppingDown() {
     OneServer server = OneServer.of(3);
     server.on(EXHAUSTED);
     server.elapse(200);

@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A server whose log lacks entries that it had acknowledged: its disk lost data, or an old copy of
- * its data directory was put back (docs/server/identity.md).
+ * Tests a server whose log is missing entries that it acknowledged, because its disk lost data or
+ * an old copy of its data directory was restored (docs/server/identity.md).
  */
 class LostEntriesTest {
   private static Message append(
@@ -17,44 +17,44 @@ class LostEntriesTest {
   }
 
   @Test
-  void aLogThatEndsBeforeWhatWasAcknowledgedHasLostEntries() {
+  void detectsLogShorterThanAcknowledged() {
     OneServer server = OneServer.of(3, 1, 1);
     assertThat(server.receive(append(1, 3, 1, 9, 3)))
         .containsExactly("leadership term=1 leader=2", "entries-lost acknowledged=3 leader=2");
   }
 
   @Test
-  void soHasOneThatWaitsForASnapshot() {
+  void detectsLossWhileAwaitingSnapshot() {
     OneServer server = OneServer.of(3, 1, 1);
     assertThat(server.receive(append(1, 0, 0, 9, 3)))
         .contains("entries-lost acknowledged=3 leader=2");
   }
 
-  /** The old copy has a tail that was replaced since, and is no shorter. */
+  /** The old copy is not shorter, but has a suffix that has since been overwritten. */
   @Test
-  void soHasOneWithOtherEntriesInThatPlace() {
+  void detectsConflictAtAcknowledgedIndex() {
     OneServer server = OneServer.of(3, 1, 1, 1, 1);
     assertThat(server.receive(append(2, 3, 2, 9, 3)))
         .contains("entries-lost acknowledged=3 leader=2");
   }
 
   @Test
-  void itAcknowledgesNothingAndTakesNothingIn() {
+  void neitherAppendsNorAcknowledgesAfterLoss() {
     OneServer server = OneServer.of(3, 1, 1);
     assertThat(server.receive(append(1, 2, 1, 9, 3, entry(3, 1))))
         .noneMatch(line -> line.contains("AppendEntriesResponse") || line.startsWith("persist"));
   }
 
   @Test
-  void aGapAboveWhatWasAcknowledgedIsNoLoss() {
+  void gapAboveAcknowledgedIndexIsNotLoss() {
     OneServer server = OneServer.of(3, 1, 1);
     assertThat(server.receive(append(1, 4, 1, 9, 2)))
         .contains("noted append refused, entries before it are missing");
   }
 
-  /** Its own tail was never acknowledged to this leader, so it may be cut (§5.3). */
+  /** The suffix was never acknowledged to this leader, so it may be truncated (§5.3). */
   @Test
-  void aTailOfAnEarlierTermIsNoLoss() {
+  void suffixFromEarlierTermIsNotLoss() {
     OneServer server = OneServer.of(3, 1, 1, 1);
     server.receive(append(2, 1, 1, 1, 0, entry(2, 2)));
     server.persisted();
@@ -62,9 +62,9 @@ class LostEntriesTest {
         .containsExactly("send AppendEntriesResponse 1->2 term=2 ok match=2 prev=2 round=2");
   }
 
-  /** A later leader has cut what the past one was told of. */
+  /** A later leader has truncated the entries that were acknowledged to the previous one. */
   @Test
-  void whatAPastLeaderWasToldDoesNotCount() {
+  void ignoresMatchIndexOfStaleLeader() {
     OneServer server = OneServer.of(3, 1, 1, 1);
     server.receive(OneServer.append(3, 2, 1, 1, 0, 1, entry(2, 2)));
     assertThat(server.receive(append(1, 3, 1, 9, 3)))

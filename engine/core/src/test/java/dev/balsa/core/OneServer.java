@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Server 1 of a cluster whose other members exist only as messages. Every turn returns its effects,
- * in the words of {@link Trace}.
+ * Server 1 of a cluster whose other members exist only as messages. Each turn returns its effects,
+ * formatted by {@link Trace}.
  *
- * <p>The election timeout is 100 ms, the heartbeat 20 ms.
+ * <p>The election timeout is 100 ms, and the heartbeat interval is 20 ms.
  */
 public final class OneServer {
   public static final Settings SETTINGS = new Settings(100, 20, 1000, 1024, 4096, 3000, 2048, 3);
@@ -32,34 +32,37 @@ public final class OneServer {
     return new Configuration(LongStream.rangeClosed(1, voters).boxed().toList());
   }
 
-  /** With an empty disk, in a cluster that began with a configuration. */
+  /** Creates a server with an empty disk and the given initial configuration. */
   public static OneServer of(Configuration configuration) {
     return new OneServer(SETTINGS, configuration, Recovered.NOTHING);
   }
 
-  /** With a durable log whose entries have these terms, in the term of the last one. */
+  /**
+   * Creates a server whose durable entries have the given terms. Its current term is the last of
+   * them.
+   */
   public static OneServer of(int voters, long... terms) {
     long term = terms.length == 0 ? 0 : terms[terms.length - 1];
     return inTerm(term, HardState.NONE, voters, terms);
   }
 
-  /** With other settings than usual and an empty log. */
+  /** Creates a server with the given settings and an empty log. */
   public static OneServer with(Settings settings, int voters) {
     return new OneServer(settings, voters(voters), recovered(HardState.INITIAL, 0));
   }
 
-  /** With a durable term and vote. */
+  /** Creates a server with a durable term and vote. */
   public static OneServer inTerm(long term, long votedFor, int voters, long... terms) {
     return new OneServer(voters, recovered(new HardState(term, votedFor), terms.length, terms));
   }
 
-  /** With only the last few entries in memory. */
+  /** Creates a server with only the last {@code recent} entries in memory. */
   public static OneServer withRecent(int recent, int voters, long... terms) {
     HardState hardState = new HardState(terms[terms.length - 1], HardState.NONE);
     return new OneServer(voters, recovered(hardState, recent, terms));
   }
 
-  /** With a snapshot in the place of a log. */
+  /** Creates a server with a snapshot and an empty log. */
   public static OneServer fromSnapshot(SnapshotMeta meta, int voters) {
     HardState hardState = new HardState(meta.term(), HardState.NONE);
     return new OneServer(
@@ -68,7 +71,7 @@ public final class OneServer {
             hardState, meta, meta.logStart(), List.of(), meta.index(), List.of(), List.of()));
   }
 
-  /** What a disk holds with such a log. */
+  /** Returns the recovered state for a log with the given terms. */
   public static Recovered recovered(HardState hardState, int recent, long... terms) {
     List<Entry> entries = new ArrayList<>();
     List<TermRun> runs = new ArrayList<>();
@@ -86,7 +89,7 @@ public final class OneServer {
     return raft;
   }
 
-  /** One turn. */
+  /** Runs one turn. */
   public List<String> on(Event... events) {
     List<String> lines = new ArrayList<>();
     for (Effect effect : raft.step(now, List.of(events))) {
@@ -106,20 +109,20 @@ public final class OneServer {
     return on(events);
   }
 
-  /** Time passes without a turn. */
+  /** Advances the clock without running a turn. */
   public OneServer wait(int millis) {
     now += millis * MILLI;
     return this;
   }
 
-  /** Time passes, then a turn. */
+  /** Advances the clock, then runs a turn. */
   public List<String> elapse(int millis) {
     wait(millis);
     return on();
   }
 
   /**
-   * Time passes with a turn whenever one is due, as in a process that runs; the last one counts.
+   * Advances the clock, running a turn at each deadline, and returns the effects of the last turn.
    */
   public List<String> run(int millis) {
     long end = now + millis * MILLI;
@@ -130,18 +133,18 @@ public final class OneServer {
     return on();
   }
 
-  /** Waits for exactly the deadline. */
+  /** Advances the clock to the deadline and runs a turn. */
   public List<String> deadline() {
     now = raft.deadlineNanos();
     return on();
   }
 
-  /** The disk finishes everything. */
+  /** Completes all pending writes. */
   public List<String> persisted() {
     return on(new Event.Persisted(lastWrite));
   }
 
-  /** An operator wants these voters and learners. */
+  /** Requests a membership change. */
   public List<String> change(long id, List<Long> newVoters, List<Long> learners) {
     return on(new Event.ChangeMembership(id, new MembershipTarget(newVoters, learners, List.of())));
   }
@@ -154,13 +157,13 @@ public final class OneServer {
     return on(new Event.Propose(id, bytes));
   }
 
-  /** Waits longer than any election timeout. */
+  /** Advances the clock past the maximum election timeout. */
   public OneServer campaigning() {
     elapse(200);
     return this;
   }
 
-  /** A candidate whose own vote is durable. */
+  /** Makes this server a candidate. */
   public OneServer candidate() {
     campaigning();
     if (raft.role() == RoleName.PRE_CANDIDATE) {
@@ -173,7 +176,7 @@ public final class OneServer {
     return this;
   }
 
-  /** A leader whose no-op is on its way to all, also to its own disk. */
+  /** Makes this server a leader whose no-op is sent but not yet durable. */
   public OneServer leader() {
     candidate();
     persisted();
@@ -185,7 +188,10 @@ public final class OneServer {
     return this;
   }
 
-  /** A leader of three whose no-op is committed; it has not told the others yet. */
+  /**
+   * Makes this server the leader of three, with its no-op committed but the commit index not yet
+   * sent.
+   */
   public OneServer settled() {
     leader();
     persisted();
@@ -202,7 +208,6 @@ public final class OneServer {
     return new Entry(index, term, EntryKind.COMMAND, Bytes.utf8(command));
   }
 
-  /** An entry with a configuration: voters, outgoing, learners, next. */
   public static Entry configuration(
       long index,
       long term,

@@ -16,7 +16,7 @@ class RaftLogTest {
   }
 
   @Test
-  void termsAreKnownForTheWholeLog() {
+  void returnsTermsForEntireLog() {
     RaftLog log = log(1024, 1, 1, 3, 3, 3, 7);
     long[] expected = {0, 1, 1, 3, 3, 3, 7};
     for (int i = 0; i < expected.length; i++) {
@@ -59,7 +59,7 @@ class RaftLogTest {
   }
 
   @Test
-  void recentEntriesAreBoundedButWhatIsNeededStays() {
+  void cacheIsBoundedButRetainsNeededEntries() {
     RaftLog log = log(100, 1, 1, 1);
     assertThat(log.firstRecentIndex()).isEqualTo(2);
     for (int i = 4; i < 200; i++) {
@@ -78,7 +78,7 @@ class RaftLogTest {
   }
 
   @Test
-  void entriesThatNoFollowerLacksLeaveEarlier() {
+  void evictsReplicatedEntriesEarlier() {
     RaftLog log = log(64 * 100);
     for (int i = 1; i < 100; i++) {
       log.append(entry(i, 1));
@@ -92,7 +92,7 @@ class RaftLogTest {
   }
 
   @Test
-  void writesAreNumberedAndSettledInOrder() {
+  void writesAreNumberedAndCompleteInOrder() {
     RaftLog log = log(1024);
     log.append(entry(1, 1));
     assertThat(log.handOver(5)).containsExactly(entry(1, 1));
@@ -110,15 +110,15 @@ class RaftLogTest {
     assertThatThrownBy(() -> log.persisted(4, 20)).isInstanceOf(IllegalStateException.class);
   }
 
-  /** A write that waits for the one before it does not hang, however long both take. */
+  /** Time queued behind the previous write does not count as a stall. */
   @Test
-  void aDiskIsAsSlowAsEachOfItsWrites() {
+  void measuresLatencyPerWrite() {
     RaftLog log = log(1024);
     log.handOver(100);
     log.handOver(110);
     assertThat(log.writeNanos(130)).isEqualTo(30);
     log.persisted(1, 150);
-    assertThat(log.writeNanos(160)).as("the last one took longer than this one yet").isEqualTo(50);
+    assertThat(log.writeNanos(160)).as("the previous write is still the slowest").isEqualTo(50);
     assertThat(log.writeHangs(199, 50)).isFalse();
     assertThat(log.writeHangs(200, 50)).isTrue();
     log.persisted(2, 220);
@@ -129,7 +129,7 @@ class RaftLogTest {
   }
 
   @Test
-  void cuttingLowersWhatWritesInFlightWillMakeDurable() {
+  void truncationLimitsInFlightWrites() {
     RaftLog log = log(1024, 1, 1);
     log.append(entry(3, 1));
     log.append(entry(4, 1));
@@ -146,7 +146,7 @@ class RaftLogTest {
   }
 
   @Test
-  void cuttingBelowTheMemoryWindowEmptiesIt() {
+  void truncationBelowCacheEmptiesIt() {
     RaftLog log = log(1, 1, 1, 1, 1);
     assertThat(log.firstRecentIndex()).isEqualTo(5);
     log.truncate(2);
@@ -157,7 +157,7 @@ class RaftLogTest {
   }
 
   @Test
-  void sliceEndsBeforeItsLimitButHoldsAtLeastOne() {
+  void sliceRespectsLimitButReturnsAtLeastOne() {
     RaftLog log = log(4096, 1, 1, 1);
     assertThat(log.slice(1, 0)).hasSize(1);
     assertThat(log.slice(1, 2L * entry(1, 1).sizeBytes())).hasSize(2);
@@ -170,7 +170,7 @@ class RaftLogTest {
   }
 
   @Test
-  void whatIsDiscardedKeepsItsLastTerm() {
+  void discardRetainsLastTerm() {
     RaftLog log = log(1024, 1, 1, 3, 3, 3, 7);
     log.discard(4);
     assertThat(log.start()).isEqualTo(new LogId(4, 3));
@@ -180,18 +180,18 @@ class RaftLogTest {
     assertThat(log.firstRecentIndex()).isEqualTo(5);
     assertThat(log.holds(2, 9)).as("the discarded entry was committed").isTrue();
     assertThat(log.holds(4, 1)).isFalse();
-    assertThatThrownBy(() -> log.termOf(3)).hasMessage("term asked for outside the log");
-    assertThatThrownBy(() -> log.discard(4)).hasMessageContaining("cannot be discarded again");
+    assertThatThrownBy(() -> log.termOf(3)).hasMessage("index is outside the log");
+    assertThatThrownBy(() -> log.discard(4)).hasMessageContaining("already discarded");
     log.discard(6);
     assertThat(log.lastIndex()).isEqualTo(6);
     assertThat(log.lastTerm()).isEqualTo(7);
     log.append(entry(7, 7));
     assertThat(log.termOf(7)).isEqualTo(7);
-    assertThatThrownBy(() -> log.discard(7)).hasMessage("only durable entries are discarded");
+    assertThatThrownBy(() -> log.discard(7)).hasMessage("only durable entries may be discarded");
   }
 
   @Test
-  void aResetForgetsEverythingAlsoWhatIsInFlight() {
+  void resetDiscardsLogAndInFlightWrites() {
     RaftLog log = log(1024, 1, 1);
     log.append(entry(3, 4));
     log.handOver(0);
@@ -210,7 +210,7 @@ class RaftLogTest {
   }
 
   @Test
-  void afterAResetAWriteOfTheOldTailMakesNoEntryDurable() {
+  void writeFromBeforeResetMakesNoEntryDurable() {
     RaftLog log = log(1024, 1, 1);
     for (int index = 3; index <= 12; index++) {
       log.append(entry(index, 1));

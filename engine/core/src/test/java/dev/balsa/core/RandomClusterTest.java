@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random clusters under faults; each must stay safe and recover when the faults end. {@code
+ * Runs random clusters under faults. Each must remain safe and recover once the faults stop. {@code
  * -Dbalsa.seed=N} runs a single seed.
  */
 @QuickTest
@@ -19,15 +19,15 @@ import org.junit.jupiter.api.Test;
 class RandomClusterTest {
   private static final int SEEDS = Effort.choose(100, 1_000, 5_000);
 
-  /** The number of seeds that together take every rare path. */
+  /** The number of seeds that together cover every rare path. */
   private static final int SEEDS_FOR_ALL_MARKS = 1_000;
 
   private static final long ONE = Long.getLong("balsa.seed", 0);
 
-  /** Paths that no server takes among peers that keep to the protocol; other tests take them. */
+  /** Paths that are unreachable if all peers follow the protocol. Other tests cover them. */
   private static final Set<Mark> NEVER_MET = Set.of(Mark.ANSWER_BEYOND_LOG, Mark.COLD_READ_EMPTY);
 
-  /** Paths that are taken so seldom that a run may miss them; other tests take them. */
+  /** Paths so rare that a run may miss them. Other tests cover them. */
   private static final Set<Mark> HARDLY_MET = Set.of(Mark.CHANGE_WAITS);
 
   @Test

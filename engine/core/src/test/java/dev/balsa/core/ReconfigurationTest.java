@@ -8,14 +8,14 @@ import dev.balsa.core.Configuration.Address;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a leader does with a change of the members, and what it refuses. */
+/** Tests how the leader accepts, rejects and completes membership changes. */
 class ReconfigurationTest {
   private static final List<Long> NONE = List.of();
   private static final List<Long> THREE = List.of(1L, 2L, 3L);
   private static final List<Long> FOUR = List.of(1L, 2L, 3L, 4L);
 
   @Test
-  void onlyALeaderTakesChangesIn() {
+  void onlyLeaderAcceptsChanges() {
     assertThat(OneServer.of(3).change(1, FOUR, NONE))
         .containsExactly("refused #1 not-leader leader=none");
     OneServer candidate = OneServer.of(3).candidate();
@@ -23,13 +23,13 @@ class ReconfigurationTest {
   }
 
   @Test
-  void notBeforeAnEntryOfTheOwnTermIsCommitted() {
+  void rejectsChangeBeforeFirstCommitInTerm() {
     OneServer server = OneServer.of(3, 1).leader();
     assertThat(server.change(1, FOUR, NONE)).contains("refused #1 not-ready leader=1");
   }
 
   @Test
-  void oneAtATime() {
+  void rejectsConcurrentChange() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(1L, 2L), NONE);
     assertThat(server.change(2, THREE, List.of(9L)))
@@ -43,7 +43,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aChangeWhoseVotersNeverCatchUpMayBeReplacedOrCancelled() {
+  void stagingChangeCanBeReplacedOrCanceled() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, FOUR, NONE);
     server.persisted();
@@ -57,9 +57,9 @@ class ReconfigurationTest {
     assertThat(server.change(3, THREE, NONE)).contains("configuration at=4 voters=[1, 2, 3]");
   }
 
-  /** The time of the election is not a time at which it was heard. */
+  /** The time of the election does not count as contact with the voter. */
   @Test
-  void aVoterThatHasNeverAnsweredTheNewLeaderDoesNotCountAsAlive() {
+  void voterThatNeverRespondedIsNotCountedAsLive() {
     OneServer server = OneServer.of(3).leader();
     server.persisted();
     server.receive(ok(2, 1, 1, 0, 1));
@@ -70,14 +70,14 @@ class ReconfigurationTest {
   }
 
   @Test
-  void whatIsSoAlreadyIsNoChange() {
+  void rejectsChangeToCurrentMembership() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.change(1, THREE, NONE)).contains("refused #1 no-change leader=1");
   }
 
-  /** Its entry is bound like those of commands: no log takes a larger one. */
+  /** A configuration entry has the same size limit as a command. */
   @Test
-  void membersThatFitIntoNoEntryAreRefused() {
+  void rejectsOversizedConfiguration() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.on(new Event.ChangeMembership(1, addressed(300))))
         .contains("proposed #1 at=2/1");
@@ -86,7 +86,7 @@ class ReconfigurationTest {
         .contains("refused #2 too-large leader=1");
   }
 
-  /** Members with a configuration of 700 bytes and this many more. */
+  /** Returns a target whose configuration takes {@code 700 + bytes} bytes. */
   private static MembershipTarget addressed(int bytes) {
     Address first = new Address(1, "a".repeat(300));
     Address second = new Address(2, "b".repeat(300));
@@ -100,23 +100,23 @@ class ReconfigurationTest {
   }
 
   @Test
-  void whatCouldDecideNothingIsRefused() {
+  void rejectsChangeThatWouldLoseQuorum() {
     OneServer server = OneServer.of(3).settled();
     for (int i = 2; i < 8; i++) {
       server.elapse(20);
       server.receive(ok(2, 1, i, 1, 1));
     }
     assertThat(server.change(1, List.of(1L, 3L), NONE))
-        .as("3 is silent")
+        .as("3 is unresponsive")
         .contains("refused #1 would-lose-quorum leader=1");
     assertThat(server.change(2, List.of(1L, 2L, 4L), NONE))
-        .as("4 is new, and takes the place of 3")
+        .as("4 is new and replaces 3")
         .contains("proposed #2 at=2/1");
   }
 
-  /** A dead voter leaves first; a healthy one stays as long as the newcomers are too few. */
+  /** A failed voter is removed first; a healthy one remains until enough new voters are ready. */
   @Test
-  void aNewcomerThatIsReadyTakesThePlaceOfASilentVoter() {
+  void caughtUpVoterReplacesUnresponsiveVoter() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(1L, 4L, 5L), NONE);
     server.persisted();
@@ -130,9 +130,11 @@ class ReconfigurationTest {
     assertThat(server.raft().configuration().next()).containsExactly(1L, 4L, 5L);
   }
 
-  /** The client of a change hears "unknown" if the leader steps down before it reports the end. */
+  /**
+   * The client's outcome would be unknown if the leader stepped down before reporting the commit.
+   */
   @Test
-  void aLeaderThatRemovesItselfReportsTheCommitAlthoughItsDiskIsTheSlowest() {
+  void removedLeaderWithSlowestDiskReportsCommit() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(2L, 3L), NONE);
     server.persisted();
@@ -144,7 +146,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aLeaderThatRemovesItselfDoesNotWaitForADiskThatHangs() {
+  void removedLeaderDoesNotWaitForStalledDisk() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(2L, 3L), NONE);
     server.persisted();
@@ -157,7 +159,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aRemovalWaitsForNewcomersIfNoMajorityWouldAnswerWithoutThem() {
+  void removalWaitsForNewVotersIfQuorumWouldBeLost() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, FOUR, NONE);
     server.persisted();
@@ -166,12 +168,12 @@ class ReconfigurationTest {
       server.receive(ok(2, 1, i, 2, 2));
     }
     assertThat(server.change(2, List.of(1L, 3L, 4L), NONE))
-        .as("3 is silent")
+        .as("3 is unresponsive")
         .contains("configuration at=3 voters=[1, 2, 3] next=[1, 3, 4]");
   }
 
   @Test
-  void aChangeWaitsWhenItsVotersHaveFallenSilentMeanwhile() {
+  void changeWaitsWhileTargetVotersAreUnresponsive() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(3L, 4L), NONE);
     server.persisted();
@@ -201,7 +203,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aLearnerThatIsPromotedKeepsWhatIsKnownOfIt() {
+  void promotedLearnerKeepsProgress() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, THREE, List.of(4L));
     server.persisted();
@@ -212,7 +214,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void anAddressIsOneEntryAndStaysUntilItsMemberGoes() {
+  void addressChangeTakesOneEntryAndLastsUntilRemoval() {
     OneServer server = OneServer.of(3).settled();
     MembershipTarget moved = MembershipTarget.from(server.raft().configuration()).at(3, "c:7000");
     assertThat(server.on(new Event.ChangeMembership(1, moved)))
@@ -227,7 +229,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aRemovedMemberGetsTheCommitOfItsRemoval() {
+  void removedMemberReceivesCommitOfRemoval() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(1L, 2L), NONE);
     server.persisted();
@@ -243,7 +245,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aRemovedMemberThatIsSilentIsLetGo() {
+  void stopsTrackingUnresponsiveRemovedMember() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(1L, 2L), NONE);
     server.persisted();
@@ -258,11 +260,11 @@ class ReconfigurationTest {
   }
 
   /**
-   * A leader with a hung disk steps down only if there are other voters, and in this turn there
-   * were some.
+   * A joint configuration would add another voter, and a leader with a stalled disk would then step
+   * down.
    */
   @Test
-  void aLoneVoterWhoseDiskHangsMakesNoStep() {
+  void soleVoterWithStalledDiskDefersNextStep() {
     OneServer server = OneServer.of(1).leader();
     server.persisted();
     server.change(1, List.of(1L, 2L), NONE);
@@ -279,7 +281,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void changesAreMadeFromWhatIs() {
+  void derivesTargetsFromCurrentConfiguration() {
     Configuration now =
         new Configuration(THREE, NONE, List.of(4L), NONE, List.of(new Address(3, "c:1")));
     MembershipTarget change = MembershipTarget.from(now);
@@ -292,10 +294,10 @@ class ReconfigurationTest {
                 .toString());
     assertThat(change.replacing(3, 5, "e:1").firstStep(now).next()).containsExactly(1L, 2L, 5L);
     assertThat(change.without(4).firstStep(now).isStable()).isTrue();
-    assertThatThrownBy(() -> change.withVoter(3, "")).hasMessage("member 3 is a voter already");
-    assertThatThrownBy(() -> change.without(9)).hasMessage("member 9 has no place in the cluster");
-    assertThatThrownBy(() -> change.replacing(4, 5, "")).hasMessage("member 4 is no voter");
+    assertThatThrownBy(() -> change.withVoter(3, "")).hasMessage("member 3 is already a voter");
+    assertThatThrownBy(() -> change.without(9)).hasMessage("member 9 is not in the cluster");
+    assertThatThrownBy(() -> change.replacing(4, 5, "")).hasMessage("member 4 is not a voter");
     assertThatThrownBy(() -> new MembershipTarget(NONE, NONE, List.of()))
-        .hasMessage("a cluster has 1 to 9 voters, not 0");
+        .hasMessage("a cluster must have 1 to 9 voters, not 0");
   }
 }

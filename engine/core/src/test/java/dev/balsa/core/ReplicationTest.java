@@ -12,13 +12,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Entries on their way: limits, windows, loss, slow disks, entries that are no longer in memory.
+ * Tests replication: limits, flow control, message loss, slow disks and entries that are no longer
+ * in memory.
  */
 class ReplicationTest {
   private static final String X600 = "x".repeat(600);
 
   @Test
-  void aCommandMayNotExceedItsLimit() {
+  void rejectsOversizedCommand() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.propose(1, "x".repeat(1000))).contains("proposed #1 at=2/1");
     assertThat(server.propose(2, "ok", "x".repeat(1001)))
@@ -27,7 +28,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aProposalLargerThanAllThatMayBeUncommittedNeverFits() {
+  void rejectsProposalLargerThanUncommittedLimit() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.propose(1, X600, X600, X600, X600, X600))
         .containsExactly("refused #1 too-large leader=1");
@@ -46,7 +47,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aBatchEndsBeforeItsLimitButOneEntryAlwaysFits() {
+  void batchRespectsLimitButHoldsAtLeastOneEntry() {
     OneServer server = OneServer.of(2).settled();
     assertThat(server.propose(1, X600, "small", X600, "x".repeat(1000)))
         .filteredOn(line -> line.startsWith("send"))
@@ -59,7 +60,7 @@ class ReplicationTest {
   }
 
   @Test
-  void whenItsWindowIsFullAFollowerGetsHeartbeatsOnly() {
+  void followerWithFullWindowReceivesOnlyHeartbeats() {
     OneServer server = OneServer.of(3).settled();
     int sent = 0;
     for (int i = 2; i < 12; i++) {
@@ -76,7 +77,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aGapIsFoundByTheNextMessage() {
+  void nextMessageDetectsGap() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "lost");
     assertThat(server.receive(refused(2, 1, 1, 2, 1, 1)))
@@ -89,7 +90,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aLateAnswerTakesNothingBack() {
+  void staleResponseDoesNotUndoProgress() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.receive(ok(2, 1, 1, 1, 2));
@@ -99,7 +100,7 @@ class ReplicationTest {
   }
 
   @Test
-  void whileProbingOnlyTheAnswerToTheProbeCounts() {
+  void ignoresStaleRejectionsWhileProbing() {
     OneServer server = OneServer.of(2, 1, 1, 2, 2, 3, 3).leader();
     assertThat(server.receive(refused(2, 4, 1, 6, 4, 2)))
         .contains("send AppendEntries 1->2 term=4 prev=4/2 commit=0 round=1");
@@ -110,7 +111,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aLostProbeIsAskedAgainWithTheHeartbeat() {
+  void repeatsLostProbeWithHeartbeat() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.receive(refused(2, 1, 1, 2, 1, 1));
@@ -120,7 +121,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aSilentFollowerGetsNoMoreEntriesUntilItAnswers() {
+  void stopsStreamingToUnresponsiveFollower() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.wait(99).receive(ok(3, 1, 1, 1, 1));
@@ -134,7 +135,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aSilentFollowerIsSentEntriesAgainOnlyAfterItRejectsTheProbe() {
+  void resendsEntriesOnlyAfterProbeIsRejected() {
     OneServer server = OneServer.of(3, 1, 1, 1).leader();
     server.wait(99).receive(ok(3, 2, 1, 4, 3));
     assertThat(server.elapse(1)).contains("noted follower silent, entries stop streaming");
@@ -156,7 +157,7 @@ class ReplicationTest {
     assertThat(server.receive(ok(2, 1, 1, 1, 1))).anyMatch(line -> line.contains("2/1 lost"));
     assertThat(server.receive(refused(2, 1, 1, 3, 1, 1))).noneMatch(line -> line.contains("1->2"));
 
-    // A second loss is found by the next heartbeat.
+    // The next heartbeat detects a second loss.
     server.elapse(20);
     assertThat(server.receive(refused(2, 1, 2, 4, 1, 1)))
         .contains("send AppendEntries 1->2 term=1 prev=1/1 commit=1 round=2");
@@ -173,7 +174,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aHeartbeatIsAnsweredAtOnceWithWhatIsDurable() {
+  void acknowledgesDurableEntriesImmediatelyOnHeartbeat() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1)));
     assertThat(server.receive(append(2, 1, 2, 1, 0, 2)))
@@ -183,7 +184,7 @@ class ReplicationTest {
   }
 
   @Test
-  void entriesThatBeginARoundAreAnsweredTwice() {
+  void respondsTwiceToEntriesThatStartRound() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1));
     assertThat(server.receive(append(2, 1, 1, 1, 0, 2, entry(2, 1))))
@@ -193,7 +194,7 @@ class ReplicationTest {
   }
 
   @Test
-  void entriesInFlightForAPastLeaderAreAcknowledgedToTheNextWhenTheyAreDurable() {
+  void acknowledgesInheritedWriteToNewLeaderWhenDurable() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1)));
     assertThat(server.receive(append(3, 2, 1, 1, 0, 1, entry(2, 1))))
@@ -205,7 +206,7 @@ class ReplicationTest {
   }
 
   @Test
-  void whoHasGivenUpItsLeaderAcknowledgesToNobody() {
+  void followerWithoutLeaderSendsNoAcknowledgment() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1)));
     server.receive(append(3, 2, 1, 1, 0, 1, entry(2, 1)));
@@ -217,7 +218,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aLateWriteDoesNotMakeDurableWhatReplacedItsEntries() {
+  void staleWriteDoesNotMakeReplacementEntriesDurable() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1), entry(3, 1)));
     assertThat(server.receive(append(3, 2, 1, 1, 3, 1, entry(2, 2), entry(3, 2))))
@@ -229,7 +230,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aVoteWaitsForItsWriteEvenIfItIsRepeated() {
+  void duplicateVoteWaitsForWrite() {
     OneServer server = OneServer.of(3);
     server.receive(vote(2, 1, 0, 0));
     assertThat(server.receive(vote(2, 1, 0, 0)))
@@ -240,16 +241,16 @@ class ReplicationTest {
   }
 
   @Test
-  void committedEntriesAreNeverCut() {
+  void neverTruncatesCommittedEntries() {
     OneServer server = OneServer.of(3, 1, 1);
     server.receive(append(2, 1, 2, 1, 2, 1));
     assertThatThrownBy(() -> server.receive(append(3, 2, 1, 1, 0, 1, entry(2, 2))))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("committed entries are never cut");
+        .hasMessage("committed entries must not be truncated");
   }
 
   @Test
-  void aLeaderWhoseDiskHangsStepsDown() {
+  void leaderWithStalledDiskStepsDown() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     for (int i = 0; i < 3; i++) {
@@ -264,7 +265,7 @@ class ReplicationTest {
   }
 
   @Test
-  void aLoneVoterWaitsForItsDiskHoweverLongItTakes() {
+  void soleVoterWaitsIndefinitelyForDisk() {
     OneServer server = OneServer.of(1).leader();
     server.elapse(10_000);
     assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
@@ -272,7 +273,7 @@ class ReplicationTest {
   }
 
   @Test
-  void entriesThatLeftMemoryAreReadFromDisk() {
+  void readsEvictedEntriesFromDisk() {
     OneServer server = OneServer.withRecent(1, 2, 1, 1, 1, 1).leader();
     server.receive(refused(2, 2, 1, 4, 1, 1));
     assertThat(server.receive(ok(2, 2, 1, 1, 1)))
@@ -289,7 +290,7 @@ class ReplicationTest {
   }
 
   @Test
-  void anEmptyReadIsTriedAgainOnlyWithTheNextRound() {
+  void retriesEmptyDiskReadInNextRound() {
     OneServer server = OneServer.withRecent(1, 2, 1, 1, 1, 1).leader();
     server.receive(refused(2, 2, 1, 4, 1, 1));
     server.receive(ok(2, 2, 1, 1, 1));
@@ -300,12 +301,12 @@ class ReplicationTest {
   }
 
   @Test
-  void aReadThatIsNoLongerWantedIsDropped() {
+  void dropsStaleDiskRead() {
     OneServer server = OneServer.withRecent(1, 2, 1, 1, 1, 1).leader();
     server.receive(refused(2, 2, 1, 4, 1, 1));
     server.receive(ok(2, 2, 1, 1, 1));
     Event read = new Event.LogRead(2, 2, List.of(entry(2, 1)));
-    // The follower turns out to hold more than was asked for.
+    // The follower turns out to have the entry that is being read.
     server.receive(ok(2, 2, 1, 2, 2));
     assertThat(server.on(read))
         .containsExactly(
@@ -319,7 +320,7 @@ class ReplicationTest {
   }
 
   @Test
-  void whatIsNotForThisServerOrFromItselfIsIgnored() {
+  void ignoresMisaddressedMessages() {
     OneServer server = OneServer.of(3);
     assertThat(server.receive(vote(1, 5, 0, 0), new Message.RequestVote(2, 3, 5, 0, 0)))
         .containsExactly(
@@ -328,9 +329,9 @@ class ReplicationTest {
   }
 
   @Test
-  void timeMayNotGoBack() {
+  void rejectsTimeGoingBackward() {
     OneServer server = OneServer.of(3);
     server.elapse(10);
-    assertThatThrownBy(() -> server.wait(-1).on()).hasMessage("time never goes back");
+    assertThatThrownBy(() -> server.wait(-1).on()).hasMessage("time must not go backward");
   }
 }

@@ -7,10 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Disks that take longer than an election timeout: the leader that results, and the length of
- * elections.
- */
+/** Tests leadership and election timeouts when writes take longer than an election timeout. */
 class SlowDiskTest {
   private static Message says(long from, long round, int diskMillis) {
     return new Message.AppendEntriesResponse(
@@ -21,7 +18,7 @@ class SlowDiskTest {
     return new Message.PreVoteResponse(from, 1, 0, 0, true, 0, diskMillis);
   }
 
-  /** Heartbeats go on and are answered, and the leader's disk works on one write. */
+  /** Exchanges heartbeats while the leader's disk is busy with one write. */
   private static void write(OneServer leader, int millis, int otherDisksMillis) {
     for (int i = 0; i < millis / 20; i++) {
       leader.elapse(20);
@@ -30,7 +27,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void aLeaderWithASlowDiskLeadsOnIfNoOtherDiskIsMuchFaster() {
+  void slowLeaderStaysIfNoDiskIsMuchFaster() {
     OneServer leader = OneServer.of(3).settled();
     leader.propose(1, "x");
     write(leader, 1000, 260);
@@ -40,7 +37,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void itGivesWayToAMemberWithAMuchFasterDisk() {
+  void slowLeaderStepsDownForMuchFasterDisk() {
     OneServer leader = OneServer.of(3).settled();
     leader.propose(1, "x");
     write(leader, 1000, 260);
@@ -49,9 +46,9 @@ class SlowDiskTest {
     assertThat(leader.raft().role()).isEqualTo(RoleName.FOLLOWER);
   }
 
-  /** It works on one write after the other, and each is done before others could elect a leader. */
+  /** The writes are queued, but each completes before another leader could be elected. */
   @Test
-  void writesThatWaitForEachOtherDoNotHang() {
+  void queuedWritesDoNotCountAsStalled() {
     OneServer leader = OneServer.of(3).settled();
     for (long i = 1; i <= 5; i++) {
       leader.propose(2 * i, "x");
@@ -63,9 +60,9 @@ class SlowDiskTest {
     assertThat(leader.raft().role()).isEqualTo(RoleName.LEADER);
   }
 
-  /** Its own vote and that of another must be written, one after the other. */
+  /** The candidate's vote and a voter's vote are written sequentially. */
   @Test
-  void anElectionWaitsForTheDisksThatMustWriteVotes() {
+  void electionWaitsForVotesToBeWritten() {
     OneServer server = OneServer.of(3);
     server.deadline();
     server.receive(wouldVote(2, 300));
@@ -77,9 +74,9 @@ class SlowDiskTest {
     assertThat(server.receive(granted(2, 1))).contains("role leader term=1");
   }
 
-  /** A disk that hung for an hour once must not keep its server from campaigning for an hour. */
+  /** A single one-hour stall must not delay the next election by an hour. */
   @Test
-  void theWaitForADiskIsBounded() {
+  void waitForDiskIsBounded() {
     OneServer server = OneServer.of(3);
     server.deadline();
     server.receive(wouldVote(2, 3_600_000));
@@ -89,7 +86,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void serversSayHowLongTheirDisksTake() {
+  void responsesReportDiskLatency() {
     OneServer server = OneServer.of(3, 1);
     server.receive(OneServer.append(2, 1, 1, 1, 0, 1, OneServer.entry(2, 1)));
     server.wait(70).persisted();

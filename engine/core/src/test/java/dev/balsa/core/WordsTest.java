@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages, events, what a disk held, limits: what cannot be is refused where it is made. */
+/** Tests that messages, events, recovered state and settings are validated on construction. */
 class WordsTest {
   private static final Settings GOOD = Settings.STANDARD;
 
   @Test
-  void entriesOfARequestFollowEachOther() {
+  void appendEntriesMustBeContiguous() {
     assertThatCode(() -> append(3, 4, 2, entry(5, 2), entry(6, 3))).doesNotThrowAnyException();
     assertThatCode(() -> append(3, 0, 0)).doesNotThrowAnyException();
     refused(() -> append(3, 4, 2, entry(6, 2)));
@@ -28,12 +28,12 @@ class WordsTest {
   }
 
   @Test
-  void aProposalHasACommand() {
+  void proposalRequiresCommand() {
     refused(() -> new Event.Propose(1, List.of()));
   }
 
   @Test
-  void whatADiskHeldMustFitTogether() {
+  void recoveredStateMustBeConsistent() {
     HardState state = new HardState(3, HardState.NONE);
     List<TermRun> runs = List.of(new TermRun(1, 1), new TermRun(3, 3));
     assertThatCode(() -> new Recovered(state, runs, 4, List.of(entry(3, 3), entry(4, 3))))
@@ -53,7 +53,7 @@ class WordsTest {
   }
 
   @Test
-  void settingsNameWhatIsOutOfRange() {
+  void settingsReportOutOfRangeValue() {
     assertThatThrownBy(() -> GOOD.withTimes(9, 3))
         .hasMessage("electionTimeoutMillis is 9; it must be from 10 to 60000");
     assertThatThrownBy(() -> GOOD.withTimes(100, 34))
@@ -91,7 +91,7 @@ class WordsTest {
   }
 
   @Test
-  void aQueueGivesBackWhatItTookInOrder() {
+  void longQueueIsFifo() {
     LongQueue queue = new LongQueue();
     java.util.ArrayDeque<Long> plain = new java.util.ArrayDeque<>();
     java.util.SplittableRandom random = new java.util.SplittableRandom(1);

@@ -16,19 +16,19 @@ class AddTest {
   private final Some.Log log = new Some.Log();
 
   @Test
-  void aMissingKeyCountsAsZero() {
+  void missingKeyCountsAsZero() {
     assertThat(log.apply(new AddRequest(HITS, -3))).isEqualTo(new AddResponse(2, -3));
     assertThat(log.apply(new AddRequest(HITS, 5))).isEqualTo(new AddResponse(3, 2));
   }
 
   @Test
-  void aNumberThatAnyClientPutIsAddedTo() {
+  void addsToNumberWrittenByPut() {
     log.apply(PutRequest.of(HITS, Bytes.utf8("41")));
     assertThat(log.apply(new AddRequest(HITS, 1)).as(AddResponse.class).sum()).isEqualTo(42);
   }
 
   @Test
-  void whatIsNoNumberStaysAsItIs() {
+  void rejectsNonNumericValueAndOverflow() {
     for (String text : new String[] {"", "many", "1.5", "1".repeat(30), "9223372036854775807"}) {
       log.apply(PutRequest.of(HITS, Bytes.utf8(text)));
       assertThat(log.apply(new AddRequest(HITS, 1))).isEqualTo(new ErrorResponse(KvError.NO_SUM));

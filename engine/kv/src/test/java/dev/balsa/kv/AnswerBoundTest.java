@@ -32,14 +32,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No committed command makes an answer that a member has no memory for. */
+/** Tests that no committed command can produce a response too large for a member's memory. */
 class AnswerBoundTest {
   private static final ErrorResponse TOO_LARGE = new ErrorResponse(KvError.ANSWER_TOO_LARGE);
 
   private final Some.Log log = new Some.Log();
 
   @Test
-  void aSmallRequestForAHugeAnswerIsRefusedAndWritesNothing() {
+  void rejectsHugeResponseWithoutWriting() {
     for (int i = 0; i < 5; i++) {
       log.apply(put("big/" + i, "v".repeat(100_000)));
     }
@@ -53,7 +53,7 @@ class AnswerBoundTest {
   }
 
   @Test
-  void whatWasThereBeforeCountsAsWell() {
+  void previousPairsCountTowardLimit() {
     StoreLimits limits = Some.limits(1000, 100);
     log.apply(put("a", "v".repeat(900)));
     DeleteRangeRequest delete = new DeleteRangeRequest(bytes("a"), KeyRange.NO_END, true);
@@ -64,10 +64,10 @@ class AnswerBoundTest {
         .isEqualTo(new DeleteRangeResponse(3, 1, List.of()));
   }
 
-  /** A command is answered as ever if the pairs of its answer fit, and else changes nothing. */
+  /** A command succeeds normally if its response fits, and otherwise changes nothing. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void answersStayBelowTheBoundAndAllMembersDecideAlike(long seed) {
+  void responseLimitIsEnforcedDeterministically(long seed) {
     Random random = new Random(seed);
     Some.Requests requests = new Some.Requests(seed);
     int refused = 0;
@@ -92,7 +92,7 @@ class AnswerBoundTest {
         }
         Response actual = Commands.decodeResponse(answer);
         if (actual.equals(TOO_LARGE)) {
-          // A transaction may have become too large before it met the error that the model reports.
+          // A transaction may exceed the limit before reaching the error that the model reports.
           assertThat(expected).isInstanceOf(ErrorResponse.class);
           model.pairs = pairs;
           model.revision = revision;

@@ -18,7 +18,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The cluster has one quota, and a member that cannot hold the store stops with a reason. */
+/**
+ * Tests the cluster-wide quota, and that a member that cannot hold the store stops with an error.
+ */
 class ClusterQuotaTest {
   private static final long SMALL = 100_000;
   private static final long LARGE = 120_000;
@@ -32,7 +34,7 @@ class ClusterQuotaTest {
   private Store store = new Store();
 
   @Test
-  void theSmallestRecordAppliesAndSurvivesASnapshot() throws IOException {
+  void smallestQuotaAppliesAndSurvivesSnapshot() throws IOException {
     apply(new QuotaRequest(1, LARGE, LARGE));
     apply(new QuotaRequest(2, SMALL, SMALL));
     store = restored(new Store());
@@ -49,7 +51,7 @@ class ClusterQuotaTest {
   }
 
   @Test
-  void aMemberThatCannotHoldTheStoreStopsAndDoesNotLowerTheQuota() {
+  void undersizedMemberStopsWithoutLoweringQuota() {
     apply(new QuotaRequest(1, LARGE, LARGE));
     fill();
     assertThat(apply(new QuotaRequest(2, SMALL, SMALL))).isEqualTo(NO_SPACE);

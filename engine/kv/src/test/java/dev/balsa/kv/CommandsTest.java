@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandsTest {
   @Test
-  void requestsAndAnswersComeBackAsTheyWere() {
+  void requestsAndResponsesRoundTrip() {
     Some.Requests requests = new Some.Requests(1);
     Some.Log log = new Some.Log();
     for (int i = 0; i < 20_000; i++) {
@@ -29,7 +29,7 @@ class CommandsTest {
   }
 
   @Test
-  void theFormatIsFixed() {
+  void formatIsStable() {
     Command put = Some.command(300, Some.put("k", "vv"));
     assertThat(HexFormat.of().formatHex(Commands.encode(put).toArray()))
         .isEqualTo(
@@ -50,7 +50,7 @@ class CommandsTest {
   }
 
   @Test
-  void numbersOfAllSizesComeBackAsTheyWere() {
+  void numbersOfAllSizesRoundTrip() {
     for (long number :
         new long[] {0, 1, 127, 128, 16_383, 16_384, Long.MAX_VALUE, -1, Long.MIN_VALUE}) {
       PutResponse response = new PutResponse(number, null);
@@ -59,7 +59,7 @@ class CommandsTest {
   }
 
   @Test
-  void everyCutIsRefused() {
+  void rejectsTruncatedOrExtendedCommand() {
     Some.Requests requests = new Some.Requests(2);
     for (int i = 0; i < 300; i++) {
       Bytes whole = Commands.encode(Some.command(7, requests.any()));
@@ -71,12 +71,12 @@ class CommandsTest {
       Bytes longer = Bytes.wrap(java.util.Arrays.copyOf(whole.toArray(), whole.length() + 1));
       assertThatExceptionOfType(MalformedBytesException.class)
           .isThrownBy(() -> Commands.decode(longer))
-          .withMessageContaining("after its end");
+          .withMessageContaining("trailing bytes");
     }
   }
 
   @Test
-  void changedBytesAreRefusedOrMeanSomethingAndNothingElseHappens() {
+  void corruptBytesDecodeOrAreRejected() {
     Random random = new Random(3);
     Some.Requests requests = new Some.Requests(3);
     Some.Log log = new Some.Log();
@@ -97,7 +97,7 @@ class CommandsTest {
   }
 
   @Test
-  void noiseIsRefusedOrMeansSomething() {
+  void randomBytesDecodeOrAreRejected() {
     Random random = new Random(4);
     for (int i = 0; i < 100_000; i++) {
       byte[] noise = new byte[random.nextInt(40)];
@@ -111,7 +111,7 @@ class CommandsTest {
   }
 
   @Test
-  void deepNestingIsRefusedBeforeTheStackIsUsedUp() {
+  void rejectsDeepNestingWithoutStackOverflow() {
     byte[] deep = new byte[300_000];
     deep[0] = Commands.FORMAT;
     for (int i = 6; i < deep.length; i += 3) {
@@ -126,12 +126,12 @@ class CommandsTest {
   }
 
   @Test
-  void anAnnouncedLengthIsCheckedBeforeAnythingIsMadeOfIt() {
+  void checksDeclaredLengthBeforeAllocating() {
     Bytes huge =
         Bytes.wrap(HexFormat.of().parseHex("03" + "00000000" + "00" + "01" + "ffffffff07"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(huge))
-        .withMessageContaining("announces 2147483647");
+        .withMessageContaining("declares 2147483647");
     Bytes endless = Bytes.wrap(HexFormat.of().parseHex("03" + "ffffffffffffffffffff01"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(endless))
@@ -139,20 +139,22 @@ class CommandsTest {
   }
 
   @Test
-  void anotherFormatIsRefusedByName() {
+  void rejectsOtherFormat() {
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(Bytes.wrap(new byte[] {1, 0, 1})))
-        .withMessageContaining("is of format 1, and this version reads format 3 only");
+        .withMessageContaining("has format 1, but this version supports format 3 only");
   }
 
   @Test
-  void aDecodedCommandSharesTheProposal() {
+  void decodedCommandSharesBytes() {
     Bytes encoded = Commands.encode(Some.put("key", "value"), StoreLimits.STANDARD);
     PutRequest put = (PutRequest) Commands.decode(encoded).request();
     assertThat(put.value().sharedArray()).isSameAs(encoded.sharedArray());
   }
 
-  /** 1 if refused, 0 if understood; anything but a clean refusal fails the test. */
+  /**
+   * Returns 1 if the input is rejected and 0 if it is decoded. Any other exception fails the test.
+   */
   private static int outcome(Runnable decode) {
     try {
       decode.run();

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long lives, so that the history has several chunks, which restores cut at other places. */
+/**
+ * Uses long runs, so that the history spans several chunks whose boundaries change after a restore.
+ */
 class HistoryModelTest {
   private static final RangeRequest EVERYTHING =
       RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
@@ -32,12 +34,12 @@ class HistoryModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void changesLeasesAndOldRevisionsAreThoseOfTheModel(long seed) throws IOException {
+  void changesLeasesAndPastRevisionsMatchModel(long seed) throws IOException {
     Random random = new Random(seed);
     Some.Requests requests = new Some.Requests(seed);
     int longest = 0;
     for (int step = 1; step <= 12_000; step++) {
-      // A tried write takes the slot in the chunk that the next real one wants.
+      // A dry run claims the chunk slot that the next real write needs.
       log.store.view().attempt(requests.any());
       Request request =
           step % 4900 == 0 ? new CompactionRequest(keptRevision(random)) : requests.any();
@@ -86,7 +88,7 @@ class HistoryModelTest {
   }
 
   @Test
-  void aCompactionFreesTheValuesThatItsOwnRevisionDeleted() throws IOException {
+  void compactionFreesValuesDeletedAtItsRevision() throws IOException {
     fill(3000);
     log.apply(Some.delete("k", "l"));
     log.apply(new CompactionRequest(log.store.revision()));
@@ -98,7 +100,7 @@ class HistoryModelTest {
   }
 
   @Test
-  void undoingCountsAgainstTheBudgetOfACommandButOneKeyIsCheap() {
+  void pastRangeReadCountsTowardBudgetButSingleKeyIsCheap() {
     fill(3000);
     StoreLimits small = Some.limits(1 << 20, 1000);
     assertThat(log.apply(Some.command(Some.txn(Some.put("a", ""), EVERYTHING.at(2)), small)))
@@ -110,7 +112,7 @@ class HistoryModelTest {
   }
 
   @Test
-  void theNextPageUndoesNothingUntilItsViewExpires() {
+  void nextPageUsesCachedViewUntilItExpires() {
     fill(1000);
     long revision =
         recent
@@ -126,7 +128,7 @@ class HistoryModelTest {
   }
 
   @Test
-  void recentViewsAreFewServeOnlyTheirRangeAndEndWithACompaction() {
+  void recentViewsAreBoundedRangeSpecificAndEvictedOnCompaction() {
     fill(20);
     fill(100);
     for (int revision = 20; revision < 80; revision++) {

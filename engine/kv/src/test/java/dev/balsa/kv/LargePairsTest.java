@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The store keeps no array that occupies more heap than the quota counts. */
+/** Tests that no array in the store occupies more heap than is charged to the quota. */
 class LargePairsTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final int CHUNK = 32 << 10;
@@ -26,7 +26,7 @@ class LargePairsTest {
     return new KeyValue(KEY, value, 2, 2, 1, 0);
   }
 
-  /** Prefixes of each other, and values that differ only in their last byte. */
+  /** Returns values that are prefixes of each other or differ only in their last byte. */
   private static List<Bytes> values() {
     byte[] content = new byte[3 * CHUNK + 5];
     new Random(1).nextBytes(content);
@@ -70,7 +70,7 @@ class LargePairsTest {
   }
 
   @Test
-  void aVeryLongKeyCountsAsAWholePage() {
+  void veryLongKeyCountsAsWholePage() {
     log.apply(Some.put("k".repeat(300_000), ""));
     assertThat(log.store.sizeBytes()).isGreaterThan(2 << 20);
   }

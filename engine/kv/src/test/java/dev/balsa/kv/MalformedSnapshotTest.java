@@ -33,60 +33,60 @@ class MalformedSnapshotTest {
   private final Some.Log log = new Some.Log();
 
   @Test
-  void oneThatEndsTooEarlyIsRefusedWhereverItEnds() throws IOException {
+  void rejectsSnapshotTruncatedAtAnyPosition() throws IOException {
     byte[] whole = some();
     for (int length = 0; length < whole.length; length++) {
-      expectRefused(Arrays.copyOf(whole, length), "ends in the middle", "at byte " + length);
+      expectRefused(Arrays.copyOf(whole, length), "is truncated", "at byte " + length);
     }
   }
 
   @Test
-  void oneWithAnyByteChangedIsRefused() throws IOException {
+  void rejectsSnapshotWithAnyByteChanged() throws IOException {
     byte[] whole = some();
     for (int at = 0; at < whole.length; at++) {
       for (int change : new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255}) {
         byte[] changed = whole.clone();
         changed[at] ^= (byte) change;
-        String why = at == 7 ? "is of format" : "nothing of it was taken";
+        String why = at == 7 ? "is of format" : "was not restored";
         expectRefused(changed, "the snapshot of the key-value store", why);
       }
     }
   }
 
   @Test
-  void oneThatGoesOnIsRefused() throws IOException {
+  void rejectsTrailingData() throws IOException {
     byte[] whole = some();
     expectRefused(
-        Arrays.copyOf(whole, whole.length + 1), "goes on after its end", "at byte " + whole.length);
+        Arrays.copyOf(whole, whole.length + 1), "has trailing data", "at byte " + whole.length);
   }
 
   @Test
-  void anotherFormatIsRefusedByItsNumber() throws IOException {
+  void rejectsOtherFormat() throws IOException {
     byte[] whole = some();
     whole[7] = 1;
     expectRefused(whole, "is of format 1", "reads format 3", "use the version that wrote it");
   }
 
   @Test
-  void somethingElseIsRefused() throws IOException {
+  void rejectsWrongMagic() throws IOException {
     expectRefused(
         "not a snapshot".getBytes(StandardCharsets.US_ASCII), "does not begin with \"balsakv\"");
   }
 
   @Test
-  void aLengthBeyondTheLimitIsRefusedAndOneWithinItNeedsItsBytes() throws IOException {
+  void rejectsInvalidOrUnsatisfiedLength() throws IOException {
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX + 1L)),
-        "has 67108881 for the length of a key, which is not 0 to 67108880",
+        "has 67108881 for the length of a key, outside the range 0 to 67108880",
         "at byte 29");
     expectRefused(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
-        "ends in the middle of a key, 67108875 bytes short");
+        "is truncated in a key, 67108875 bytes short");
     expectRefused(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
   }
 
   @Test
-  void theLongestValueACommandCanBringIsWrittenAndRead() throws IOException {
+  void largestValueRoundTrips() throws IOException {
     Bytes longest = Bytes.wrap(new byte[64 << 20]);
     Store store = new Store();
     store.apply(log.entry(Commands.encode(Some.command(1L << 30, PutRequest.of(KEY, longest)))));
@@ -96,13 +96,13 @@ class MalformedSnapshotTest {
   }
 
   @Test
-  void aNumberOfPairsBeyondTheLimitIsRefusedAndOneWithinItNeedsItsPairs() throws IOException {
+  void rejectsInvalidOrUnsatisfiedPairCount() throws IOException {
     expectRefused(made(out -> head(out, 5, 9, 1L << 31)), "has 2147483648 for the number of pairs");
     expectRefused(made(out -> head(out, 5, 9, Snapshot.PAIRS_MAX)), "at byte");
   }
 
   @Test
-  void numbersThatNoStoreHasAreRefused() throws IOException {
+  void rejectsOutOfRangeNumbers() throws IOException {
     expectRefused(made(out -> head(out, -1, 9, 0)), "has -1 for the applied index");
     expectRefused(made(out -> head(out, 5, 0, 0)), "has 0 for the revision");
     expectRefused(made(out -> pair(head(out, 5, 9, 1), "a", 1, 3, 1)), "a create revision");
@@ -122,7 +122,7 @@ class MalformedSnapshotTest {
   }
 
   @Test
-  void keysInAnyOtherOrderAreRefused() throws IOException {
+  void rejectsUnorderedKeys() throws IOException {
     expectRefused(
         made(out -> pair(pair(head(out, 5, 9, 2), "b", 2, 2, 1), "a", 3, 3, 1)),
         "has the key a after the key b");
@@ -133,10 +133,10 @@ class MalformedSnapshotTest {
   }
 
   @Test
-  void aStateThatIsNotTheOneItClaimsIsRefusedThoughItsBytesAreAsWritten() throws IOException {
+  void rejectsWrongStateHashDespiteValidChecksum() throws IOException {
     expectRefused(
         made(out -> pair(head(out, 5, 9, 1), "a", 2, 2, 1).varint(4711)),
-        "has the state hash 0000000000001267, but its pairs make ");
+        "has state hash 0000000000001267, but the computed hash is ");
   }
 
   private byte[] some() throws IOException {
@@ -156,7 +156,7 @@ class MalformedSnapshotTest {
     return SnapshotTest.written(log.store.freeze());
   }
 
-  /** Restores over a store that holds something, which must stay. */
+  /** Restores into a non-empty store, which must remain unchanged. */
   private static void expectRefused(byte[] bytes, String... why) {
     Some.Log before = new Some.Log();
     before.apply(Some.put("old", "1"));

@@ -45,8 +45,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as one would write it without a thought for speed: a sorted map, copied before each
- * write.
+ * A naive reference implementation of the store: a sorted map that is copied before each write.
  */
 final class Model {
   TreeMap<Bytes, KeyValue> pairs = new TreeMap<>();
@@ -62,10 +61,10 @@ final class Model {
   private TreeMap<Bytes, KeyValue> before = pairs;
   private boolean written;
 
-  /** What each transaction inside this one does, settled before the first write. */
+  /** The branch of each nested transaction, selected before the first write. */
   private final Map<TxnRequest, Boolean> outcomes = new HashMap<>();
 
-  /** The answer, or the error that stops the request; the state is then as it was. */
+  /** Returns the response. If it is an error, the state is unchanged. */
   Response apply(Request request) {
     before = new TreeMap<>(pairs);
     written = false;
@@ -98,7 +97,7 @@ final class Model {
       case RangeRequest range -> range(range);
       case DeleteRangeRequest delete -> delete(delete);
       case PutSequentialRequest put -> sequential(put);
-      case TakeRequest take -> throw new IllegalArgumentException("TakeTest judges " + take);
+      case TakeRequest take -> throw new IllegalArgumentException("covered by TakeTest: " + take);
       case AddRequest add -> add(add);
       case ControlRequest control -> control(control);
       case TxnRequest txn -> {

@@ -24,7 +24,7 @@ class PutSequentialTest {
   }
 
   @Test
-  void theLastNumberIsUsedAgainOnceItIsGone() {
+  void reusesLastNumberAfterDeletion() {
     next("q");
     next("q");
     log.apply(Some.delete("q0000000000000001", ""));
@@ -34,7 +34,7 @@ class PutSequentialTest {
   }
 
   @Test
-  void otherKeysOfThePrefixArePassedBy() {
+  void skipsOtherKeysUnderPrefix() {
     log.apply(put("q", ""));
     log.apply(put("q!", ""));
     log.apply(put("qz", ""));
@@ -52,7 +52,7 @@ class PutSequentialTest {
   }
 
   @Test
-  void usedUpNumbersAreAnAnswer() {
+  void reportsExhaustedSequence() {
     log.apply(put("q9999999999999998", ""));
     assertThat(next("q")).isEqualTo("q9999999999999999");
     PutSequentialRequest more = new PutSequentialRequest(bytes("q"), Bytes.EMPTY);
@@ -63,7 +63,7 @@ class PutSequentialTest {
   }
 
   @Test
-  void aPrefixOfHighBytesWorksToo() {
+  void supportsPrefixOfHighBytes() {
     Bytes prefix = Bytes.wrap(new byte[] {-1, -1});
     PutSequentialRequest request = new PutSequentialRequest(prefix, Bytes.EMPTY);
     log.apply(request);

@@ -50,7 +50,7 @@ class RequestBudgetTest {
   }
 
   @Test
-  void aTransactionOfManySortsIsRefusedBeforeItHasTakenLong() {
+  void rejectsTransactionWithManySorts() {
     fill(2_000);
     RequestOp slow = sorted(SortTarget.VALUE, SortOrder.ASCEND, 1);
     List<RequestOp> ops = new ArrayList<>(Collections.nCopies(127, slow));
@@ -91,10 +91,13 @@ class RequestBudgetTest {
         .isInstanceOf(RangeResponse.class);
   }
 
-  /** Whatever the budget, a request is done as ever or refused, and a larger one allows no less. */
+  /**
+   * With any budget, a request either succeeds normally or is rejected, and a larger budget never
+   * rejects more.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void aBudgetRefusesAsAWholeOrChangesNothingOfTheAnswer(long seed) {
+  void budgetRejectsRequestOrLeavesResponseUnchanged(long seed) {
     Some.Requests requests = new Some.Requests(seed);
     int refused = 0;
     for (int life = 0; life < 20; life++) {
@@ -130,7 +133,7 @@ class RequestBudgetTest {
   }
 
   @Test
-  void aReadThatNobodyWaitsForEndsSoon() {
+  void canceledReadStopsEarly() {
     fill(10_000);
     AtomicInteger questions = new AtomicInteger();
     RequestBudget budget =
@@ -141,7 +144,7 @@ class RequestBudgetTest {
   }
 
   @Test
-  void aLimitKeepsTheBestPairsOfThoseThatWereOffered() {
+  void limitSelectsTopPairs() {
     Random random = new Random(5);
     Comparator<KeyValue> order = Comparator.comparingLong(KeyValue::version);
     for (int round = 0; round < 300; round++) {

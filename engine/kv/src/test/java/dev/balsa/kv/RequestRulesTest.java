@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestRulesTest {
   @Test
-  void everyKeyNeedsAByte() {
+  void rejectsEmptyKey() {
     for (Request request :
         List.of(
             put("", "v"),
@@ -34,7 +34,7 @@ class RequestRulesTest {
   }
 
   @Test
-  void whatIsToBeKeptMustNotBeGiven() {
+  void rejectsValueOrLeaseWithIgnoreFlag() {
     PutRequest valued = new PutRequest(bytes("a"), bytes("v"), 0, false, true, false);
     assertThat(RequestRules.check(valued)).isEqualTo(KvError.VALUE_PROVIDED);
     PutRequest leased = new PutRequest(bytes("a"), Bytes.EMPTY, 5, false, false, true);
@@ -57,7 +57,7 @@ class RequestRulesTest {
   }
 
   @Test
-  void keysThatOnlySeemToMeetAreAllowed() {
+  void allowsNonOverlappingWrites() {
     isAllowed(txn(put("a", "1"), put("b", "2"), delete("c", "z")));
     isAllowed(txn(delete("a", ""), delete("a", "c"), delete("b", "d")));
     isAllowed(txn(delete("a", "b"), put("b", "")));
@@ -68,7 +68,7 @@ class RequestRulesTest {
   }
 
   @Test
-  void whatEtcdLetsPassIsLetPass() {
+  void allowsOverlapsThatEtcdAllows() {
     // Measured on etcd 3.4.23.
     isAllowed(txn(delete("a", "\0"), put("b", "")));
     isAllowed(txn(delete("z", "a"), put("m", "")));

@@ -36,7 +36,7 @@ class RestoreTest {
   }
 
   @Test
-  void aSnapshotKeepsAPendingRestore() throws IOException {
+  void snapshotKeepsPendingRestore() throws IOException {
     apply(new RestoreRequest());
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     store.view().writeTo(snapshot);
@@ -47,12 +47,12 @@ class RestoreTest {
   }
 
   @Test
-  void aRevisionAheadOfTheClockStillRises() {
+  void revisionAheadOfClockStillIncreases() {
     assertThat(RestoreRequest.revisionAfter(9000, 7)).isEqualTo(1_000_009_000);
   }
 
   @Test
-  void aRestoreKeepsKeysAndLeasesAndForgetsTheFormerCluster() {
+  void restoreKeepsKeysAndLeasesAndDropsClusterState() {
     Bytes key = Bytes.utf8("k");
     apply(PutRequest.of(key, key));
     apply(new LeaseGrantRequest(7, 10));

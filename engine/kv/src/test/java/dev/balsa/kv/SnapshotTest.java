@@ -37,14 +37,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code -Dbalsa.snapshot.keys=N} takes a store of as many keys and prints what it costs. */
+/** Tests that writing and restoring a snapshot preserves the state of the store. */
 class SnapshotTest {
   private static final RangeRequest EVERYTHING =
       RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void aRestoredStoreGoesOnAsTheOneItCameFrom(long seed) throws IOException {
+  void restoredStoreBehavesLikeOriginal(long seed) throws IOException {
     Some.Requests requests = new Some.Requests(seed);
     for (int life = 0; life < 10; life++) {
       Some.Log log = new Some.Log();
@@ -67,7 +67,7 @@ class SnapshotTest {
 
   @ParameterizedTest
   @ValueSource(longs = {7, 8})
-  void treesThatGrewAndTreesThatWereBuiltGoOnAlike(long seed) throws IOException {
+  void bulkLoadedTreeBehavesLikeIncrementalTree(long seed) throws IOException {
     Some.Log log = new Some.Log();
     fill(log, 3_000);
     Store restored = restored(written(log.store.freeze()));
@@ -90,7 +90,7 @@ class SnapshotTest {
   }
 
   @Test
-  void theSameStateGivesTheSameBytesWhateverItsPast() throws IOException {
+  void equalStatesProduceEqualBytes() throws IOException {
     Some.Log log = new Some.Log();
     fill(log, 2_000);
     byte[] first = written(log.store.freeze());
@@ -122,7 +122,7 @@ class SnapshotTest {
   }
 
   @Test
-  void theFormatStaysAsItIs() throws IOException {
+  void formatIsStable() throws IOException {
     Some.Log log = new Some.Log();
     log.apply(Some.put("a", "1"));
     log.apply(Some.put("b", ""));
@@ -136,7 +136,7 @@ class SnapshotTest {
   }
 
   @Test
-  void everythingThatAStoreReplacesIsGone() throws IOException {
+  void restoreReplacesAllState() throws IOException {
     Some.Log log = new Some.Log();
     fill(log, 50);
     Store other = new Store();
@@ -146,7 +146,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aStateThatIsFrozenDoesNotChangeWhileItIsWritten() throws IOException {
+  void frozenStateIsUnaffectedByConcurrentWrites() throws IOException {
     Some.Log log = new Some.Log();
     fill(log, 5_000);
     StoreView frozen = log.store.freeze();
@@ -173,7 +173,7 @@ class SnapshotTest {
   }
 
   @Test
-  void itIsWrittenInPiecesAndReadInPiecesOfAnySize() throws IOException {
+  void streamsInChunksOfAnySize() throws IOException {
     Some.Log log = new Some.Log();
     fill(log, 10_000);
     log.apply(PutRequest.of(Some.bytes("large"), Bytes.wrap(new byte[1_000_000])));
@@ -211,7 +211,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aStreamThatFailsIsReportedAsItFailed() throws IOException {
+  void propagatesStreamFailure() throws IOException {
     Some.Log log = new Some.Log();
     fill(log, 3_000);
     IOException broken = new IOException("broken");
@@ -244,7 +244,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aLargeStoreComesBackAsItWas() throws IOException {
+  void largeStoreRoundTrips() throws IOException {
     int keys = Effort.choose(20_000, 20_000, 200_000);
     Some.Log log = new Some.Log();
     fill(log, keys);
@@ -256,7 +256,7 @@ class SnapshotTest {
 
   private static void fill(Some.Log log, int keys) {
     for (int i = 0; i < keys; i++) {
-      // In an order that is neither sorted nor random, and each key once if 7919 does not divide.
+      // Visits keys in a scrambled order, each exactly once unless the count is a multiple of 7919.
       int number = (int) (i * 7_919L % keys);
       log.apply(Some.put("key%05d".formatted(number), "a value of some thirty bytes " + i));
     }

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Short ways to make what tests need, by hand or by chance from a seed. */
+/** Factories for test data, both fixed and randomly generated from a seed. */
 public final class Some {
   private Some() {}
 
@@ -51,12 +51,12 @@ public final class Some {
     return new TxnRequest(List.of(), List.of(ops), List.of());
   }
 
-  /** A command of a member with a quota. */
+  /** Returns a command with the given quota. */
   static Command command(long storeBytesMax, Request request) {
     return command(request, StoreLimits.STANDARD.withStoreBytes(storeBytesMax));
   }
 
-  /** Limits with others for the work of a request. */
+  /** Returns limits with the given response size and visited key count. */
   static StoreLimits limits(int answerBytesMax, long visitedKeysMax) {
     return new StoreLimits(
         1 << 10, 1 << 20, 1 << 20, 128, 16, 1 << 30, answerBytesMax, visitedKeysMax, 1 << 26);
@@ -80,7 +80,7 @@ public final class Some {
     }
   }
 
-  /** Requests by chance, over few keys so that they meet. */
+  /** Generates random requests over a small key space, so that they overlap. */
   static final class Requests {
     private final Random random;
     private long tickedMillis;
@@ -107,7 +107,7 @@ public final class Some {
         case 4 -> new LeaseRevokeRequest(lease());
         case 5 -> new LeaseRenewRequest(several(3, this::lease));
         default -> {
-          // One in four is the tick before, once more.
+          // One tick in four is a duplicate of the previous one.
           tickedMillis += random.nextInt(4) == 0 ? 0 : 500;
           yield new TickRequest(tickedMillis, 500);
         }

@@ -52,7 +52,7 @@ class StoreLimitsTest {
   }
 
   @Test
-  void theWholeCommandIsLimited() {
+  void commandSizeIsLimited() {
     TxnRequest fits = txn(put("a", "v".repeat(16)), put("b", "v".repeat(16)));
     assertThat(Commands.encode(fits, SMALL).length()).isLessThanOrEqualTo(100);
     TxnRequest large =
@@ -67,7 +67,7 @@ class StoreLimitsTest {
   }
 
   @Test
-  void theStandardLimitsAreThoseOfEtcd() {
+  void defaultLimitsMatchEtcd() {
     Bytes value = Bytes.wrap(new byte[1536 * 1024 - 100]);
     assertThat(Commands.encode(PutRequest.of(bytes("k"), value), StoreLimits.STANDARD).length())
         .isGreaterThan(value.length());
@@ -109,7 +109,7 @@ class StoreLimitsTest {
   }
 
   @Test
-  void aLimitOutOfRangeIsNamed() {
+  void reportsOutOfRangeLimit() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new StoreLimits(0, 16, 100, 4, 3, 0))
         .withMessage("keyBytesMax is 0; it must be from 1 to 1048576");

@@ -25,14 +25,14 @@ class StoreModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void answersAndStateAreThoseOfTheModel(long seed) {
+  void responsesAndStateMatchModel(long seed) {
     Some.Requests requests = new Some.Requests(seed);
     for (int life = 0; life < 25; life++) {
       live(seed, life, requests);
     }
   }
 
-  /** Short, so that the revisions the requests name are those the store is at. */
+  /** Runs are short, so that the revisions in the requests are near the store's revision. */
   private static void live(long seed, int life, Some.Requests requests) {
     Some.Log log = new Some.Log();
     Model model = new Model();
@@ -49,7 +49,7 @@ class StoreModelTest {
   }
 
   @Test
-  void theRandomRequestsReachEveryKindOfAnswerAndError() {
+  void randomRequestsCoverAllResponsesAndErrors() {
     Some.Requests requests = new Some.Requests(9);
     Some.Log log = new Some.Log();
     Set<Class<?>> kinds = new HashSet<>();
@@ -79,7 +79,7 @@ class StoreModelTest {
   }
 
   @Test
-  void hashAndSizeFollowFromTheContentAlone() {
+  void hashAndSizeDependOnlyOnContent() {
     Some.Requests requests = new Some.Requests(10);
     Some.Log log = new Some.Log();
     for (int i = 0; i < 3_000; i++) {
@@ -96,7 +96,7 @@ class StoreModelTest {
   }
 
   @Test
-  void theSameCommandsGiveTheSameBytesAndTheSameHash() {
+  void sameCommandsProduceSameResponsesAndHash() {
     Some.Requests requests = new Some.Requests(11);
     Some.Log log = new Some.Log();
     Store other = new Store();
@@ -109,7 +109,7 @@ class StoreModelTest {
   }
 
   @Test
-  void aViewNeverChangesWhileWritesGoOn() {
+  void viewIsUnaffectedByLaterWrites() {
     Some.Requests requests = new Some.Requests(12);
     Some.Log log = new Some.Log();
     List<StoreView> views = new ArrayList<>();

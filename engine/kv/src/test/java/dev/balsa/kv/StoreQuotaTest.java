@@ -39,7 +39,7 @@ class StoreQuotaTest {
       StoreLimits.STANDARD.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
 
   @Test
-  void keptHistoryFillsTheQuotaAndACompactionEndsTheAlarm() {
+  void historyFillsQuotaAndCompactionClearsAlarm() {
     fillWith(PUT);
     assertThat(apply(Some.delete("k", ""))).isInstanceOf(DeleteRangeResponse.class);
     apply(new CompactionRequest(3));
@@ -50,7 +50,7 @@ class StoreQuotaTest {
   }
 
   @Test
-  void leasesCountAndGoOnBeingRenewedAndEndedInAFullStore() {
+  void leasesCountTowardQuotaAndRenewAndExpireWhenFull() {
     fillWith(new LeaseGrantRequest(0, 1));
     long id = log.store.view().leases().all().getFirst().id();
     assertThat(apply(new LeaseRenewRequest(List.of(id))))
@@ -62,7 +62,7 @@ class StoreQuotaTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 80, 200})
-  void limitedHistoryGivesWayAndNeverRefusesAnOverwrite(int keys) {
+  void limitedHistoryShrinksAndNeverRejectsOverwrite(int keys) {
     limits = limits.withHistoryBytes(30_000);
     Random random = new Random(keys);
     for (int i = 0; i < 3000; i++) {
@@ -76,7 +76,7 @@ class StoreQuotaTest {
   }
 
   @Test
-  void anAlarmOfAClientRefusesPutsUntilAClientEndsIt() {
+  void clientAlarmRejectsPutsUntilCleared() {
     Response one = new AlarmResponse(1, List.of(new Alarm(3, Alarm.Type.NOSPACE)));
     assertThat(apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.NOSPACE)))
         .isEqualTo(one);
@@ -88,7 +88,7 @@ class StoreQuotaTest {
   }
 
   @Test
-  void aQueueThatFillsTheStoreCanBeConsumed() {
+  void queueThatFillsStoreCanBeConsumed() {
     limits = StoreLimits.STANDARD;
     for (int i = 0; i < 100; i++) {
       apply(new PutSequentialRequest(Some.bytes("q/"), PUT.value()));
@@ -104,7 +104,7 @@ class StoreQuotaTest {
   }
 
   @Test
-  void aMemberThatStartsWithALargerQuotaEndsTheAlarm() {
+  void largerQuotaClearsAlarm() {
     fillWith(PUT);
     limits = limits.withStoreBytes(2 * QUOTA);
     apply(new MemberAttributesRequest(new MemberAttributes(1, "a", List.of(), List.of())));
@@ -112,7 +112,7 @@ class StoreQuotaTest {
   }
 
   @Test
-  void aDeletionLargerThanTheHistoryCanBeWatchedAndIsGoneTwoWritesLater() {
+  void oversizedDeletionIsWatchableAndCompactedTwoWritesLater() {
     limits = limits.withHistoryBytes(1000);
     for (int i = 0; i < 100; i++) {
       apply(Some.put("k" + i, ""));

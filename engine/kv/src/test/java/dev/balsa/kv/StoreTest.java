@@ -37,7 +37,7 @@ class StoreTest {
   private final Some.Log log = new Some.Log();
 
   @Test
-  void anEmptyStoreIsAtRevisionOneAndTheFirstWriteMakesTwo() {
+  void emptyStoreIsAtRevisionOneAndFirstWriteAtTwo() {
     assertThat(log.store.range(range("a", "")).revision()).isEqualTo(1);
     assertThat(log.apply(put("a", "1"))).isEqualTo(new PutResponse(2, null));
     assertThat(log.store.range(range("a", "")).kvs())
@@ -48,7 +48,7 @@ class StoreTest {
   }
 
   @Test
-  void aKeyThatComesBackStartsANewLife() {
+  void recreatedKeyResetsVersionAndCreateRevision() {
     log.apply(put("a", "1"));
     log.apply(put("a", "2"));
     assertThat(log.apply(delete("a", ""))).isEqualTo(new DeleteRangeResponse(4, 1, List.of()));
@@ -58,7 +58,7 @@ class StoreTest {
   }
 
   @Test
-  void whatChangesNothingTakesNoRevision() {
+  void noOpRequestKeepsRevision() {
     log.apply(put("a", "1"));
     assertThat(log.apply(delete("b", ""))).isEqualTo(new DeleteRangeResponse(2, 0, List.of()));
     log.apply(txn(range("a", ""), delete("b", "c")));
@@ -68,7 +68,7 @@ class StoreTest {
   }
 
   @Test
-  void theWritesOfATransactionShareOneRevision() {
+  void transactionWritesShareOneRevision() {
     log.apply(put("c", "0"));
     TxnResponse response =
         log.apply(txn(put("a", "1"), put("b", "2"), range("a", "c"), delete("c", "")))
@@ -83,7 +83,7 @@ class StoreTest {
   }
 
   @Test
-  void aTransactionThatFailsHalfWayChangesNothing() {
+  void failedTransactionChangesNothing() {
     log.apply(put("a", "1"));
     log.apply(put("a", "2"));
     log.apply(new CompactionRequest(3));
@@ -111,7 +111,7 @@ class StoreTest {
   }
 
   @Test
-  void comparesOfNestedTransactionsLookAtTheStateBeforeTheFirstWrite() {
+  void nestedComparesUseStateBeforeFirstWrite() {
     TxnRequest inner =
         new TxnRequest(
             List.of(Compare.absent(bytes("a"))),
@@ -122,7 +122,7 @@ class StoreTest {
   }
 
   @Test
-  void aRangeEndOfOneZeroByteMeansNoEndAndAnEmptyOneTheKeyAlone() {
+  void zeroRangeEndIsUnboundedAndEmptyOneIsSingleKey() {
     for (String key : List.of("a", "b", "ba", "c")) {
       log.apply(put(key, key));
     }
@@ -138,7 +138,7 @@ class StoreTest {
   }
 
   @Test
-  void aPrefixEnclosesExactlyWhatStartsWithIt() {
+  void prefixSelectsMatchingKeys() {
     assertThat(KeyRange.prefixEnd(bytes("ab"))).isEqualTo(bytes("ac"));
     assertThat(KeyRange.prefixEnd(Bytes.wrap(new byte[] {1, -1, -1})))
         .isEqualTo(Bytes.wrap(new byte[] {2}));
@@ -157,7 +157,7 @@ class StoreTest {
   }
 
   @Test
-  void aWriteAboveTheQuotaIsRefusedAndAShrinkingOneIsNot() {
+  void quotaRejectsGrowingWriteButAllowsShrinkingWrite() {
     log.apply(put("a", "x".repeat(100)));
     long size = log.store.view().liveBytes();
     assertThat(size).isEqualTo(KeyValue.OVERHEAD_BYTES + 101);
@@ -207,21 +207,21 @@ class StoreTest {
   }
 
   @Test
-  void aCommandOfAnotherFormatStopsTheStateMachineInsteadOfBeingSkipped() {
+  void commandInOtherFormatStopsStateMachine() {
     Bytes command = bytes("garbage");
-    assertThat(log.store.refusal(command)).contains("is of format 103");
+    assertThat(log.store.refusal(command)).contains("has format 103");
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> log.store.apply(log.entry(command)));
     assertThat(log.store.appliedIndex()).isZero();
   }
 
   @Test
-  void whatNoMemberOfThisVersionCanReadIsAnsweredAndChangesNothing() {
+  void malformedCommandReturnsErrorAndChangesNothing() {
     log.apply(put("a", "1"));
     Bytes whole = Commands.encode(put("b", "2"), StoreLimits.STANDARD);
     assertThat(log.store.refusal(whole)).isNull();
     for (Bytes command : List.of(Bytes.EMPTY, whole.slice(0, whole.length() - 1))) {
-      assertThat(log.store.refusal(command)).contains("ends in the middle");
+      assertThat(log.store.refusal(command)).contains("is truncated");
       assertThat(Commands.decodeResponse(log.store.apply(log.entry(command))))
           .isEqualTo(new ErrorResponse(KvError.MALFORMED));
     }
@@ -230,7 +230,7 @@ class StoreTest {
   }
 
   @Test
-  void anEntryIsNotAppliedTwice() {
+  void rejectsAlreadyAppliedEntry() {
     var entry = log.entry(Commands.encode(put("a", "1"), StoreLimits.STANDARD));
     log.store.apply(entry);
     assertThatIllegalStateException().isThrownBy(() -> log.store.apply(entry));

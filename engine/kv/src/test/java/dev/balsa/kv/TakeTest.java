@@ -28,7 +28,7 @@ class TakeTest {
     return new TakeRequest(JOBS, Bytes.utf8("/taken/jobs/"), lease, Bytes.utf8("ann"));
   }
 
-  /** The value and the version. */
+  /** Returns the value of the taken element, followed by its version. */
   private List<String> take(long lease) {
     return log.apply(request(lease)).as(RangeResponse.class).kvs().stream()
         .map(pair -> pair.value().utf8() + pair.version())
@@ -43,7 +43,7 @@ class TakeTest {
   }
 
   @Test
-  void aMarkedElementIsSkippedUntilItsLeaseEnds() {
+  void skipsMarkedElementUntilLeaseIsRevoked() {
     assertThat(take(7)).containsExactly("a2");
     assertThat(take(0)).containsExactly("b1");
     assertThat(take(7)).isEmpty();
@@ -52,7 +52,7 @@ class TakeTest {
   }
 
   @Test
-  void anUnknownLeaseChangesNothing() {
+  void unknownLeaseChangesNothing() {
     assertThat(log.apply(request(8))).isEqualTo(new ErrorResponse(KvError.LEASE_NOT_FOUND));
     assertThat(take(0)).containsExactly("a1");
   }

@@ -1,4 +1,4 @@
-/** Tests of the store: against a naive model, of the tree's shape, of the formats, of the edges. */
+/** Tests of the store, covering model equivalence, encodings, limits and edge cases. */
 @NullMarked
 package dev.balsa.kv;
 

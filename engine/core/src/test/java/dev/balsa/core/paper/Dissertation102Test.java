@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Dissertation §10.2, writing to the leader's disk in parallel, batching and pipelining. */
 class Dissertation102Test {
   @Test
-  void dissertation1021_theLeaderCountsItsOwnCopyOnlyWhenDurable() {
+  void dissertation1021_leaderCountsOwnCopyOnlyWhenDurable() {
     OneServer server = OneServer.of(3).leader();
     assertThat(server.receive(ok(2, 1, 1, 0, 1))).isEmpty();
     assertThat(server.persisted()).contains("commit 1");
@@ -31,7 +31,7 @@ class Dissertation102Test {
   }
 
   @Test
-  void dissertation1022_allProposalsOfATurnAreOneWriteAndOneMessage() {
+  void dissertation1022_batchesProposalsOfOneTurn() {
     OneServer server = OneServer.of(2).leader();
     assertThat(server.on(propose(1), propose(2), propose(3)))
         .containsExactly(
@@ -43,7 +43,7 @@ class Dissertation102Test {
   }
 
   @Test
-  void dissertation1022_entriesFollowEachOtherWithoutWaiting() {
+  void dissertation1022_pipelinesEntries() {
     OneServer server = OneServer.of(2).leader();
     assertThat(server.propose(1, "x"))
         .contains("send AppendEntries 1->2 term=1 prev=1/1 [2/1 x] commit=0 round=1");
@@ -52,7 +52,7 @@ class Dissertation102Test {
   }
 
   @Test
-  void dissertation1022_aFollowerTakesAllRequestsOfATurnWithOneAnswer() {
+  void dissertation1022_followerSendsOneResponsePerTurn() {
     OneServer server = OneServer.of(2, 1);
     server.receive(append(2, 1, 1, 1, 0, 1));
     assertThat(

@@ -26,7 +26,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_thePriorLeaderStopsAcceptingNewClientRequests() {
+  void dissertation310_priorLeaderRejectsProposals() {
     OneServer server = OneServer.of(3).settled();
     server.on(transfer(2));
     assertThat(server.propose(1, "x"))
@@ -36,7 +36,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_thePriorLeaderBringsTheTargetsLogUpToDateFirst() {
+  void dissertation310_priorLeaderUpdatesTargetLogFirst() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     assertThat(server.on(transfer(2))).containsExactly(BEGUN);
@@ -44,7 +44,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_theTargetStartsAnElectionAtOnceAndAsksNobodyBefore() {
+  void dissertation310_targetStartsElectionWithoutPreVote() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.receive(new Message.TimeoutNow(2, 1, 1)))
@@ -57,7 +57,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_thePriorLeaderStepsDownWhenTheTargetsRequestArrives() {
+  void dissertation310_priorLeaderStepsDownOnTargetVoteRequest() {
     OneServer server = OneServer.of(3).settled();
     server.on(transfer(2));
     server.receive(new Message.RequestVote(2, 1, 2, 1, 1, true));
@@ -68,7 +68,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_ifItIsNotOverAfterAnElectionTimeoutThePriorLeaderResumes() {
+  void dissertation310_priorLeaderResumesAfterElectionTimeout() {
     OneServer server = OneServer.of(3).settled();
     server.on(transfer(2));
     server.elapse(99);
@@ -79,7 +79,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_theLeaderIsTurnedWhenTheTimeIsOver() {
+  void dissertation310_transferDeadlineTriggersTurn() {
     OneServer server = OneServer.of(1).leader();
     server.persisted();
     assertThat(server.on(transfer(HardState.NONE)))
@@ -93,11 +93,11 @@ class Dissertation310Test {
       }
       server.receive(ok(3, 1, 1, 1, 1));
     }
-    throw new AssertionError("the transfer that began before " + begun + " never ended");
+    throw new AssertionError("the transfer that began before " + begun + " never completed");
   }
 
   @Test
-  void dissertation310_aLostWordIsSaidAgainInTheNextRound() {
+  void dissertation310_repeatsTimeoutNowInNextRound() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.on(transfer(2))).contains("send TimeoutNow 1->2 term=1");
     assertThat(server.receive(ok(2, 1, 1, 1, 1))).doesNotContain("send TimeoutNow 1->2 term=1");
@@ -105,7 +105,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_onlyOneAtATime() {
+  void dissertation310_rejectsConcurrentTransfer() {
     OneServer server = OneServer.of(3).settled();
     server.on(transfer(2));
     assertThat(server.on(new Event.TransferLeadership(10, 3)))
@@ -113,7 +113,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_aTargetThatCannotLeadIsRefusedAtOnce() {
+  void dissertation310_rejectsIneligibleTarget() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.on(transfer(7))).containsExactly("refused #9 no-such-target leader=1");
     assertThat(server.on(transfer(1))).containsExactly("refused #9 no-such-target leader=1");
@@ -126,7 +126,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_whoDoesNotLeadCannotHandOver() {
+  void dissertation310_nonLeaderRejectsTransfer() {
     OneServer server = OneServer.of(3);
     assertThat(server.on(transfer(2))).containsExactly("refused #9 not-leader leader=none");
     assertThat(server.candidate().on(transfer(2)))
@@ -134,7 +134,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_thatAThirdMemberWasElectedIsSaid() {
+  void dissertation310_reportsElectionOfThirdMember() {
     OneServer server = OneServer.of(3).settled();
     server.on(transfer(2));
     assertThat(server.receive(append(3, 2, 1, 1, 1, 1)))
@@ -142,7 +142,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_theWordOfAnyoneButTheLeaderIsIgnored() {
+  void dissertation310_ignoresTimeoutNowFromNonLeader() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     List<String> ignored = List.of("noted word to campaign at once ignored");
@@ -154,7 +154,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_aTargetThatCannotWriteDoesNotCampaign() {
+  void dissertation310_targetWithStalledDiskDoesNotCampaign() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1, OneServer.entry(1, 1)));
     server.elapse(99);
@@ -165,7 +165,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_whoHasNoVoteDoesNotCampaign() {
+  void dissertation310_learnerIgnoresTimeoutNow() {
     List<Long> none = List.of();
     OneServer server =
         OneServer.of(new Configuration(List.of(2L, 3L), none, List.of(1L), none, List.of()));
@@ -175,7 +175,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation423_onlyARealElectionThatTheLeaderWantsIsNotIgnored() {
+  void dissertation423_onlyTransferVoteRequestOverridesActiveLeader() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.receive(preVote(3, 1, 9, 9)))
@@ -190,7 +190,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void dissertation310_anElectionWithoutWinnerIsFollowedByAnOrdinaryOne() {
+  void dissertation310_failedTransferElectionFallsBackToPreVote() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     server.receive(new Message.TimeoutNow(2, 1, 1));
@@ -201,7 +201,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void priority_aMemberOfHigherPriorityThatKeepsUpIsGivenLeadership() {
+  void priority_transfersToUpToDateHigherPriorityMember() {
     OneServer server = OneServer.with(OneServer.SETTINGS.withPriority(4), 3).wait(200).settled();
     int rounds = 0;
     while (!server.elapse(20).contains(BEGUN)) {
@@ -213,7 +213,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void priority_equalOnesLeaveLeadershipWhereItIs() {
+  void priority_equalPriorityCausesNoTransfer() {
     OneServer server = OneServer.of(3).settled();
     for (int round = 1; round < 100; round++) {
       assertThat(server.elapse(20)).doesNotContain(BEGUN);
@@ -223,7 +223,7 @@ class Dissertation310Test {
   }
 
   @Test
-  void priority_aLowerOneWaitsLongerAndIsElectedAllTheSame() {
+  void priority_lowPriorityMemberWaitsLongerButCanBeElected() {
     OneServer server = OneServer.with(OneServer.SETTINGS.withPriority(0), 3);
     server.elapse(299);
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Dissertation §4.2.3, disruptive servers. */
 class Dissertation423Test {
   @Test
-  void dissertation423_withinTheMinimumElectionTimeoutOfALeaderARequestIsIgnored() {
+  void dissertation423_ignoresVoteRequestWithinMinimumElectionTimeout() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.wait(99).receive(vote(3, 9, 9, 9)))
@@ -23,7 +23,7 @@ class Dissertation423Test {
   }
 
   @Test
-  void dissertation423_aLeaderThatAMajorityAnswersIgnoresItToo() {
+  void dissertation423_leaderWithQuorumIgnoresVoteRequest() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.receive(vote(3, 9, 9, 9)))
         .containsExactly("noted vote request ignored, a leader is alive");
@@ -31,7 +31,7 @@ class Dissertation423Test {
   }
 
   @Test
-  void dissertation423_aHigherTermInAnAnswerStillDeposesALeader() {
+  void dissertation423_higherTermInResponseDeposesLeader() {
     OneServer server = OneServer.of(3).settled();
     server.receive(refused(3, 4, 1, 1, 0, 0));
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
@@ -39,7 +39,7 @@ class Dissertation423Test {
   }
 
   @Test
-  void dissertation423_afterARestartThereIsNoLeaderToBeLoyalTo() {
+  void dissertation423_grantsVoteImmediatelyAfterRestart() {
     OneServer server = OneServer.of(3, 1);
     server.receive(vote(3, 2, 1, 1));
     assertThat(server.raft().votedFor()).isEqualTo(3);

@@ -19,14 +19,14 @@ import dev.balsa.core.SnapshotMeta;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Dissertation chapter 4 and §6 of the paper: changes of the members. */
+/** Dissertation chapter 4 and §6 of the paper, membership changes. */
 class Dissertation4Test {
   private static final List<Long> NONE = List.of();
   private static final List<Long> THREE = List.of(1L, 2L, 3L);
   private static final List<Long> FOUR = List.of(1L, 2L, 3L, 4L);
 
   @Test
-  void dissertation41_aConfigurationIsInForceAsSoonAsItIsAppended() {
+  void dissertation41_configurationTakesEffectWhenAppended() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, configuration(2, 1, List.of(1L), THREE, NONE, NONE)));
     assertThat(server.raft().configuration().isJoint()).isTrue();
@@ -34,7 +34,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation41_aServerFallsBackWhenTheEntryIsCutOff() {
+  void dissertation41_truncationRevertsConfiguration() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, configuration(2, 1, List.of(1L), THREE, NONE, NONE)));
     assertThat(server.receive(append(3, 2, 1, 1, 0, 1, entry(2, 2))))
@@ -45,7 +45,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation41_entriesOfALeaderOutsideTheConfigurationAreTakenIn() {
+  void dissertation41_acceptsEntriesFromLeaderOutsideConfiguration() {
     OneServer server = OneServer.of(3);
     server.receive(append(9, 1, 0, 0, 1, 1, entry(1, 1)));
     server.persisted();
@@ -54,14 +54,14 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation41_aVoteIsGivenToACandidateOutsideTheConfiguration() {
+  void dissertation41_votesForCandidateOutsideConfiguration() {
     OneServer server = OneServer.of(3);
     server.receive(vote(9, 1, 0, 0));
     assertThat(server.raft().votedFor()).isEqualTo(9);
   }
 
   @Test
-  void dissertation41_anAnswerFromOutsideTheConfigurationCountsForNothing() {
+  void dissertation41_ignoresResponseFromOutsideConfiguration() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.receive(ok(9, 1, 1, 0, 1))).contains("noted message from a stranger ignored");
     OneServer candidate = OneServer.of(3).candidate();
@@ -71,7 +71,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation41_aServerWithoutConfigurationIsPassiveUntilALogTells() {
+  void dissertation41_serverWithoutConfigurationIsPassive() {
     OneServer server = OneServer.of(Configuration.NONE);
     assertThat(server.elapse(1000)).isEmpty();
     assertThat(server.elapse(1000)).isEmpty();
@@ -83,7 +83,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation421_aNewServerGetsTheLogAndHasNoVoteUntilItHasCaughtUp() {
+  void dissertation421_newServerDoesNotVoteUntilCaughtUp() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.change(7, FOUR, NONE))
         .contains("proposed #7 at=2/1", "configuration at=2 voters=[1, 2, 3] next=[1, 2, 3, 4]")
@@ -98,7 +98,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation421_aNewServerThatIsTooSlowHasNotCaughtUp() {
+  void dissertation421_slowNewServerIsNotCaughtUp() {
     OneServer server = OneServer.of(3).settled();
     server.change(7, FOUR, NONE);
     server.persisted();
@@ -116,24 +116,24 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation422_aLeaderThatHasNoVoteDoesNotCountItself() {
+  void dissertation422_removedLeaderDoesNotCountItself() {
     OneServer server = OneServer.of(3).settled();
     server.change(7, List.of(2L, 3L), NONE);
     server.persisted();
-    // Joint: a majority of {1, 2, 3} and of {2, 3}.
+    // The joint configuration requires a majority of both {1, 2, 3} and {2, 3}.
     server.receive(ok(2, 1, 1, 1, 2));
     assertThat(server.raft().commitIndex()).isEqualTo(1);
     server.receive(ok(3, 1, 1, 1, 2));
     assertThat(server.raft().commitIndex()).isEqualTo(2);
     server.persisted();
-    // Stable: both of {2, 3}, although the leader has it too.
+    // The stable configuration requires both 2 and 3; the leader's copy does not count.
     server.receive(ok(2, 1, 1, 2, 3));
     assertThat(server.raft().commitIndex()).isEqualTo(2);
     assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
   }
 
   @Test
-  void dissertation422_itStepsDownWhenThatIsCommittedAndTellsTheOthers() {
+  void dissertation422_removedLeaderSendsCommitAndStepsDown() {
     OneServer server = OneServer.of(3).settled();
     server.change(7, List.of(2L, 3L), NONE);
     server.persisted();
@@ -152,7 +152,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation422_aServerThatAloneHasTheNewConfigurationStillCampaigns() {
+  void dissertation422_removedServerCampaignsUntilRemovalIsCommitted() {
     OneServer server = OneServer.of(2, 1);
     List<Long> both = List.of(1L, 2L);
     server.receive(
@@ -180,11 +180,11 @@ class Dissertation4Test {
   }
 
   /**
-   * What added it was never committed and is taken back by a leader that adds it once more, and
-   * sends a snapshot from before that.
+   * The entry that added the server was never committed. A new leader reverts it, adds the server
+   * again, and sends a snapshot that predates the addition.
    */
   @Test
-  void dissertation422_aSnapshotFromBeforeItWasAddedDoesNotRemoveAServer() {
+  void dissertation422_snapshotBeforeAdditionDoesNotRemoveServer() {
     OneServer server = OneServer.of(Configuration.NONE);
     List<Long> others = List.of(2L, 3L, 4L);
     server.receive(append(2, 1, 0, 0, 0, 1, configuration(1, 1, others, NONE, List.of(1L), NONE)));
@@ -197,7 +197,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation422_aSnapshotFromAfterItWasRemovedSaysSo() {
+  void dissertation422_snapshotAfterRemovalReportsRemoval() {
     OneServer server = OneServer.of(3, 1);
     assertThat(
             server.on(
@@ -206,9 +206,9 @@ class Dissertation4Test {
         .contains("removed at=5");
   }
 
-  /** Otherwise a client would wait for ever for the end of a change; seed 7603417. */
+  /** Otherwise, a client would wait forever for the change to complete (seed 7603417). */
   @Test
-  void dissertation41_aSnapshotThatRepeatsAConfigurationSaysThatItIsCommitted() {
+  void dissertation41_snapshotReportsRepeatedConfigurationAsCommitted() {
     OneServer server = OneServer.of(3, 1);
     Configuration two = new Configuration(List.of(1L, 2L));
     assertThat(server.receive(append(2, 1, 1, 1, 1, 1, Entry.of(2, 1, two))))
@@ -218,12 +218,12 @@ class Dissertation4Test {
         .contains("configuration at=5 committed voters=[1, 2]");
     server.persisted();
     assertThat(server.on(new Event.SnapshotReceived(new SnapshotMeta(9, 2, two))))
-        .as("told once")
+        .as("reported only once")
         .noneMatch(line -> line.startsWith("configuration"));
   }
 
   @Test
-  void dissertation423_aRemovedServerThatAsksIsToldSoAlsoWhileALeaderIsAlive() {
+  void dissertation423_reportsRemovalInPreVoteDespiteActiveLeader() {
     OneServer server = OneServer.of(3, 1);
     server.receive(
         append(2, 1, 1, 1, 2, 1, configuration(2, 1, List.of(1L, 2L), NONE, NONE, NONE)));
@@ -235,7 +235,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void dissertation423_whoIsToldStopsAskingUnlessItKnowsALaterConfiguration() {
+  void dissertation423_acceptsRemovalUnlessConfigurationIsNewer() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 1, 1, configuration(2, 1, THREE, NONE, List.of(4L), NONE)));
     server.persisted();
@@ -290,7 +290,7 @@ class Dissertation4Test {
   }
 
   @Test
-  void paper6_aNewLeaderGoesOnWithAChangeItFinds() {
+  void paper6_newLeaderContinuesInheritedChange() {
     OneServer server = OneServer.of(3, 1);
     server.receive(
         append(2, 1, 1, 1, 1, 1, configuration(2, 1, List.of(1L, 2L), THREE, NONE, NONE)));

@@ -15,14 +15,17 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Dissertation §6.4.1, using clocks to reduce messaging for read-only queries. The election timeout
- * is 100 ms, clocks are off by up to a tenth: a promise of 100 ms is trusted for 81.
+ * is 100 ms and the maximum clock drift is 10%, so a 100 ms promise yields an 81 ms lease.
  */
 class Dissertation641Test {
   private static final Settings LEASES = OneServer.SETTINGS.withLeases(100);
   private static final String GRANTED = "noted read granted by a lease";
   private static final String MISSING = "noted no lease, read waits for a round";
 
-  /** A leader of three in round 1, which began now, and which member 2 has echoed. */
+  /**
+   * Returns a leader of three whose latest round has just started and been acknowledged by member
+   * 2.
+   */
   private static OneServer leader() {
     OneServer server = OneServer.with(LEASES, 3).settled();
     server.elapse(20);
@@ -40,12 +43,12 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_aLeaderWithALeaseAsksNobody() {
+  void dissertation641_leaseReadSendsNoMessages() {
     assertThat(leader().on(read(1))).containsExactly(GRANTED, "read-ready #1 at=1");
   }
 
   @Test
-  void dissertation641_theLeaseIsCountedFromTheBeginningOfTheRound() {
+  void dissertation641_leaseStartsAtBeginningOfRound() {
     OneServer server = OneServer.with(LEASES, 3).settled();
     server.elapse(20);
     server.wait(79);
@@ -58,7 +61,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_whenItHasEndedAMajorityIsAskedAgain() {
+  void dissertation641_expiredLeaseFallsBackToReadIndex() {
     OneServer server = leader();
     server.wait(82);
     assertThat(server.on(read(1)))
@@ -67,9 +70,9 @@ class Dissertation641Test {
     assertThat(server.receive(echo(3, 3))).contains("read-ready #1 at=1");
   }
 
-  /** The time at which so old a round began is not remembered any more. */
+  /** The start time of such an old round is no longer retained. */
   @Test
-  void dissertation641_aPromiseOfARoundThatIsForgottenDoesNotCount() {
+  void dissertation641_ignoresPromiseFromOldRound() {
     OneServer server = OneServer.with(LEASES, 3).settled();
     server.elapse(20);
     for (int round = 3; round <= 258; round++) {
@@ -81,7 +84,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_withoutAPromiseThereIsNoLease() {
+  void dissertation641_leaseRequiresPromise() {
     OneServer server = OneServer.with(LEASES, 3).settled();
     server.elapse(20);
     server.receive(ok(2, 1, 2, 1, 1));
@@ -89,7 +92,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_aMajorityMustHavePromised() {
+  void dissertation641_leaseRequiresMajority() {
     OneServer server = OneServer.with(LEASES, 5).leader();
     server.persisted();
     server.receive(ok(2, 1, 1, 0, 1), ok(3, 1, 1, 0, 1));
@@ -101,13 +104,13 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_switchedOffItIsRefused() {
+  void dissertation641_rejectsLeaseReadWhenDisabled() {
     assertThat(OneServer.of(3).settled().on(read(1)))
         .containsExactly("refused #1 leases-off leader=1");
   }
 
   @Test
-  void dissertation641_beforeAnEntryOfTheTermIsCommittedNothingIsRead() {
+  void dissertation641_leaseReadWaitsForFirstCommitInTerm() {
     OneServer server = OneServer.with(LEASES, 3).leader();
     server.receive(echo0(2));
     assertThat(server.on(read(1)))
@@ -120,7 +123,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_theLeaseIsGivenUpBeforeLeadershipIsHandedOver() {
+  void dissertation641_transferSuspendsLease() {
     OneServer server = leader();
     assertThat(server.on(new Event.TransferLeadership(9, 2), read(1)))
         .contains(MISSING, "send TimeoutNow 1->2 term=1")
@@ -128,7 +131,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_whoHasToldAnotherToCampaignHasNoLeaseInThisTerm() {
+  void dissertation641_timeoutNowDisablesLeaseForTerm() {
     OneServer server = leader();
     server.on(new Event.TransferLeadership(9, 2));
     server.wait(60).receive(echo(3, 2));
@@ -139,7 +142,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_aTransferThatNeverCameThatFarLeavesTheLease() {
+  void dissertation641_transferWithoutTimeoutNowKeepsLease() {
     OneServer server = leader();
     server.propose(1, "x");
     server.persisted();
@@ -151,7 +154,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_aLeaderThatCannotWriteHasNoLease() {
+  void dissertation641_leaderWithStalledDiskHasNoLease() {
     OneServer server = leader();
     server.propose(1, "x");
     for (int i = 0; i < 5; i++) {
@@ -164,21 +167,21 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_afterAPauseTheLeaseIsJudgedByTheTimeOfTheTurn() {
+  void dissertation641_checksLeaseAtCurrentTimeAfterPause() {
     OneServer server = leader();
     server.wait(90);
     assertThat(server.on(new Event.Received(echo(3, 2)), read(1))).contains(MISSING);
   }
 
   @Test
-  void dissertation641_aFollowerSaysHowLongItVotesForNobodyElse() {
+  void dissertation641_followerReportsPromiseDuration() {
     OneServer server = OneServer.with(LEASES, 3);
     assertThat(server.receive(append(2, 1, 0, 0, 0, 1)))
         .contains("send AppendEntriesResponse 1->2 term=1 ok match=0 prev=0 round=1 promise=100");
   }
 
   @Test
-  void dissertation641_thePromiseOutlivesTheTerm() {
+  void dissertation641_promiseSurvivesTermChange() {
     OneServer server = OneServer.with(LEASES, 3);
     server.elapse(50);
     server.receive(append(2, 1, 0, 0, 0, 1));
@@ -193,7 +196,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_theLeaderThatWasPromisedTheVoteMayHaveIt() {
+  void dissertation641_promiseAllowsVoteForSameLeader() {
     OneServer server = OneServer.with(LEASES, 3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     server.receive(vote(2, 2, 9, 9));
@@ -201,7 +204,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_whoHasJustStartedMayHavePromised() {
+  void dissertation641_restartedServerAssumesPromise() {
     OneServer server = OneServer.with(LEASES, 3);
     assertThat(server.wait(99).receive(vote(3, 2, 9, 9)))
         .containsExactly("noted vote request ignored, another was promised the vote");
@@ -210,7 +213,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_thePromiseIsSetAsideIfTheLeaderWantsIt() {
+  void dissertation641_transferOverridesPromise() {
     OneServer server = OneServer.with(LEASES, 3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     server.receive(new Message.RequestVote(3, 1, 2, 9, 9, true));
@@ -218,14 +221,14 @@ class Dissertation641Test {
   }
 
   @Test
-  void dissertation641_aLoneVoterAlwaysLeads() {
+  void dissertation641_soleVoterAlwaysHasLease() {
     OneServer server = OneServer.with(LEASES, 1).leader();
     server.persisted();
     assertThat(server.on(read(1))).containsExactly(GRANTED, "read-ready #1 at=1");
   }
 
   @Test
-  void noVoteLeavesANodeThatCannotWrite() {
+  void sendsNoVoteWhileDiskIsStalled() {
     OneServer server = OneServer.of(3);
     assertThat(server.receive(vote(2, 1, 0, 0)))
         .containsExactly(
@@ -236,7 +239,7 @@ class Dissertation641Test {
   }
 
   @Test
-  void aLeaderWhoseDiskHangsIsSilentWithinTwoElectionTimeouts() {
+  void leaderWithStalledDiskStepsDownWithinTwoElectionTimeouts() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     for (int i = 1; i < 10; i++) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Dissertation §6.4, processing read-only queries, and §6.2, leaders that step down. */
 class Dissertation64Test {
   @Test
-  void dissertation64_aReadWaitsUntilAnEntryOfTheTermIsCommitted() {
+  void dissertation64_readWaitsForFirstCommitInTerm() {
     OneServer server = OneServer.of(3, 1).leader();
     assertThat(server.on(new Event.Read(1)))
         .containsExactly("noted read waits for the first commit of the term");
@@ -25,7 +25,7 @@ class Dissertation64Test {
   }
 
   @Test
-  void dissertation64_aReadNeedsAnEchoOfARoundThatBeganAfterItArrived() {
+  void dissertation64_readRequiresRoundStartedAfterArrival() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.on(new Event.Read(1)))
         .containsExactly(
@@ -44,18 +44,18 @@ class Dissertation64Test {
   }
 
   @Test
-  void dissertation64_aRefusalOfEntriesConfirmsLeadershipToo() {
+  void dissertation64_rejectedAppendConfirmsLeadership() {
     OneServer server = OneServer.of(3).settled();
     server.on(new Event.Read(1));
     assertThat(server.receive(refused(2, 1, 2, 1, 0, 0))).contains("read-ready #1 at=1");
   }
 
   /**
-   * Found by a seed: the answer carried the round of the past term, which may exist in the present
-   * one too.
+   * Regression test: the response carried the round of the earlier term, which may also exist in
+   * the current term.
    */
   @Test
-  void dissertation64_theAnswerToARequestOfAPastTermEchoesNoRound() {
+  void dissertation64_responseToStaleTermEchoesNoRound() {
     OneServer follower = OneServer.of(3, 5);
     assertThat(follower.receive(append(2, 3, 0, 0, 0, 2)))
         .contains("send AppendEntriesResponse 1->2 term=5 refused hint=0/0 prev=0 round=0");
@@ -66,7 +66,7 @@ class Dissertation64Test {
   }
 
   @Test
-  void dissertation64_theRoundMustReachAMajority() {
+  void dissertation64_roundRequiresMajority() {
     OneServer server = OneServer.of(5).leader();
     server.persisted();
     server.receive(ok(2, 1, 1, 0, 1), ok(3, 1, 1, 0, 1));
@@ -77,7 +77,7 @@ class Dissertation64Test {
   }
 
   @Test
-  void dissertation64_aWriteAcknowledgedBeforeTheReadIsSeenByIt() {
+  void dissertation64_readSeesPreviouslyAcknowledgedWrite() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.persisted();
@@ -87,7 +87,7 @@ class Dissertation64Test {
   }
 
   @Test
-  void dissertation62_aLeaderStepsDownIfNoMajorityAnswersWithinAnElectionTimeout() {
+  void dissertation62_leaderWithoutQuorumStepsDownAfterElectionTimeout() {
     OneServer server = OneServer.of(3).settled();
     for (int i = 0; i < 10; i++) {
       server.elapse(50);

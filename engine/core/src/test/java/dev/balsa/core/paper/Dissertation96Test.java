@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Dissertation §9.6, PreVote. */
 class Dissertation96Test {
   @Test
-  void dissertation96_aCandidateOnlyIncrementsItsTermAfterAMajorityWouldVoteForIt() {
+  void dissertation96_incrementsTermOnlyAfterPreVoteMajority() {
     OneServer server = OneServer.of(5);
     server.campaigning();
     server.receive(new Message.PreVoteResponse(2, 1, 0, 0, true));
@@ -24,7 +24,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_theReceiverChangesNothing() {
+  void dissertation96_preVoteDoesNotChangeReceiverState() {
     OneServer server = OneServer.of(3, 1, 2);
     long deadline = server.raft().deadlineNanos();
     assertThat(server.wait(10).receive(preVote(2, 8, 9, 8)))
@@ -36,7 +36,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_aServerThatHearsFromALeaderDoesNotAnswer() {
+  void dissertation96_ignoresPreVoteWhileLeaderIsActive() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.wait(99).receive(preVote(3, 5, 9, 5)))
@@ -46,7 +46,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_theLeaderItselfMayAskAfterItSteppedDown() {
+  void dissertation96_grantsPreVoteToFormerLeader() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.receive(preVote(2, 1, 0, 0)))
@@ -54,7 +54,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_anOlderTermIsToldTheCurrentOne() {
+  void dissertation96_rejectsStalePreVoteWithCurrentTerm() {
     assertThat(OneServer.of(3, 5).receive(preVote(2, 4, 9, 4)))
         .containsExactly(
             "noted pre-vote refused, the other term is behind",
@@ -62,7 +62,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_anAnswerWithAHigherTermIsAdopted() {
+  void dissertation96_adoptsHigherTermFromResponse() {
     OneServer server = OneServer.of(3, 1).campaigning();
     server.receive(new Message.PreVoteResponse(2, 1, 6, 1, false));
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
@@ -70,7 +70,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_answersToAnOlderQuestionDoNotCount() {
+  void dissertation96_ignoresStaleResponses() {
     OneServer server = OneServer.of(3, 1, 4).campaigning();
     server.receive(new Message.PreVoteResponse(2, 1, 3, 3, true));
     assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
@@ -85,7 +85,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_aPreCandidateMayStillVote() {
+  void dissertation96_preCandidateCanVote() {
     OneServer server = OneServer.of(3, 1).campaigning();
     server.receive(vote(2, 2, 1, 1));
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
@@ -93,7 +93,7 @@ class Dissertation96Test {
   }
 
   @Test
-  void dissertation96_knowledgeOfTheLeaderIsLostOnce() {
+  void dissertation96_reportsLeaderLossOnce() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
     server.persisted();

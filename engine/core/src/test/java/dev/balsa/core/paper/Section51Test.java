@@ -20,7 +20,7 @@ class Section51Test {
   }
 
   @Test
-  void section51_aServerWithASmallerTermAdoptsTheLargerOneAndMakesItDurable() {
+  void section51_adoptsAndPersistsHigherTerm() {
     OneServer server = OneServer.of(3, 1);
     assertThat(server.receive(append(2, 4, 1, 1, 0, 1)))
         .containsExactly(
@@ -31,7 +31,7 @@ class Section51Test {
   }
 
   @Test
-  void section51_aCandidateWithAStaleTermBecomesFollower() {
+  void section51_candidateWithStaleTermBecomesFollower() {
     OneServer server = OneServer.of(3).candidate();
     server.receive(vote(2, 9, 0, 0));
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
@@ -39,7 +39,7 @@ class Section51Test {
   }
 
   @Test
-  void section51_aLeaderWithAStaleTermBecomesFollowerAtOnceAndDropsItsReads() {
+  void section51_leaderWithStaleTermBecomesFollowerAndRejectsReads() {
     OneServer server = OneServer.of(3).settled();
     server.on(new Event.Read(1));
     assertThat(server.receive(append(2, 5, 0, 0, 0, 1)))
@@ -53,7 +53,7 @@ class Section51Test {
   }
 
   @Test
-  void section51_aStaleAppendEntriesIsRejectedWithTheCurrentTerm() {
+  void section51_rejectsStaleAppendEntriesWithCurrentTerm() {
     assertThat(OneServer.of(3, 4).receive(append(2, 3, 0, 0, 0, 6)))
         .containsExactly(
             "noted append of a past leader refused",
@@ -61,19 +61,19 @@ class Section51Test {
   }
 
   @Test
-  void section51_aStaleRequestVoteIsRejectedWithTheCurrentTerm() {
+  void section51_rejectsStaleRequestVoteWithCurrentTerm() {
     assertThat(OneServer.of(3, 4).receive(vote(2, 3, 9, 3)))
         .containsExactly("send RequestVoteResponse 1->2 term=4 refused");
   }
 
   @Test
-  void section51_staleAnswersAreIgnored() {
+  void section51_ignoresStaleResponses() {
     OneServer server = OneServer.of(3, 4).leader();
     assertThat(server.receive(ok(2, 4, 1, 1, 2), granted(3, 4))).isEmpty();
   }
 
   @Test
-  void section51_theTermSurvivesACrash() {
+  void section51_termSurvivesCrash() {
     assertThat(OneServer.inTerm(7, HardState.NONE, 3, 2).raft().term()).isEqualTo(7);
   }
 }

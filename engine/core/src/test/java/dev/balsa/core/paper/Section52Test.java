@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** §5.2, leader election. */
 class Section52Test {
   @Test
-  void section52_aServerRemainsFollowerAsLongAsItHearsFromALeader() {
+  void section52_remainsFollowerWhileReceivingHeartbeats() {
     OneServer server = OneServer.of(3);
     for (int i = 0; i < 50; i++) {
       server.wait(90).receive(append(2, 1, 0, 0, 0, i));
@@ -23,14 +23,14 @@ class Section52Test {
   }
 
   @Test
-  void section52_withoutCommunicationItBeginsAnElection() {
+  void section52_startsElectionAfterTimeout() {
     OneServer server = OneServer.of(3);
     assertThat(server.elapse(99)).isEmpty();
     assertThat(server.elapse(101)).contains("role pre-candidate term=0");
   }
 
   @Test
-  void section52_itIncrementsItsTermVotesForItselfAndAsksAllOthers() {
+  void section52_candidateIncrementsTermVotesForSelfAndRequestsVotes() {
     OneServer server = OneServer.of(3, 1, 2).campaigning();
     assertThat(server.receive(new Message.PreVoteResponse(3, 1, 2, 2, true)))
         .containsExactly(
@@ -40,7 +40,7 @@ class Section52Test {
   }
 
   @Test
-  void section52_itWinsWithVotesFromAMajority() {
+  void section52_candidateWinsWithMajority() {
     OneServer server = OneServer.of(5).candidate();
     server.persisted();
     server.receive(granted(2, 1));
@@ -50,7 +50,7 @@ class Section52Test {
   }
 
   @Test
-  void section52_itsOwnVoteCountsWhenItIsDurable() {
+  void section52_ownVoteCountsOnceDurable() {
     OneServer server = OneServer.of(3).candidate();
     server.receive(granted(2, 1));
     assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
@@ -59,7 +59,7 @@ class Section52Test {
   }
 
   @Test
-  void section52_eachServerVotesForAtMostOneCandidateInATermFirstComeFirstServed() {
+  void section52_votesForAtMostOneCandidatePerTerm() {
     OneServer server = OneServer.of(3);
     assertThat(server.receive(vote(2, 1, 0, 0), vote(3, 1, 0, 0)))
         .containsExactly(
@@ -70,7 +70,7 @@ class Section52Test {
   }
 
   @Test
-  void section52_theVoteOfATermSurvivesACrash() {
+  void section52_voteSurvivesCrash() {
     OneServer server = OneServer.inTerm(3, 2, 3);
     assertThat(server.receive(vote(3, 3, 9, 3)))
         .contains("send RequestVoteResponse 1->3 term=3 refused");
@@ -79,7 +79,7 @@ class Section52Test {
   }
 
   @Test
-  void section52_aWinnerSendsToAllOthersAtOnce() {
+  void section52_newLeaderSendsAppendEntriesImmediately() {
     OneServer server = OneServer.of(3).candidate();
     server.persisted();
     assertThat(server.receive(granted(3, 1)))
@@ -92,7 +92,7 @@ class Section52Test {
   }
 
   @Test
-  void section52_aCandidateRecognizesALeaderOfItsTerm() {
+  void section52_candidateRecognizesLeaderOfSameTerm() {
     OneServer server = OneServer.of(3).candidate();
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
@@ -100,14 +100,14 @@ class Section52Test {
   }
 
   @Test
-  void section52_aCandidateRejectsALeaderOfAnOlderTerm() {
+  void section52_candidateRejectsLeaderOfOlderTerm() {
     OneServer server = OneServer.of(3, 4).candidate();
     server.receive(append(2, 4, 0, 0, 0, 1));
     assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
   }
 
   @Test
-  void section52_aCandidateThatTimesOutStartsAnotherElection() {
+  void section52_candidateTimeoutStartsNewElection() {
     OneServer server = OneServer.of(3).candidate();
     server.persisted();
     assertThat(server.elapse(200))
@@ -133,7 +133,7 @@ class Section52Test {
   }
 
   @Test
-  void section52_theLeaderSendsHeartbeatsToKeepItsAuthority() {
+  void section52_leaderSendsHeartbeats() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.elapse(20))
         .containsExactly(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** §5.3, log replication. */
 class Section53Test {
   @Test
-  void section53_theLeaderAppendsAndSendsInParallel() {
+  void section53_leaderAppendsAndSendsInParallel() {
     assertThat(OneServer.of(3).settled().propose(7, "x", "y"))
         .containsExactly(
             "proposed #7 at=2/1 count=2",
@@ -23,7 +23,7 @@ class Section53Test {
   }
 
   @Test
-  void section53_anEntryIsCommittedOnceAMajorityHasIt() {
+  void section53_commitsEntryReplicatedOnMajority() {
     OneServer server = OneServer.of(5).leader();
     server.persisted();
     assertThat(server.receive(ok(2, 1, 1, 0, 1))).isEmpty();
@@ -38,7 +38,7 @@ class Section53Test {
   }
 
   @Test
-  void section53_theLeaderTellsItsCommitIndexWithEntriesAndHeartbeats() {
+  void section53_entriesAndHeartbeatsCarryCommitIndex() {
     OneServer server = OneServer.of(3).leader();
     server.persisted();
     assertThat(server.receive(ok(2, 1, 1, 0, 1))).containsExactly("commit 1");
@@ -49,19 +49,19 @@ class Section53Test {
   }
 
   @Test
-  void section53_aFollowerAppliesWhatItLearnsIsCommitted() {
+  void section53_followerAppliesCommittedEntries() {
     OneServer server = OneServer.of(3, 1, 1, 1);
     assertThat(server.receive(append(2, 1, 3, 1, 2, 1))).contains("commit 2");
   }
 
   @Test
-  void section53_aFollowerCommitsNoFurtherThanItsLogIsVerified() {
+  void section53_followerCommitsOnlyVerifiedEntries() {
     OneServer server = OneServer.inTerm(2, 0, 3, 1, 1, 1);
     assertThat(server.receive(append(2, 2, 1, 1, 3, 1))).contains("commit 1");
   }
 
   @Test
-  void section53_aFollowerAcknowledgesWhenTheEntryIsDurable() {
+  void section53_followerAcknowledgesWhenDurable() {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1));
     assertThat(server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1))))
@@ -70,7 +70,7 @@ class Section53Test {
   }
 
   @Test
-  void section53_consistencyCheck_refusesWhatDoesNotFollow() {
+  void section53_consistencyCheck_rejectsMismatchedPreviousEntry() {
     assertThat(OneServer.of(3, 1).receive(append(2, 1, 3, 1, 0, 1, entry(4, 1))))
         .contains("send AppendEntriesResponse 1->2 term=1 refused hint=1/1 prev=3 round=1");
     assertThat(OneServer.of(3, 1, 2, 2).receive(append(2, 4, 3, 3, 0, 1, entry(4, 4))))
@@ -89,7 +89,7 @@ class Section53Test {
   }
 
   @Test
-  void section53_aLeaderNeverOverwritesItsOwnLog() {
+  void section53_leaderNeverOverwritesItsLog() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.receive(vote(2, 1, 0, 0));
@@ -97,7 +97,7 @@ class Section53Test {
   }
 
   @Test
-  void section53_anOldOrRepeatedAppendShortensNothing() {
+  void section53_staleOrDuplicateAppendDoesNotTruncate() {
     OneServer server = OneServer.of(3, 1, 1, 1, 1);
     assertThat(server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1))))
         .containsExactly(
@@ -107,14 +107,14 @@ class Section53Test {
   }
 
   @Test
-  void section53_afterARefusalTheLeaderGoesBackByTermAndAsksAgain() {
+  void section53_leaderBacksUpByTermAfterRejection() {
     OneServer server = OneServer.of(3, 1, 1, 4, 4, 4).leader();
     assertThat(server.receive(refused(2, 5, 1, 5, 5, 3)))
         .contains("send AppendEntries 1->2 term=5 prev=2/1 commit=0 round=1");
   }
 
   @Test
-  void section53_whenTheLogsAgreeItSendsAllThatFollows() {
+  void section53_leaderSendsRemainingEntriesOnceLogsMatch() {
     OneServer server = OneServer.of(3, 1, 1, 4).leader();
     server.receive(refused(2, 5, 1, 3, 2, 1));
     assertThat(server.receive(ok(2, 5, 1, 2, 2)))
@@ -122,7 +122,7 @@ class Section53Test {
   }
 
   @Test
-  void section53_theLeaderRetriesAsLongAsAFollowerIsSilent() {
+  void section53_leaderRetriesIndefinitely() {
     OneServer server = OneServer.of(3).settled();
     for (int i = 2; i < 100; i++) {
       assertThat(server.elapse(20))

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 
 /** §5.4.1, election restriction. */
 class Section541Test {
-  /** Last entries as index and term; each beats the ones before it. */
+  /** The index and term of the last entry, from least to most up-to-date. */
   private static final long[][] ASCENDING = {
     {0, 0}, {1, 1}, {2, 1}, {9, 1}, {1, 2}, {2, 2}, {1, 3}
   };
 
   @Test
-  void section541_aVoterDeniesItsVoteIfItsOwnLogIsMoreUpToDate() {
+  void section541_deniesVoteIfOwnLogIsMoreUpToDate() {
     for (int mine = 0; mine < ASCENDING.length; mine++) {
       for (int theirs = 0; theirs < ASCENDING.length; theirs++) {
         OneServer server = withLast(ASCENDING[mine]);
@@ -30,7 +30,7 @@ class Section541Test {
   }
 
   @Test
-  void section541_theSameHoldsForPreVotes() {
+  void section541_deniesPreVoteIfOwnLogIsMoreUpToDate() {
     for (int mine = 0; mine < ASCENDING.length; mine++) {
       for (int theirs = 0; theirs < ASCENDING.length; theirs++) {
         OneServer server = withLast(ASCENDING[mine]);
@@ -42,7 +42,7 @@ class Section541Test {
   }
 
   @Test
-  void section541_theRequestTellsOfTheCandidatesLog() {
+  void section541_requestIncludesLastLogIndexAndTerm() {
     OneServer server = OneServer.of(3, 1, 2, 2).candidate();
     assertThat(server.persisted()).isEmpty();
     assertThat(server.elapse(20)).contains("send RequestVote 1->2 term=3 last=3/2");

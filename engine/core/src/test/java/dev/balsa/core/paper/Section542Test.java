@@ -19,7 +19,7 @@ class Section542Test {
   }
 
   @Test
-  void section542_onceAnEntryOfTheCurrentTermIsCommittedAllBeforeAreToo() {
+  void section542_committingCurrentTermEntryCommitsPriorEntries() {
     OneServer server = OneServer.of(3, 1, 2).leader();
     server.persisted();
     assertThat(server.receive(ok(2, 3, 1, 2, 3))).contains("commit 3");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** §5.5, follower and candidate crashes; §5.6, timing and availability. */
 class Section55Test {
   @Test
-  void section55_requestsAreRepeatedUntilAnswered() {
+  void section55_retriesRequestsUntilResponse() {
     OneServer server = OneServer.of(3).candidate();
     server.persisted();
     assertThat(server.elapse(20))
@@ -35,7 +35,7 @@ class Section55Test {
   }
 
   @Test
-  void section55_aCrashedServerGoesOnWithItsTermVoteAndLog() {
+  void section55_restartRestoresTermVoteAndLog() {
     OneServer server = OneServer.inTerm(6, 2, 3, 1, 4);
     assertThat(server.raft().term()).isEqualTo(6);
     assertThat(server.raft().votedFor()).isEqualTo(2);
@@ -46,7 +46,7 @@ class Section55Test {
   }
 
   @Test
-  void section56_timingNeverChangesWhatIsCommitted() {
+  void section56_safetyDoesNotDependOnTiming() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.persisted();
@@ -55,7 +55,7 @@ class Section55Test {
   }
 
   @Test
-  void section56_theDeadlineIsNeverInThePast() {
+  void section56_deadlineIsNeverInPast() {
     OneServer server = OneServer.of(3);
     for (int i = 0; i < 20; i++) {
       long before = server.raft().deadlineNanos();

@@ -23,7 +23,9 @@ class Section7Test {
     return new SnapshotMeta(index, term, THREE);
   }
 
-  /** A leader in term 2 with entries 1 to 5, all committed; the log holds only the last one. */
+  /**
+   * Returns a leader in term 2 with entries 1 to 5 committed, and only the last one in its log.
+   */
   private static OneServer compacted() {
     OneServer server = OneServer.of(3, 1, 1, 1, 1).leader();
     server.persisted();
@@ -34,14 +36,14 @@ class Section7Test {
   }
 
   @Test
-  void section7_eachServerTakesSnapshotsOfWhatIsCommittedOnly() {
+  void section7_snapshotIncludesOnlyCommittedEntries() {
     OneServer server = OneServer.of(3, 1, 1, 1);
     assertThatThrownBy(() -> server.on(new Event.SnapshotTaken(meta(3, 1), 3)))
-        .hasMessage("only committed entries are in a snapshot");
+        .hasMessage("a snapshot must include only committed entries");
   }
 
   @Test
-  void section7_theLogKeepsTheTermOfTheLastEntryDiscarded() {
+  void section7_logRetainsTermOfLastDiscardedEntry() {
     OneServer server = compacted();
     server.receive(ok(3, 2, 1, 4, 4));
     server.wait(60).receive(ok(2, 2, 1, 4, 5));
@@ -51,7 +53,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_whatFollowersStillNeedIsKeptByWhoeverAsks() {
+  void section7_retainsEntriesAfterDiscardIndex() {
     OneServer server = OneServer.of(3, 1, 1, 1, 1).leader();
     server.persisted();
     server.receive(ok(2, 2, 1, 4, 5));
@@ -60,7 +62,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_theLeaderSendsASnapshotWhenItHasDiscardedTheNextEntry() {
+  void section7_leaderSendsSnapshotWhenNextEntryIsDiscarded() {
     OneServer server = compacted();
     assertThat(server.receive(refused(3, 2, 1, 4, 2, 1)))
         .containsExactly(
@@ -69,7 +71,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_oneSnapshotIsOnItsWayToAFollowerAndHeartbeatsGoOn() {
+  void section7_sendsOnlyHeartbeatsWhileSnapshotIsInFlight() {
     OneServer server = compacted();
     server.receive(refused(3, 2, 1, 4, 2, 1));
     assertThat(server.elapse(20))
@@ -85,7 +87,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_entriesFollowWhenTheSnapshotHasArrived() {
+  void section7_resumesEntriesAfterSnapshot() {
     OneServer server = compacted();
     server.receive(refused(3, 2, 1, 4, 2, 1));
     server.propose(1, "x");
@@ -94,7 +96,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_entriesFollowAlsoWhenOnlyTheStreamSaysThatItArrived() {
+  void section7_resumesWhenOnlyTransportConfirmsSnapshot() {
     OneServer server = compacted();
     server.receive(refused(3, 2, 1, 4, 2, 1));
     assertThat(server.on(new Event.SnapshotSent(3, 5, true)))
@@ -102,7 +104,7 @@ class Section7Test {
   }
 
   @Test
-  void b41_aSnapshotThatDoesNotArriveIsSentOnceInARound() {
+  void b41_retriesLostSnapshotOncePerRound() {
     OneServer server = compacted();
     server.receive(refused(3, 2, 1, 4, 2, 1));
     assertThat(server.on(new Event.SnapshotSent(3, 5, false)))
@@ -114,7 +116,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_whatAFollowerNeedsNextIsNotDiscardedWhileItsSnapshotIsOnItsWay() {
+  void section7_retainsEntriesAfterInFlightSnapshot() {
     OneServer server = compacted();
     server.receive(refused(3, 2, 1, 4, 2, 1));
     server.propose(1, "x");
@@ -125,7 +127,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_aSnapshotTakesThePlaceOfAShorterLog() {
+  void section7_snapshotReplacesShorterLog() {
     OneServer server = OneServer.of(3, 1, 1);
     server.receive(append(2, 3, 0, 0, 0, 1));
     server.persisted();
@@ -141,7 +143,7 @@ class Section7Test {
   }
 
   @Test
-  void b37_aSnapshotTakesThePlaceOfAConflictingLog() {
+  void b37_snapshotReplacesConflictingLog() {
     OneServer server = OneServer.of(3, 1, 2, 2, 2);
     server.receive(append(2, 3, 0, 0, 0, 1));
     assertThat(server.on(new Event.SnapshotReceived(meta(3, 3)))).contains("persist 2 start=3/3");
@@ -153,7 +155,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_entriesAfterTheSnapshotAreKeptIfTheLogHoldsItsLastEntry() {
+  void section7_retainsEntriesAfterMatchingSnapshot() {
     OneServer server = OneServer.of(3, 1, 1, 1, 1);
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.on(new Event.SnapshotReceived(meta(3, 1))))
@@ -165,7 +167,7 @@ class Section7Test {
   }
 
   @Test
-  void b38_anOlderSnapshotChangesNothing() {
+  void b38_ignoresOlderSnapshot() {
     OneServer server = OneServer.of(3, 1, 1, 1);
     server.receive(append(2, 1, 3, 1, 3, 1));
     assertThat(server.on(new Event.SnapshotReceived(meta(2, 1))))
@@ -173,7 +175,7 @@ class Section7Test {
   }
 
   @Test
-  void b14_anAppendBelowTheStartOfTheLogIsNoConflict() {
+  void b14_appendBelowLogStartIsNotConflict() {
     OneServer server = compacted();
     server.receive(append(3, 3, 1, 1, 0, 1, entry(2, 1), entry(3, 1)));
     assertThat(server.raft().lastIndex()).isEqualTo(5);
@@ -192,7 +194,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_aServerWhoseLogIsASnapshotVotesByIt() {
+  void section7_votesUsingLastIncludedIndexAndTerm() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 3, 0, 0, 0, 1));
     server.on(new Event.SnapshotReceived(meta(9, 3)));
@@ -203,7 +205,7 @@ class Section7Test {
   }
 
   @Test
-  void b28_aRestartedServerKnowsWhatItsSnapshotHolds() {
+  void b28_restartRestoresIndexesFromSnapshot() {
     OneServer server = OneServer.fromSnapshot(meta(7, 2), 3);
     assertThat(server.raft().commitIndex()).isEqualTo(7);
     assertThat(server.raft().lastIndex()).isEqualTo(7);
@@ -213,7 +215,7 @@ class Section7Test {
   }
 
   @Test
-  void section7_aSnapshotOfALaterTermBringsTheTerm() {
+  void section7_snapshotFromHigherTermAdvancesTerm() {
     OneServer server = OneServer.of(3, 1, 1).settled();
     assertThat(server.on(new Event.SnapshotReceived(meta(9, 8))))
         .contains("persist 3 term=8 vote=none start=9/8", "role follower term=8");

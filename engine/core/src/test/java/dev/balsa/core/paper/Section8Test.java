@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** §8, client interaction: the no-op of a new leader, requests to the wrong server. */
 class Section8Test {
   @Test
-  void section8_aLeaderCommitsANoOpAtTheStartOfItsTerm() {
+  void section8_leaderCommitsNoOpAtStartOfTerm() {
     OneServer server = OneServer.of(3, 1, 1);
     server.leader();
     assertThat(server.raft().lastIndex()).isEqualTo(3);
@@ -21,7 +21,7 @@ class Section8Test {
   }
 
   @Test
-  void section8_aServerThatDoesNotLeadNamesTheLeader() {
+  void section8_nonLeaderRedirectsToLeader() {
     OneServer server = OneServer.of(3);
     assertThat(server.propose(4, "x")).containsExactly("refused #4 not-leader leader=none");
     server.receive(append(2, 1, 0, 0, 0, 1));

@@ -1,6 +1,6 @@
 /**
- * One class for each section of the Raft paper and the dissertation, one test for each sentence
- * that binds.
+ * One class per section of the Raft paper and the dissertation, with one test per normative
+ * statement.
  */
 @NullMarked
 package dev.balsa.core.paper;

@@ -23,33 +23,33 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Carries out the commands of a script, one line each, and tells what the servers did.
+ * Executes the commands of a script, one per line, and reports the servers' events and effects.
  *
  * <pre>
- * cluster N                 N servers that are down, with empty disks
- * joiner ID                 a further server that is down and waits to be added
- * change ID VOTER... [learners=ID,ID]  one change of the members
- * log ID TERM... [term=T]   the log on a server's disk, one term for each entry, a large entry for TERM*
- * start [ID...]             starts servers, all if none is named
- * elapse MILLIS             time passes; servers whose deadline it reaches take a turn
- * campaign ID               this server's clock, and no other, runs on to its deadline
- * late ID MILLIS            this server, and no other, does not run for so long, then it takes a turn
- * propose ID WORD...        one proposal with a command for each word
- * read ID                   a linearizable read
- * transfer ID TO            a wish that another server leads
- * deliver FROM TO [COUNT]   what is on its way from one server to another, in one turn
- * repeat FROM TO            the same, but it stays on its way too
- * hold FROM TO              sets what is on its way aside, release FROM TO puts it back
- * drop FROM TO              loses what is on its way
- * isolate ID, heal          loses everything from and to a server from now on; the end of that
- * sync ID [COUNT]           the disk carries out what waits, in one group
- * slow ID, fast ID          stabilize leaves a slow disk alone
- * crash ID [COUNT]          a server dies, of what waited for its disk only COUNT requests survive
- * snapshot ID [KEEP]        a snapshot of what is committed; the log keeps the last KEEP entries before it
- * arrive FROM TO            the snapshot that is being sent arrives, lose FROM TO breaks the stream
- * stabilize [quiet]         syncs and delivers until nothing is left to do; lets a leader's clock, and no other,
- *                           run on for up to 1 ms, so that it tells of its commits
- * status                    one line for each server
+ * cluster N                 creates N stopped servers with empty disks
+ * joiner ID                 creates a stopped server that is waiting to be added
+ * change ID VOTER... [learners=ID,ID]  requests a membership change
+ * log ID TERM... [term=T]   presets a server's log, one term per entry; TERM* creates a large entry
+ * start [ID...]             starts the given servers, or all of them
+ * elapse MILLIS             advances all clocks; servers that reach their deadline run a turn
+ * campaign ID               advances only this server's clock, to its deadline
+ * late ID MILLIS            pauses only this server for the given time, then runs a turn
+ * propose ID WORD...        submits one proposal with a command for each word
+ * read ID                   requests a linearizable read
+ * transfer ID TO            requests a leadership transfer
+ * deliver FROM TO [COUNT]   delivers the in-flight messages from one server to another, in one turn
+ * repeat FROM TO            delivers them but also leaves them in flight
+ * hold FROM TO              delays the in-flight messages until release FROM TO
+ * drop FROM TO              drops the in-flight messages
+ * isolate ID, heal          drops all later messages from and to a server, until heal
+ * sync ID [COUNT]           completes the pending disk requests as one group
+ * slow ID, fast ID          marks a disk as slow, so that stabilize skips it, or as fast
+ * crash ID [COUNT]          crashes a server; only COUNT pending disk requests survive
+ * snapshot ID [KEEP]        snapshots the committed entries; the log retains the last KEEP of them
+ * arrive FROM TO            completes a snapshot transfer; lose FROM TO fails it
+ * stabilize [quiet]         syncs and delivers until idle; advances only a leader's clock,
+ *                           by up to 1 ms, so that it sends its commit index
+ * status                    prints one line per server
  * </pre>
  */
 final class Scenario {
@@ -69,7 +69,7 @@ final class Scenario {
   private final Map<Long, Long> clocks = new TreeMap<>();
   private long request;
 
-  /** Carries out one command and returns the visible effects. */
+  /** Executes one command and returns its output. */
   String run(String line) {
     output.setLength(0);
     String[] words = line.trim().split(" +");
@@ -154,7 +154,7 @@ final class Scenario {
       boolean large = word.endsWith("*");
       term = Long.parseLong(large ? word.substring(0, word.length() - 1) : word);
       long index = entries.size() + 1L;
-      // Index and term name an entry, so they may as well make its content.
+      // Index and term identify an entry, so its content can be derived from them.
       String content = "e" + index + "." + term + (large ? ".".repeat(1000) : "");
       entries.add(new Entry(index, term, EntryKind.COMMAND, Bytes.utf8(content)));
     }
@@ -200,7 +200,7 @@ final class Scenario {
     turn(server(words[1]), new Event.Propose(++request, commands));
   }
 
-  /** Takes messages off the network, or only copies them. */
+  /** Returns in-flight messages, optionally removing them from the network. */
   private Event[] take(String[] words, boolean remove) {
     List<Event> events = new ArrayList<>();
     int most = words.length > 3 ? Integer.parseInt(words[3]) : Integer.MAX_VALUE;
@@ -213,7 +213,7 @@ final class Scenario {
       }
     }
     if (events.isEmpty()) {
-      throw new IllegalArgumentException("nothing is on its way: " + String.join(" ", words));
+      throw new IllegalArgumentException("no messages in flight: " + String.join(" ", words));
     }
     return events.toArray(new Event[0]);
   }
@@ -298,7 +298,7 @@ final class Scenario {
         return;
       }
     }
-    throw new IllegalStateException("the cluster does not come to rest");
+    throw new IllegalStateException("the cluster did not stabilize");
   }
 
   private boolean workOnce() {

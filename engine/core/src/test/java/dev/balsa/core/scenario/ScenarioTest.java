@@ -11,8 +11,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs every script below {@code src/test/scenarios} and compares what the servers did, line by
- * line. {@code -Dbalsa.rewrite=true} writes the scripts anew; review the difference.
+ * Runs every script in {@code src/test/scenarios} and compares its output with the expected
+ * transcript. {@code -Dbalsa.rewrite=true} regenerates the transcripts; review the diff.
  */
 class ScenarioTest {
   private static final Path SCENARIOS =
@@ -38,11 +38,13 @@ class ScenarioTest {
     if (REWRITE) {
       Files.writeString(file, actual);
     } else {
-      assertThat(actual).as("%s; -Dbalsa.rewrite=true writes it anew", file).isEqualTo(expected);
+      assertThat(actual).as("%s; regenerate with -Dbalsa.rewrite=true", file).isEqualTo(expected);
     }
   }
 
-  /** Comments and commands stay; what stands below the dashes is replaced by what happens now. */
+  /**
+   * Keeps comments and commands, and replaces the text below the dashes with the actual output.
+   */
   private static String play(String script) {
     Scenario scenario = new Scenario();
     StringBuilder played = new StringBuilder();

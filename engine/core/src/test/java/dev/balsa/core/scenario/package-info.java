@@ -1,4 +1,4 @@
-/** Scripts for small clusters, with every effect in the expected text. */
+/** Scripted scenarios for small clusters, with every effect in the expected transcript. */
 @NullMarked
 package dev.balsa.core.scenario;
 

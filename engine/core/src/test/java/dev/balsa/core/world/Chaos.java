@@ -3,7 +3,7 @@ package dev.balsa.core.world;
 import dev.balsa.core.Settings;
 import java.util.SplittableRandom;
 
-/** How bad a world is: drawn from the seed, so that each seed is bad in its own way. */
+/** The fault and load parameters of a run, derived from its seed. */
 public record Chaos(
     int servers,
     double loss,
@@ -25,7 +25,7 @@ public record Chaos(
   private static final Settings SETTINGS =
       new Settings(100, 20, 4096, 1024, 3000, 20_000, 2000, 50);
 
-  /** How many servers there are beside those that the cluster begins with, if members change. */
+  /** The number of additional servers available for membership changes. */
   static final int SPARES = 3;
 
   private static final int[] SIZES = {1, 2, 3, 3, 3, 4, 5, 5};

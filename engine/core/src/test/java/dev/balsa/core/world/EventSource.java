@@ -3,7 +3,7 @@ package dev.balsa.core.world;
 import dev.balsa.core.Event;
 
 /**
- * Which queue an event comes through: each of them keeps its order, and no order holds between two.
+ * Maps an event to its queue. Each queue preserves order, but there is no order between queues.
  */
 final class EventSource {
   private EventSource() {}

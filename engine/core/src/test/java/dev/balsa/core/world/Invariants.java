@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 
-/** The properties of Figure 3 and what Balsa adds to them, checked after every turn. */
+/** Checks the properties of Figure 3, and Balsa's additional invariants, after every turn. */
 public final class Invariants {
   private record Position(long index, long term) {}
 
@@ -39,25 +39,25 @@ public final class Invariants {
     this.members = members;
   }
 
-  /** Everything any server has ever handed to its state machine. */
+  /** Returns all entries that any server has reported as committed. */
   public List<Entry> committed() {
     return committed;
   }
 
-  /** A server starts: what it once knew to be committed it has to learn again. */
+  /** Called when a server starts. Its commit index is volatile and is reset. */
   void started(SimServer server) {
     commits.put(server.id(), server.raft().commitIndex());
-    require(server.raft().term() >= server.disk().hardState().term(), "term fell at the start");
+    require(server.raft().term() >= server.disk().hardState().term(), "term decreased on restart");
   }
 
   void turned(SimServer server, List<Effect> effects) {
     Raft raft = server.raft();
     long before = terms.getOrDefault(server.id(), 0L);
     terms.put(server.id(), raft.term());
-    require(server.starts() > 1 || raft.term() >= before, "currentTerm is monotone");
-    require(raft.durableIndex() <= raft.lastIndex(), "durable is part of the log");
-    require(raft.commitIndex() <= raft.durableIndex(), "commit is durable here");
-    require(raft.lastIndex() == server.memory().size(), "all entries are handed to the disk");
+    require(server.starts() > 1 || raft.term() >= before, "currentTerm decreased");
+    require(raft.durableIndex() <= raft.lastIndex(), "durable index exceeds last index");
+    require(raft.commitIndex() <= raft.durableIndex(), "commit index exceeds durable index");
+    require(raft.lastIndex() == server.memory().size(), "not all entries were submitted to the disk");
     if (raft.configurationIndex() > 0) {
       inForce(server);
     }
@@ -65,7 +65,7 @@ public final class Invariants {
       switch (effect) {
         case Effect.Persist persist -> persisted(server, persist);
         case Effect.RestoreSnapshot restore -> {
-          require(restore.meta().index() > committed(server), "a snapshot leads back");
+          require(restore.meta().index() > committed(server), "snapshot does not advance the commit index");
           commits.put(server.id(), restore.meta().index());
         }
         case Effect.Commit commit -> commit(server, commit.index());
@@ -76,7 +76,7 @@ public final class Invariants {
           transfersOpen.remove(refused.id());
         }
         case Effect.Transferred over ->
-            require(transfersOpen.remove(over.id()) != null, "a transfer ends once: " + over);
+            require(transfersOpen.remove(over.id()) != null, "transfer completed twice: " + over);
         case Effect.RoleChanged changed -> roleChanged(server, changed);
         default -> {}
       }
@@ -90,14 +90,14 @@ public final class Invariants {
     }
   }
 
-  /** The configuration in force is the last one in the log (§6). */
+  /** Checks that the current configuration is the latest one in the log (§6). */
   private void inForce(SimServer server) {
     List<Entry> log = server.memory();
     for (int i = log.size() - 1; i >= 0; i--) {
       if (isConfiguration(log.get(i))) {
         require(
             server.raft().configuration().equals(log.get(i).configuration()),
-            "server " + server.id() + " goes by " + server.raft().configuration());
+            "server " + server.id() + " uses configuration " + server.raft().configuration());
         return;
       }
     }
@@ -108,31 +108,31 @@ public final class Invariants {
   }
 
   private void configurationChanged(SimServer server, Effect.ConfigurationChanged changed) {
-    // A joining server knows no configuration again after the only one in its log was truncated.
+    // A joining server has no configuration again if the only one in its log is truncated.
     boolean knowsNone = changed.index() == 0 && changed.configuration().isNone();
     require(
         !changed.committed()
             || (knowsNone && server.memory().stream().noneMatch(Invariants::isConfiguration))
             || changed.index() > committed.size()
             || members.asOf(changed.index()).equals(changed.configuration()),
-        "server " + server.id() + " takes for committed " + changed);
+        "server " + server.id() + " wrongly reported as committed: " + changed);
   }
 
-  /** Only a server without a place in a committed configuration learns that it is removed. */
+  /** Checks that a removal is reported only if a committed configuration excludes the server. */
   private void removed(SimServer server, long index) {
     require(
         !members.asOf(index).isMember(server.id()),
-        "server " + server.id() + " was told to be removed at " + index);
+        "server " + server.id() + " wrongly reported its removal at " + index);
   }
 
-  /** The members have come to rest, and have what the leader has. */
+  /** Checks that the membership is stable and that the server has caught up with the leader. */
   void atTheEnd(SimServer server, SimServer leader) {
     inForce(server);
     Configuration last = members.asOf(committed.size());
-    require(last.isStable(), "a change does not come to its end: " + last);
+    require(last.isStable(), "membership change did not complete: " + last);
     if (last.isMember(server.id())) {
       Raft raft = server.raft();
-      require(raft.configuration().equals(last), "the members differ at the end");
+      require(raft.configuration().equals(last), "configurations differ at the end");
       require(
           raft.commitIndex() == committed.size(),
           "server " + server.id() + " lags at the end: " + raft.commitIndex());
@@ -140,7 +140,7 @@ public final class Invariants {
     }
   }
 
-  /** Election safety (§5.2) and leader completeness (§5.4). */
+  /** Checks Election Safety (§5.2) and Leader Completeness (§5.4). */
   private void roleChanged(SimServer server, Effect.RoleChanged changed) {
     if (changed.role() != RoleName.LEADER) {
       return;
@@ -151,18 +151,17 @@ public final class Invariants {
         "two leaders in term " + changed.term() + ": " + other + " and " + server.id());
     for (Entry entry : committed) {
       int at = (int) entry.index() - 1;
-      // A candidate that wins a past term late, after a later leader's election, need not have that
+      // A candidate that wins an older term after a later leader was elected need not have that
       // leader's entries.
       require(
           changed.term() <= committedByTerm.get(at)
               || (at < server.memory().size() && server.memory().get(at).equals(entry)),
-          "leader " + server.id() + " lacks committed " + entry);
+          "leader " + server.id() + " is missing committed " + entry);
     }
   }
 
   /**
-   * Log matching (§5.3): index and term name one entry and one entry before it, everywhere and for
-   * ever.
+   * Checks Log Matching (§5.3): an index and term uniquely identify an entry and its predecessor.
    */
   private void persisted(SimServer server, Effect.Persist persist) {
     for (Entry entry : persist.entries()) {
@@ -174,17 +173,17 @@ public final class Invariants {
     }
     require(
         server.memory().size() >= committed(server),
-        "committed entries were cut on " + server.id());
+        "committed entries were truncated on " + server.id());
   }
 
   private long committed(SimServer server) {
     return commits.getOrDefault(server.id(), 0L);
   }
 
-  /** State machine safety (§5.4.3), and nothing is committed that a minority's crash could lose. */
+  /** Checks State Machine Safety (§5.4.3), and that committed entries are durable on a quorum. */
   private void commit(SimServer server, long index) {
-    require(index > committed(server), "commit only rises");
-    require(index <= server.disk().entries().size(), "commit beyond the disk of " + server.id());
+    require(index > committed(server), "commit index did not increase");
+    require(index <= server.disk().entries().size(), "commit index exceeds the durable log of " + server.id());
     for (long i = committed(server) + 1; i <= index; i++) {
       Entry entry = server.disk().entries().get((int) i - 1);
       if (i <= committed.size()) {
@@ -201,7 +200,7 @@ public final class Invariants {
   }
 
   /**
-   * By the configuration as of an entry, or by a later one that is already in force on some server.
+   * Uses the configuration at the entry's index, or a later one that is in effect on some server.
    */
   private boolean isOnQuorum(Entry entry) {
     LongPredicate holds = id -> servers.get(id).disk().holds(entry);
@@ -211,22 +210,22 @@ public final class Invariants {
             .anyMatch(each -> each.raft().configuration().isQuorum(holds));
   }
 
-  /** A message leaves a server: what it claims must be on disk by now. */
+  /** Checks that the state that an outgoing message acknowledges is durable. */
   void released(SimServer server, Message message) {
     HardState durable = server.disk().hardState();
     switch (message) {
       case Message.RequestVote m -> {
-        require(durable.term() >= m.term(), "candidacy before it is durable");
+        require(durable.term() >= m.term(), "vote requested before the term was durable");
         vote(m.from(), m.term(), m.from());
       }
       case Message.RequestVoteResponse m -> {
         if (m.granted()) {
-          require(durable.term() >= m.term(), "vote before it is durable");
+          require(durable.term() >= m.term(), "vote granted before it was durable");
           vote(m.from(), m.term(), m.to());
         }
       }
       case Message.AppendEntriesResponse m -> {
-        // A server that has gone on to a later term may have cut what it had promised in this one.
+        // A server in a later term may have truncated the entries that it acknowledged in this one.
         if (m.success() && server.raft().term() == m.term()) {
           require(
               server.disk().entries().size() >= m.matchIndex(),
@@ -235,7 +234,7 @@ public final class Invariants {
             int at = (int) m.matchIndex() - 1;
             require(
                 server.disk().entries().get(at).equals(server.memory().get(at)),
-                "acknowledged what differs from memory: " + m);
+                "acknowledged an entry that differs from memory: " + m);
           }
         }
       }
@@ -254,13 +253,13 @@ public final class Invariants {
     transfersOpen.put(id, server);
   }
 
-  /** The clients of a server that died get no answer. */
+  /** The clients of a crashed server receive no response. */
   void crashed(long server) {
     transfersOpen.values().removeIf(asked -> asked == server);
   }
 
   void checkTransfersEnded() {
-    require(transfersOpen.isEmpty(), "transfers were not answered: " + transfersOpen);
+    require(transfersOpen.isEmpty(), "transfers without a response: " + transfersOpen);
   }
 
   void readIssued(long id) {
@@ -268,8 +267,8 @@ public final class Invariants {
   }
 
   /**
-   * A read sees everything that was committed anywhere before it was issued (§6.4 of the
-   * dissertation).
+   * Checks that a read sees every entry that was committed before it was issued (dissertation
+   * §6.4).
    */
   private void readReady(Effect.ReadReady ready) {
     long least = readsIssuedAt.get(ready.id());

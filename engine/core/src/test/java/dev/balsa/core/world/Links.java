@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Which directions between servers are cut, and which are slow. */
+/** The directed links between servers that are partitioned or slow. */
 final class Links {
   private record Link(long from, long to) {}
 
@@ -26,7 +26,7 @@ final class Links {
     lagMillis.clear();
   }
 
-  /** Cuts in one of several ways, mostly around one server. */
+  /** Creates a random partition, often around the victim. */
   void repartition(SplittableRandom random, Set<Long> servers, long victim) {
     heal();
     Set<Long> side = new HashSet<>();
@@ -45,7 +45,7 @@ final class Links {
         if (cuts) {
           cut.add(new Link(one, other));
         }
-        // The victim goes on hearing the past, which makes it believe that it still leads.
+        // The victim keeps receiving delayed responses, so it continues to act as leader.
         if ((kind == 4 && other == victim) || random.nextInt(20) == 0) {
           lagMillis.put(new Link(one, other), random.nextLong(400));
         }

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The committed configurations of a cluster, as an onlooker knows them. */
+/** The committed configurations of a cluster, as seen by an outside observer. */
 final class Members {
   private final TreeMap<Long, Configuration> committed = new TreeMap<>();
 
@@ -19,7 +19,6 @@ final class Members {
     committed.put(0L, began);
   }
 
-  /** One more entry is committed. */
   void committed(Entry entry) {
     if (entry.kind() == EntryKind.CONFIGURATION) {
       committed.put(entry.index(), entry.configuration());
@@ -34,7 +33,7 @@ final class Members {
     return new SnapshotMeta(index, entries.get((int) index - 1).term(), asOf(index));
   }
 
-  /** Some other members: mostly one more or one less, now and then any. */
+  /** Returns a random target that usually differs by one member and is occasionally arbitrary. */
   static MembershipTarget draw(
       Configuration now, Map<Long, SimServer> servers, SplittableRandom random) {
     TreeSet<Long> voters = new TreeSet<>(now.targetVoters());

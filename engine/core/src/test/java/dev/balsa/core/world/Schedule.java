@@ -2,7 +2,7 @@ package dev.balsa.core.world;
 
 import java.util.PriorityQueue;
 
-/** What happens when: by time, and at the same time in the order in which it was planned. */
+/** Runs tasks in time order, and in FIFO order for equal times. */
 final class Schedule {
   private record Task(long atNanos, long number, Runnable action) {}
 
@@ -14,7 +14,7 @@ final class Schedule {
   private long now;
   private long planned;
 
-  /** The time in nanoseconds; it begins at 0. */
+  /** Returns the time in nanoseconds, starting at 0. */
   long now() {
     return now;
   }

@@ -18,10 +18,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk that writes in order and loses, in a crash, everything without a sync.
+ * A disk that writes in order and loses all unsynced writes in a crash.
  *
- * <p>Entries that a log has discarded are remembered, so that tests can compare whole histories;
- * servers cannot read them.
+ * <p>It retains discarded entries so that tests can compare entire histories, but servers cannot
+ * read them.
  */
 public final class SimDisk {
   private HardState hardState = HardState.INITIAL;
@@ -31,7 +31,7 @@ public final class SimDisk {
   private List<Entry> snapshotEntries = List.of();
   private final Deque<Effect.ToLog> queue = new ArrayDeque<>();
 
-  /** What one sync of several requests gives back. */
+  /** The result of syncing a group of requests. */
   public record Synced(List<Message> thenSend, List<Event> events) {}
 
   public HardState hardState() {
@@ -39,7 +39,8 @@ public final class SimDisk {
   }
 
   /**
-   * What a crash leaves of the history: the log, or the snapshot if the log does not go on from it.
+   * Returns the history that survives a crash: the log, or the snapshot if the log does not
+   * continue it.
    */
   public List<Entry> entries() {
     SnapshotMeta meta = snapshot;
@@ -60,7 +61,7 @@ public final class SimDisk {
     return snapshot;
   }
 
-  /** The history that the snapshot stands for. */
+  /** Returns the entries that the snapshot includes. */
   List<Entry> snapshotEntries() {
     return snapshotEntries;
   }
@@ -74,7 +75,7 @@ public final class SimDisk {
     }
   }
 
-  /** Puts a disk into a state that another life left behind. */
+  /** Sets the state, as if left by a previous run. */
   public void preset(HardState state, List<Entry> log) {
     hardState = state;
     entries.clear();
@@ -89,7 +90,7 @@ public final class SimDisk {
     queue.add(request);
   }
 
-  /** Carries out the oldest requests as one group: all are durable before any message leaves. */
+  /** Executes the oldest requests as one group. All are durable before any message is sent. */
   public Synced sync(int count) {
     List<Message> thenSend = new ArrayList<>();
     List<Event> events = new ArrayList<>();
@@ -112,20 +113,21 @@ public final class SimDisk {
   }
 
   /**
-   * Loses everything but the oldest few requests, which happened to reach the platter unreported.
+   * Drops all pending requests except the oldest {@code surviving}, which become durable without
+   * being reported.
    */
   public void crash(int surviving) {
     sync(surviving);
     queue.clear();
   }
 
-  /** What a server finds when it starts, with some of the last entries in memory. */
+  /** Returns the recovered state, with the last {@code recentCount} entries in memory. */
   public Recovered recovered(int recentCount) {
     SnapshotMeta meta = snapshot;
     if (meta != null && !holds(entries, meta.logStart())) {
       begin(meta.logStart());
       if (meta.term() > hardState.term()) {
-        // The crash came before the term that was learnt with the snapshot was on disk.
+        // The crash occurred before the snapshot's term was durable.
         hardState = new HardState(meta.term(), HardState.NONE);
       }
     }
@@ -173,7 +175,7 @@ public final class SimDisk {
     if (!persist.entries().isEmpty()) {
       int keep = (int) persist.entries().get(0).index() - 1;
       if (keep > entries.size()) {
-        throw new IllegalStateException("a hole in the log before " + persist.entries().get(0));
+        throw new IllegalStateException("gap in the log before " + persist.entries().get(0));
       }
       entries.subList(keep, entries.size()).clear();
       entries.addAll(persist.entries());

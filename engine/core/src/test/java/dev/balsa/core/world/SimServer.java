@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One member: a server while it is up, and its disk always. */
+/** A simulated member: a disk and, while the member is running, a server. */
 public final class SimServer {
   private final long id;
   private final Configuration configuration;
@@ -39,7 +39,6 @@ public final class SimServer {
     return raft != null;
   }
 
-  /** The running server. */
   public Raft raft() {
     if (raft == null) {
       throw new IllegalStateException("server " + id + " is down");
@@ -47,12 +46,15 @@ public final class SimServer {
     return raft;
   }
 
-  /** How often it was started; tells the writes and timers of one life from those of another. */
+  /**
+   * Returns the number of starts, which distinguishes the writes and timers of different
+   * incarnations.
+   */
   public int starts() {
     return starts;
   }
 
-  /** The log as the running server sees it, durable or not. */
+  /** Returns the running server's log, including entries that are not durable. */
   public List<Entry> memory() {
     return memory;
   }
@@ -76,7 +78,7 @@ public final class SimServer {
     disk.crash(survivingWrites);
   }
 
-  /** One turn. Queues the writes for the disk, and returns all effects. */
+  /** Runs one turn, queues its disk requests, and returns all effects. */
   public List<Effect> step(long nowNanos, List<Event> events) {
     List<Effect> effects = raft().step(nowNanos, events);
     for (Effect effect : effects) {

@@ -18,9 +18,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A cluster in a bad world, all of it drawn from one seed. Messages are lost, duplicated, delayed
- * and reordered; disks are slow; servers crash and lose unsynced writes, are paused and isolated.
- * Then everything heals and must work.
+ * A cluster under random faults, all derived from one seed. Messages are lost, duplicated, delayed
+ * and reordered; disks are slow; servers are paused, isolated, or crash and lose unsynced writes.
+ * The faults then stop, and the cluster must recover.
  */
 public final class World {
   private static final long MILLI = 1_000_000;
@@ -45,7 +45,9 @@ public final class World {
   private boolean healed;
 
   /**
-   * @param marks takes up every rare event met
+   * Creates a cluster.
+   *
+   * @param marks collects the rare paths that are taken
    */
   public World(long seed, Set<Mark> marks) {
     this.seed = seed;
@@ -72,7 +74,7 @@ public final class World {
     return chaos;
   }
 
-  /** Runs the bad time, heals, and checks that the cluster serves again. */
+  /** Runs the fault phase, heals the cluster, and checks that it recovers. */
   public void run() {
     servers.values().forEach(this::start);
     every(chaos.proposalsPerSecond(), this::propose);
@@ -102,7 +104,7 @@ public final class World {
   }
 
   private void checkServes() {
-    // Leadership may just be going over to a member of higher priority.
+    // A transfer to a higher-priority member may be in progress.
     long before = invariants.committed().size();
     for (int tries = 0; tries < 5 && invariants.committed().size() == before; tries++) {
       leaders()
@@ -118,7 +120,7 @@ public final class World {
     schedule.runUntil(schedule.now() + 500 * MILLI);
     Invariants.require(invariants.committed().size() > before, "no commit at the end");
     servers.values().forEach(each -> invariants.atTheEnd(each, leader));
-    Invariants.require(!invariants.isReadOpen(id), "a read was not answered at the end");
+    Invariants.require(!invariants.isReadOpen(id), "the final read did not complete");
     invariants.checkTransfersEnded();
   }
 
@@ -141,7 +143,7 @@ public final class World {
     return servers.get(1 + random.nextLong(servers.size()));
   }
 
-  /** Mostly one that takes itself for the leader: where requests, and faults, matter most. */
+  /** Prefers a server that is acting as leader, where requests and faults matter most. */
   private SimServer pickLeader() {
     SimServer server = pick();
     for (SimServer each : servers.values()) {
@@ -182,7 +184,7 @@ public final class World {
     }
   }
 
-  /** Also a server that only takes itself for the leader may be asked. */
+  /** The request may also go to a stale leader. */
   private void change() {
     SimServer server = pickLeader();
     if (server.isUp()) {
@@ -275,7 +277,7 @@ public final class World {
     List<Event> events = new ArrayList<>(inbox);
     inbox.clear();
     if (random.nextInt(4) == 0) {
-      // Each peer, the clients and the disk have queues of their own, so any of them may be late.
+      // Each peer, the clients and the disk have separate queues, so any of them may be delayed.
       long late = random.nextLong();
       events.removeIf(event -> (late >> EventSource.of(event) & 1) == 1 && inbox.add(event));
     }
@@ -316,11 +318,13 @@ public final class World {
         });
   }
 
-  /** The newest snapshot goes over a stream of its own, which breaks or arrives whole. */
+  /**
+   * Sends the latest snapshot over a separate stream, which either fails or delivers it completely.
+   */
   private void sendSnapshot(SimServer from, Effect.SendSnapshot send) {
     SnapshotMeta newest = from.disk().snapshot();
     Invariants.require(
-        newest != null && newest.index() >= send.meta().index(), "a snapshot is not there");
+        newest != null && newest.index() >= send.meta().index(), "the snapshot to send does not exist");
     SnapshotMeta meta = newest == null ? send.meta() : newest;
     int life = from.starts();
     long slowest = healed ? 20 : 2 * chaos.delayMaxMillis();

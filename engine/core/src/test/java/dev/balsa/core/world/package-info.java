@@ -1,6 +1,6 @@
 /**
- * A cluster in memory: what a driver, a disk and a network do to the core, in the order a seed or a
- * script says.
+ * An in-memory cluster that simulates the driver, disk and network, controlled by a seed or a
+ * script.
  */
 @NullMarked
 package dev.balsa.core.world;

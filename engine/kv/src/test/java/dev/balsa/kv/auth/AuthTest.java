@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Every request goes through the bytes of a command and {@link Store#apply}. */
+/** Tests authentication and authorization through encoded commands and {@link Store#apply}. */
 final class AuthTest {
   private static final Caller ANN = new Caller.Named("ann");
   private final Store store = new Store();
@@ -54,7 +54,7 @@ final class AuthTest {
   }
 
   @Test
-  void aRangeIsPermittedExactlyIfEachOfItsKeysIs() {
+  void permitsRangeOnlyIfAllKeysArePermitted() {
     Random random = new Random(1);
     List<String> bounds = List.of("a", "a\0", "b", "b\0", "c", "d", "", "\0");
     List<Bytes> keys =
@@ -96,7 +96,7 @@ final class AuthTest {
   }
 
   @Test
-  void aWriterReadsNothingThroughPrevKvOrANestedBranchThatIsNotTaken() {
+  void writerCannotReadThroughPrevKvOrUntakenBranch() {
     grantWrite("k");
     assertNull(ask(ANN, put("k", 0)));
     TxnRequest inner = new TxnRequest(List.of(), List.of(), List.of(put("k", 0).withPrevKv()));
@@ -111,7 +111,7 @@ final class AuthTest {
   }
 
   @Test
-  void aLeaseNeedsThePermissionForAllItsKeys() {
+  void leaseRequiresPermissionForAllKeys() {
     grantWrite("k");
     assertNull(ask(ANN, new LeaseGrantRequest(7, 60)));
     assertNull(ask(ANN, put("k", 7)));
@@ -137,7 +137,7 @@ final class AuthTest {
   }
 
   @Test
-  void aNewPasswordEndsTokensOfBothKindsAndLoginsUnderWay() {
+  void passwordChangeInvalidatesTokensAndPendingLogins() {
     Caller bearer = login("root", "t");
     Caller signed = new Caller.Signed("root", auth().revision());
     Request underWay = authenticate("root", "u");
@@ -151,7 +151,7 @@ final class AuthTest {
   }
 
   @Test
-  void aRestoreInvalidatesJwtsIssuedBeforeAndAfterTheBackup() {
+  void restoreInvalidatesJwtsIssuedBeforeAndAfterBackup() {
     List<Caller> issued =
         List.of(
             new Caller.Signed("root", auth().revision()),
@@ -166,7 +166,7 @@ final class AuthTest {
   }
 
   @Test
-  void anIdleTokenExpiresByLogTimeAndARenewedOneLives() {
+  void idleTokenExpiresAndRenewedTokenDoesNot() {
     Caller idle = login("root", "idle");
     Caller used = login("root", "used");
     for (int tick = 1; tick <= 9; tick++) {
@@ -180,7 +180,7 @@ final class AuthTest {
   }
 
   @Test
-  void aFloodOfLoginsEndsOnlyTokensOfItsOwnUser() {
+  void loginFloodEvictsOnlySameUsersTokens() {
     Caller root = login("root", "0");
     for (int i = 0; i < AuthState.TOKENS_MAX + 10; i++) {
       done(authenticate("ann", "t" + i));
@@ -205,7 +205,7 @@ final class AuthTest {
   }
 
   @Test
-  void aSnapshotAndTheHashHoldUsersRolesAndTokens() throws IOException {
+  void snapshotAndHashIncludeUsersRolesAndTokens() throws IOException {
     long first = store.stateHash();
     grantWrite("k");
     long granted = store.stateHash();

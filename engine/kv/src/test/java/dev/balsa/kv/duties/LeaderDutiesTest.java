@@ -28,11 +28,11 @@ class LeaderDutiesTest {
   private long nowMillis;
 
   /**
-   * Three members each believe at times that they lead, see old views, and have their ticks delayed
-   * and repeated.
+   * Up to three members intermittently act as leader with stale views, and their ticks are delayed
+   * and duplicated.
    */
   @Test
-  void logTimeNeverGainsMoreOnRealTimeThanLeasesAllowFor() {
+  void logTimeGainStaysWithinLeaseMargin() {
     long closest = Long.MAX_VALUE;
     for (int seed = 0; seed < 100; seed++) {
       long spare = TickRequest.ELAPSED_MILLIS_MAX - greatestGain(new Random(seed));
@@ -72,7 +72,7 @@ class LeaderDutiesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 5, 3600})
-  void aLeaseEndsWithinASecondAfterItsTimeThoughTicksTakeTimeToCommit(long ttlSeconds) {
+  void leaseExpiresWithinOneSecondDespiteCommitLatency(long ttlSeconds) {
     LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, AS_ETCD);
     log.apply(new LeaseGrantRequest(1, ttlSeconds));
     while (!log.store.view().leases().isEmpty() && nowMillis < 2000 * ttlSeconds) {
@@ -83,7 +83,7 @@ class LeaderDutiesTest {
   }
 
   @Test
-  void logTimeStandsStillWithoutALeaderAndALostTickIsReplaced() {
+  void logTimeStopsWithoutLeaderAndLostTickIsRetried() {
     LeaderDuties duties = new LeaderDuties(AutoCompaction.STANDARD, StoreLimits.STANDARD);
     assertThat(duties.isNeeded(log.store.view())).isFalse();
     log.apply(new LeaseGrantRequest(1, 5));
@@ -97,7 +97,7 @@ class LeaderDutiesTest {
   }
 
   @Test
-  void manyLeasesEndInSeveralTicksThatFollowAtOnce() {
+  void manyLeasesExpireInConsecutiveTicks() {
     for (int id = 1; id <= 2500; id++) {
       log.apply(new LeaseGrantRequest(id, 1));
     }
@@ -112,7 +112,7 @@ class LeaderDutiesTest {
   }
 
   @Test
-  void periodicCompactionKeepsItsTimeAlsoUnderANewLeader() {
+  void periodicCompactionKeepsRetentionUnderNewLeader() {
     LeaderDuties duties =
         new LeaderDuties(AutoCompaction.periodic(Duration.ofSeconds(10)), AS_ETCD);
     for (int second = 0; second < 100; second++) {
@@ -125,7 +125,7 @@ class LeaderDutiesTest {
   }
 
   @Test
-  void compactionByRevisionComesEveryFiveMinutes() {
+  void revisionCompactionRunsEveryFiveMinutes() {
     LeaderDuties duties = new LeaderDuties(AutoCompaction.revisions(10), AS_ETCD);
     write(99);
     assertThat(run(duties, true, 300_000)).isEmpty();
@@ -133,7 +133,7 @@ class LeaderDutiesTest {
   }
 
   @Test
-  void historyThatFillsTheQuotaIsCompactedUnlessItIsYoungOrShallBeKept() {
+  void compactsAtQuotaUnlessHistoryIsRecentOrRetained() {
     write(11_999);
     StoreLimits full = AS_ETCD.withStoreBytes(log.store.sizeBytes());
     assertThat(run(new LeaderDuties(AutoCompaction.OFF, AS_ETCD), true, 400_000)).isEmpty();
@@ -151,7 +151,7 @@ class LeaderDutiesTest {
     }
   }
 
-  /** Each request shows only at the next poll. */
+  /** The effect of each request becomes visible at the next poll. */
   private List<ControlRequest> run(LeaderDuties duties, boolean isLeader, long millis) {
     List<ControlRequest> all = new ArrayList<>();
     for (long end = nowMillis + millis; nowMillis < end; nowMillis += LeaderDuties.POLL_MILLIS) {

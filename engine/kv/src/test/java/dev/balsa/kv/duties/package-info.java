@@ -1,4 +1,4 @@
-/** Tests of the duties of a leader. */
+/** Tests of log time ticks and automatic compaction. */
 @NullMarked
 package dev.balsa.kv.duties;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class TreeBuilderTest {
   @Test
-  void everySizeGivesARightTree() {
+  void buildsValidTreeForEverySize() {
     List<KeyValue> pairs = pairs(2_600);
     for (int size = 0; size <= pairs.size(); size += size < 200 ? 1 : 37) {
       Tree tree = built(pairs.subList(0, size));
@@ -21,7 +21,7 @@ class TreeBuilderTest {
   }
 
   @Test
-  void nodesHaveRoomForWhatComesLater() {
+  void nodesHaveSpareCapacity() {
     List<KeyValue> pairs = pairs(24 * 24 * 4);
     Tree tree = built(pairs);
     assertThat(TreeTest.checkShape(tree)).isEqualTo(3);
@@ -35,7 +35,7 @@ class TreeBuilderTest {
   }
 
   @Test
-  void aTreeThatWasPromisedMorePairsIsNotBuilt() {
+  void rejectsBuildWithMissingPairs() {
     TreeBuilder builder = new TreeBuilder(40);
     pairs(39).forEach(builder::add);
     assertThatIllegalStateException().isThrownBy(builder::built).withMessageContaining("pairs");

@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 public class TreeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void growsAndShrinksByChanceAndKeepsItsShape(long seed) {
+  void randomInsertsAndDeletesPreserveInvariants(long seed) {
     Random random = new Random(seed);
     Tree tree = Tree.EMPTY;
     TreeMap<Bytes, KeyValue> model = new TreeMap<>();
     int tallest = 0;
     for (int step = 0; step < 12_000; step++) {
-      // The balance swings, so that the tree fills and empties several times.
+      // Alternate between growing and shrinking, so that the tree fills and empties several times.
       boolean growing = step / 3_000 % 2 == 0;
       Bytes key = key(random.nextInt(4_000));
       if (random.nextInt(10) < (growing ? 9 : 1)) {
@@ -46,7 +46,7 @@ public class TreeTest {
   }
 
   @Test
-  void growsAndShrinksInOrderAndKeepsItsShapeAtEveryStep() {
+  void orderedInsertsAndDeletesPreserveInvariants() {
     Tree tree = Tree.EMPTY;
     for (int i = 0; i < 2_500; i++) {
       tree = tree.with(pair(key(i), i));
@@ -60,7 +60,7 @@ public class TreeTest {
     }
   }
 
-  /** Heads pad keys with zeros, compare without sign, and cut long prefixes. */
+  /** Heads pad keys with zeros, use unsigned comparison, and truncate long prefixes. */
   @ParameterizedTest
   @ValueSource(ints = {0, 5, 8, 125, 200})
   void keysWithCommonPrefixesAndTrailingZerosKeepTheirOrder(int prefixBytes) {
@@ -86,7 +86,7 @@ public class TreeTest {
   }
 
   @Test
-  void oldTreesStayAsTheyWere() {
+  void oldTreesAreUnchanged() {
     List<Tree> trees = new ArrayList<>();
     Tree tree = Tree.EMPTY;
     for (int i = 0; i < 300; i++) {

@@ -1,4 +1,4 @@
-/** Tests of the folder of the same name. */
+/** Tests of the persistent trees. */
 @NullMarked
 package dev.balsa.kv.tree;
 

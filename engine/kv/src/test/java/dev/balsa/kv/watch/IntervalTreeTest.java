@@ -14,7 +14,7 @@ class IntervalTreeTest {
   private final IntervalTree<KeyRange> tree = new IntervalTree<>();
 
   @Test
-  void itFindsTheRangesThatAScanFinds() {
+  void findsSameRangesAsLinearScan() {
     Random random = new Random(1);
     Set<KeyRange> model = new HashSet<>();
     for (int step = 0; step < 5000; step++) {
@@ -37,7 +37,7 @@ class IntervalTreeTest {
   }
 
   @Test
-  void rangesInOrderLeaveItBalanced() {
+  void staysBalancedUnderOrderedInserts() {
     for (int i = 0; i < 10_000; i++) {
       KeyRange range = new KeyRange(key(i), key(i + 1));
       tree.add(range, range);

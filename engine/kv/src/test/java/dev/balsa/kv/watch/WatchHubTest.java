@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** In the transcripts "a3<2" is a put of key a at revision 3 whose prev_kv has revision 2. */
+/** In the transcripts, "a3<2" is a put of key a at revision 3 whose prev_kv has revision 2. */
 class WatchHubTest implements WatchSink {
   private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final KeyRange A = KeyRange.of(Bytes.utf8("a"), Bytes.EMPTY);
@@ -35,7 +35,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void changesAreUniqueWhenAWatcherCatchesUpWhileTheHubIsBehind() {
+  void noDuplicatesWhenWatcherCatchesUpWhileHubLags() {
     watch(A, 0);
     putEach("b");
     sent();
@@ -45,7 +45,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aSlowWatcherIsReliableAndGetsNothingUntilItIsReady() {
+  void slowWatcherReceivesAllEventsOnceReady() {
     watch(ALL, 0);
     ready = false;
     putEach("a", "b", "c", "d");
@@ -57,7 +57,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aRevisionIsAtomicBeyondTheLimitOfABatch() {
+  void revisionIsAtomicBeyondBatchLimit() {
     watch(ALL, 0);
     member.put("a", "b", "c", "d", "e");
     putEach("f");
@@ -65,7 +65,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aBatchEndsAtItsLimitOfBytes() {
+  void batchRespectsByteLimit() {
     member.apply(PutRequest.of(Bytes.utf8("a"), Bytes.wrap(new byte[5000])));
     putEach("b");
     watch(ALL, 1);
@@ -73,7 +73,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aWatchIsResumableFromTheCompactRevisionAndNotBelow() {
+  void resumesFromCompactRevisionButNotBelow() {
     putEach("a", "a", "a");
     member.apply(new CompactionRequest(3));
     watch(A, 3, Option.PREV_KV);
@@ -83,7 +83,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aBookmarkWaitsForTheEventsOfASlowWatcher() {
+  void progressWaitsForSlowWatcher() {
     watch(A, 0);
     ready = false;
     putEach("a", "b", "b", "a", "b");
@@ -95,7 +95,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void prevKvIsThePairBefore() {
+  void prevKvIsPreviousPair() {
     watch(A, 0, Option.PREV_KV);
     putEach("a", "a");
     member.apply(DeleteRangeRequest.of(Bytes.utf8("a")));
@@ -104,14 +104,14 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aWatcherThatNeverHadAnEventGetsProgress() {
+  void watcherWithoutEventsReceivesProgress() {
     watch(A, 0);
     stream.requestProgress();
     assertThat(sent()).containsExactly("created 0 at 1", "progress -1 at 1");
   }
 
   @Test
-  void aWatcherInTheFutureGetsNeitherEventsNorProgressBeforeItsStart() {
+  void futureWatcherReceivesNothingBeforeStartRevision() {
     watch(A, 4, Option.PROGRESS_NOTIFY);
     putEach("a");
     stream.requestProgress();
@@ -122,7 +122,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aNoticeComesAfterAnIntervalWithoutEvents() {
+  void notifiesProgressAfterIdleInterval() {
     watch(A, 0, Option.PROGRESS_NOTIFY);
     watch(ALL, 0, Option.PROGRESS_NOTIFY);
     member.nowMillis = 999;
@@ -134,7 +134,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void compactionBeforeTheHubRunsTakesNothingFromASyncedWatcher() {
+  void syncedWatcherSurvivesCompactionBeforeDispatch() {
     watch(A, 0, Option.PREV_KV);
     putEach("a", "a");
     member.apply(new CompactionRequest(3));
@@ -142,7 +142,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void compactionEndsOnlyTheSlowWatcherThatMissedAChange() {
+  void compactionCancelsOnlySlowWatcherThatMissedChange() {
     watch(A, 0);
     watch(ALL, 0);
     ready = false;
@@ -154,7 +154,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void aSnapshotEndsOnlyTheWatchersThatNeedOlderRevisionsThanItHas() throws IOException {
+  void snapshotCancelsOnlyWatchersNeedingCompactedRevisions() throws IOException {
     watch(A, 0);
     watch(A, 4);
     sent();
@@ -165,7 +165,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void idsAreChosenAndRefusedAsInEtcd() {
+  void assignsAndRejectsIdsLikeEtcd() {
     stream.create(new WatchRequest(A, 0, 1, Set.of()));
     stream.create(new WatchRequest(A, 0, 1, Set.of()));
     watch(A, 0);
@@ -186,7 +186,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void watchersBeyondTheMemoryLimitAreRefusedUntilOneEnds() {
+  void rejectsWatchersBeyondMemoryLimit() {
     KeyRange large = new KeyRange(Bytes.wrap(new byte[60_000]), null);
     watch(large, 0);
     watch(large, 0);
@@ -197,7 +197,7 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void theQueueOfViewsIsBounded() {
+  void viewQueueIsBounded() {
     for (int revision = 2; revision < 50; revision++) {
       putEach("a");
       member.apply(new CompactionRequest(revision));

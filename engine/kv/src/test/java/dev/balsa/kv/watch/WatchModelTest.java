@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Random writes, compactions, snapshots and slow clients, against a plain list of all events. */
+/** Checks random writes, compactions, snapshots and slow clients against a list of all events. */
 class WatchModelTest {
   private record Event(long revision, Bytes key, boolean deletion) {}
 

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A store and a hub whose batches end after three changes. */
+/** A store and a hub with a batch limit of three changes. */
 final class WatchedStore {
   static final WatchLimits LIMITS = new WatchLimits(4096, 3, 100_000, 1000);
 
@@ -38,7 +38,7 @@ final class WatchedStore {
     apply(new TxnRequest(List.of(), puts, List.of()));
   }
 
-  /** The hub misses the views that wait for it, and gets one that was read from a snapshot. */
+  /** Drops the queued views and gives the hub one that was restored from a snapshot. */
   void installSnapshot() throws IOException {
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     store.view().writeTo(snapshot);
@@ -56,7 +56,7 @@ final class WatchedStore {
     advance();
     for (int turns = 0; hub.hasWork(); turns++) {
       if (turns > 100_000) {
-        throw new AssertionError("the hub spins");
+        throw new AssertionError("the hub does not become idle");
       }
       hub.turn();
     }

@@ -140,14 +140,14 @@ public class MessageCodecTest {
             + "02"
             + "00000001"
             + "07",
-        "a configuration has format version 7, and this version reads 1");
-    refused("", "a message of 0 bytes ends in the middle of message kind, at byte 0");
+        "unsupported configuration format version 7; expected 1");
+    refused("", "a message of 0 bytes is truncated in message kind, at byte 0");
     refused("63", "message kind 99 is unknown to this version");
-    refused("22" + "0102", "a message of 3 bytes ends in the middle of id, at byte 1");
+    refused("22" + "0102", "a message of 3 bytes is truncated in id, at byte 1");
     refused(
         "22" + "0000000000000001" + "00" + "00",
-        "a message of 11 bytes goes on for 1 bytes after its end, at byte 10");
-    refused("04" + "0000000000000000", "from is 0; member ids are positive");
+        "a message of 11 bytes has 1 trailing bytes, at byte 10");
+    refused("04" + "0000000000000000", "from is 0; member IDs must be positive");
     refused(
         "04" + "0000000000000001" + "0000000000000002" + "FFFFFFFFFFFFFFFF",
         "term is -1; it cannot be negative");
@@ -156,9 +156,9 @@ public class MessageCodecTest {
         "granted is 2; it must be 0 or 1");
     refused(
         "20" + "0000000000000001" + "7FFFFFFF" + "00000000",
-        "commands announces 2147483647 elements of at least 4 bytes; 4 bytes are left");
+        "commands declares 2147483647 elements of at least 4 bytes; 4 bytes remain");
     refused(
-        "20" + "0000000000000001" + "FFFFFFFF", "commands is 4294967295; the most is 2147483647");
+        "20" + "0000000000000001" + "FFFFFFFF", "commands is 4294967295; the maximum is 2147483647");
     refused("23" + "0000000000000001" + "63", "rejection reason 99 is unknown to this version");
     refused("06" + "0000000000000001".repeat(4) + "04", "flags 4 are unknown to this version");
     refused(
@@ -170,10 +170,10 @@ public class MessageCodecTest {
         "prevLogIndex 9223372036854775807 leaves no index for 1 entries");
     refused(
         append + "0000000000000001".repeat(5) + "00000001" + "0000000000000001" + "63" + "00000000",
-        "entry kind 99 is unknown to this version");
+        "entry kind 99 is not supported by this version");
     refused(
         append + "0000000000000001" + "0000000000000000".repeat(4) + "00000000",
-        "no log has term 0 at index 1 in term 1");
+        "invalid previous entry: term 0 at index 1 in term 1");
   }
 
   private static void refused(String hex, String text) {

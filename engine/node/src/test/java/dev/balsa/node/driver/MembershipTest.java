@@ -163,7 +163,7 @@ class MembershipTest {
       Member leader = cluster.leader();
       CompletableFuture<Bytes> own = leader.propose("own");
       cluster.until("the leader is ready", own::isDone);
-      assertRefused(cluster, now -> now.withVoter(2, ""), "member 2 is a voter already");
+      assertRefused(cluster, now -> now.withVoter(2, ""), "member 2 is already a voter");
       assertRefused(
           cluster,
           now -> now.withVoter(4, "a:1").withVoter(5, "a:1"),

@@ -66,7 +66,7 @@ class SessionCommandTest {
     byte[] longer = new byte[open.length() + 1];
     System.arraycopy(open.toArray(), 0, longer, 0, open.length());
     assertThatThrownBy(() -> SessionCommand.decode(Bytes.wrap(longer)))
-        .hasMessageContaining("goes on for 1 bytes");
+        .hasMessageContaining("has 1 trailing bytes");
     byte[] kind = new Close(1).encode().toArray();
     kind[4] = 9;
     assertThatThrownBy(() -> SessionCommand.decode(Bytes.wrap(kind)))

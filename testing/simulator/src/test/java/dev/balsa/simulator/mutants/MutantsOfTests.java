@@ -77,7 +77,7 @@ final class MutantsOfTests {
                   "endsInFlight.replace(i, Math.min(endsInFlight.at(i), lastIndex));",
                   ""),
               "engine/core/src/test/java/dev/balsa/core/RaftLogTest.java",
-              "afterAResetAWriteOfTheOldTailMakesNoEntryDurable"),
+              "writeFromBeforeResetMakesNoEntryDurable"),
           new Tested(
               usual(
                   "U5",
@@ -86,7 +86,7 @@ final class MutantsOfTests {
                   "answer.round() >= ROUNDS",
                   "answer.round() > ROUNDS"),
               "engine/core/src/test/java/dev/balsa/core/paper/Dissertation641Test.java",
-              "dissertation641_aPromiseOfARoundThatIsForgottenDoesNotCount"),
+              "dissertation641_ignoresPromiseFromOldRound"),
           new Tested(
               usual(
                   "U6",
@@ -95,7 +95,7 @@ final class MutantsOfTests {
                   "&& follower.echoedRound() > 0",
                   ""),
               "engine/core/src/test/java/dev/balsa/core/ReconfigurationTest.java",
-              "aVoterThatHasNeverAnsweredTheNewLeaderDoesNotCountAsAlive"),
+              "voterThatNeverRespondedIsNotCountedAsLive"),
           new Tested(
               usual(
                   "U7",
