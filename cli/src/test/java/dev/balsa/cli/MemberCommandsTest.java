@@ -270,7 +270,7 @@ class MemberCommandsTest {
         .contains("member 2 is already a voter", "--rejoin", "No changes were made");
     assertThat(group.run("member add 4 nonsense").code()).isEqualTo(1);
     assertThat(group.run("member promote 2").err()).contains("member 2 is not a learner");
-    assertThat(group.run("member remove 9").err()).contains("member 9 has no place");
+    assertThat(group.run("member remove 9").err()).contains("member 9 is not in the cluster");
     assertThat(group.run("transfer", "9").err())
         .contains("member 9 is not one of the other voters");
     assertThat(group.run("member remove x").code()).isEqualTo(2);

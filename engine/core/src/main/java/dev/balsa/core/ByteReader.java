@@ -53,7 +53,11 @@ public final class ByteReader {
     int value = bigEndian(take(name, Integer.BYTES));
     if (value < 0) {
       throw new MalformedBytesException(
-          name + " is " + Integer.toUnsignedString(value) + "; the maximum is " + Integer.MAX_VALUE);
+          name
+              + " is "
+              + Integer.toUnsignedString(value)
+              + "; the maximum is "
+              + Integer.MAX_VALUE);
     }
     return value;
   }
@@ -120,7 +124,11 @@ public final class ByteReader {
     long value = varint(name);
     if (value < 0 || value > remaining()) {
       throw malformed(
-          "declares " + Long.toUnsignedString(value) + " for " + name + ", which exceeds the remaining bytes");
+          "declares "
+              + Long.toUnsignedString(value)
+              + " for "
+              + name
+              + ", which exceeds the remaining bytes");
     }
     return (int) value;
   }

@@ -37,7 +37,12 @@ public final class Bytes implements Comparable<Bytes> {
   public static Bytes wrap(byte[] array, int offset, int length) {
     if (offset < 0 || length < 0 || offset > array.length - length) {
       throw new IndexOutOfBoundsException(
-          "offset " + offset + " and length " + length + " out of bounds for length " + array.length);
+          "offset "
+              + offset
+              + " and length "
+              + length
+              + " out of bounds for length "
+              + array.length);
     }
     return length == 0 ? EMPTY : new Bytes(array, offset, length);
   }
@@ -68,7 +73,8 @@ public final class Bytes implements Comparable<Bytes> {
    */
   public byte at(int position) {
     if (position < 0 || position >= length) {
-      throw new IndexOutOfBoundsException("position " + position + " out of bounds for " + length + " bytes");
+      throw new IndexOutOfBoundsException(
+          "position " + position + " out of bounds for " + length + " bytes");
     }
     return array[offset + position];
   }

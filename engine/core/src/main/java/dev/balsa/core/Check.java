@@ -19,7 +19,7 @@ public final class Check {
    * Checks that a setting is within its range.
    *
    * @throws IllegalArgumentException if it is not; the message names the setting, its value and the
-   * range
+   *     range
    */
   public static void range(String name, long value, long least, long most) {
     if (value < least || value > most) {

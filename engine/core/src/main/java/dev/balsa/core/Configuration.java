@@ -20,11 +20,11 @@ import java.util.function.LongPredicate;
  *
  * @param voters at most {@value #VOTERS_MAX} voters; empty only in {@link #NONE}
  * @param outgoing during joint consensus, the voters of the old configuration, of which a majority
- * is also required
+ *     is also required
  * @param learners the non-voting members after the current change completes; at most {@value
- * #LEARNERS_MAX}
+ *     #LEARNERS_MAX}
  * @param next the target voters, while some of them are catching up; those that do not yet vote
- * receive the log as learners do (dissertation §4.2.1)
+ *     receive the log as learners do (dissertation §4.2.1)
  * @param addresses the known addresses, in ascending order of member ID
  */
 public record Configuration(
@@ -92,7 +92,8 @@ public record Configuration(
     addresses = List.copyOf(addresses);
     if (voters.isEmpty()
         && !(outgoing.isEmpty() && learners.isEmpty() && next.isEmpty() && addresses.isEmpty())) {
-      throw new IllegalArgumentException("a cluster must have 1 to " + VOTERS_MAX + " voters, not 0");
+      throw new IllegalArgumentException(
+          "a cluster must have 1 to " + VOTERS_MAX + " voters, not 0");
     }
     if (!next.isEmpty() && voters.containsAll(next)) {
       throw new IllegalArgumentException("all target voters are already voters: " + next);
@@ -113,7 +114,8 @@ public record Configuration(
           || outgoing.contains(member)
           || learners.contains(member)
           || next.contains(member))) {
-        throw new IllegalArgumentException("member " + member + " has an address but is not in the configuration");
+        throw new IllegalArgumentException(
+            "member " + member + " has an address but is not in the configuration");
       }
     }
   }
@@ -127,7 +129,8 @@ public record Configuration(
   public Configuration(List<Long> voters) {
     this(voters, List.of(), List.of(), List.of(), List.of());
     if (voters.isEmpty()) {
-      throw new IllegalArgumentException("a cluster must have 1 to " + VOTERS_MAX + " voters, not 0");
+      throw new IllegalArgumentException(
+          "a cluster must have 1 to " + VOTERS_MAX + " voters, not 0");
     }
   }
 

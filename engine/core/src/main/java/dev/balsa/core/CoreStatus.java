@@ -10,14 +10,14 @@ import java.util.List;
  * @param lastIndex the index of the last log entry
  * @param durableIndex the index of the last durable log entry
  * @param commitIndex the index of the last entry that is known to be committed and is durable
- * locally
+ *     locally
  * @param snapshotIndex the last included index of the latest snapshot, or 0 if there is none
  * @param configuration the latest configuration; until it is committed, another leader may revert
- * it (§6)
+ *     it (§6)
  * @param configurationIsCommitted whether the configuration is known to be committed
  * @param diskFull whether the disk has no space for more entries
  * @param followers on the leader, the followers that have responded in this term, in order of
- * member ID; otherwise empty. The list may be a live view that any thread can read
+ *     member ID; otherwise empty. The list may be a live view that any thread can read
  */
 public record CoreStatus(
     RoleName role,

@@ -32,9 +32,9 @@ public sealed interface Effect {
    * @param sequence the number of the write, counted from 1 since the server started
    * @param hardState the term and vote, if they changed
    * @param start the new start of the log, if it changed; applied before {@code entries}. If the
-   * log contains this entry, the entries after it are retained; otherwise the log becomes empty
+   *     log contains this entry, the entries after it are retained; otherwise the log becomes empty
    * @param entries contiguous entries; existing entries at or after the index of the first one are
-   * truncated in the same write
+   *     truncated in the same write
    * @param thenSend the messages that acknowledge this write or an earlier one
    */
   record Persist(

@@ -9,12 +9,10 @@ import java.util.List;
  * @param term the term of the leader that created the entry, starting at 1
  * @param kind the type of the entry
  * @param payload the command, or the configuration as encoded by {@link ConfigurationCodec}; empty
- * for a no-op
+ *     for a no-op
  */
 public record Entry(long index, long term, EntryKind kind, Bytes payload) {
-  /**
-   * The number of bytes added to an entry's payload size when applying window and batch limits.
-   */
+  /** The number of bytes added to an entry's payload size when applying window and batch limits. */
   public static final int OVERHEAD_BYTES = 32;
 
   /**

@@ -26,10 +26,10 @@ public sealed interface Event {
    * A request to append commands as consecutive entries, in the given order.
    *
    * @param id assigned by the driver and unique until the server restarts; returned in {@link
-   * Effect.Proposed} or {@link Effect.Refused}
+   *     Effect.Proposed} or {@link Effect.Refused}
    * @param commands one or more commands
    * @param forwarder the member that forwarded the commands and whose client is waiting for the
-   * commit, or {@link HardState#NONE} for a local client
+   *     commit, or {@link HardState#NONE} for a local client
    */
   record Propose(long id, List<Bytes> commands, long forwarder) implements FromClient {
     /** Creates a proposal from a local client. */
@@ -55,9 +55,9 @@ public sealed interface Event {
    * may replace one whose future voters are still catching up.
    *
    * @param id as in {@link Propose}; returned in {@link Effect.Proposed} for the first
-   * configuration entry of the change, or in {@link Effect.Refused}. The change is complete when
-   * {@link Effect.ConfigurationChanged} reports a committed, stable configuration with the target
-   * members
+   *     configuration entry of the change, or in {@link Effect.Refused}. The change is complete
+   *     when {@link Effect.ConfigurationChanged} reports a committed, stable configuration with the
+   *     target members
    */
   record ChangeMembership(long id, MembershipTarget change) implements FromClient {}
 
@@ -78,7 +78,7 @@ public sealed interface Event {
    * A request for a leadership transfer (dissertation §3.10).
    *
    * @param id as in {@link Propose}; returned in {@link Effect.Transferred} or {@link
-   * Effect.Refused}
+   *     Effect.Refused}
    * @param to the target, or {@link HardState#NONE} to select the most suitable voter
    */
   record TransferLeadership(long id, long to) implements FromClient {}
@@ -95,7 +95,7 @@ public sealed interface Event {
    * The event is repeated when the remaining space changes.
    *
    * @param spareBytes the total {@link Entry#sizeBytes()} that can still be appended; terms and
-   * votes do not count toward it
+   *     votes do not count toward it
    */
   record DiskFull(long spareBytes) implements Event {}
 
@@ -106,7 +106,7 @@ public sealed interface Event {
    * Reports that a snapshot of the local state machine is durable.
    *
    * @param discardIndex the last index that may be discarded from the log; at most the snapshot's
-   * index, or lower to retain entries for slightly lagging followers
+   *     index, or lower to retain entries for slightly lagging followers
    */
   record SnapshotTaken(SnapshotMeta meta, long discardIndex) implements Event {
     /**
@@ -139,7 +139,7 @@ public sealed interface Event {
    * @param to the follower that needs the entries
    * @param fromIndex the requested index
    * @param entries contiguous entries starting at {@code fromIndex}; empty if they have been
-   * compacted
+   *     compacted
    */
   record LogRead(long to, long fromIndex, List<Entry> entries) implements Event {
     public LogRead {

@@ -7,6 +7,6 @@ package dev.balsa.core;
  * @param matchIndex the highest index known to be durably replicated on the member (Figure 2)
  * @param diskFull whether the member reported a full disk
  * @param stuckMillis how long the member has been responding without progress while missing
- * committed entries; 0 if it is up to date or has just made progress
+ *     committed entries; 0 if it is up to date or has just made progress
  */
 public record FollowerStatus(long member, long matchIndex, boolean diskFull, long stuckMillis) {}

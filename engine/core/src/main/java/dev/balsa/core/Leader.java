@@ -305,9 +305,7 @@ final class Leader implements Role {
     return 2 * state.timeouts().electionNanos();
   }
 
-  /**
-   * Commits the highest entry of the current term that is durable on a majority (§5.3, §5.4.2).
-   */
+  /** Commits the highest entry of the current term that is durable on a majority (§5.3, §5.4.2). */
   private void advanceCommitIndex() {
     long index = followers.quorumMatchIndex();
     if (index <= state.commitIndex()) {

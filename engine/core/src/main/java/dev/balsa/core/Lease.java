@@ -21,9 +21,7 @@ final class Lease {
    * no lease for the rest of its term.
    */
 
-  /**
-   * The number of rounds whose start times are retained. Responses to older rounds are ignored.
-   */
+  /** The number of rounds whose start times are retained. Responses to older rounds are ignored. */
   private static final int ROUNDS = 256;
 
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -17,7 +17,8 @@ public record LogId(long index, long term) {
    */
   public LogId {
     if (index < 0 || term < 0 || (index == 0) != (term == 0)) {
-      throw new IllegalArgumentException("invalid log position: index " + index + " and term " + term);
+      throw new IllegalArgumentException(
+          "invalid log position: index " + index + " and term " + term);
     }
   }
 }

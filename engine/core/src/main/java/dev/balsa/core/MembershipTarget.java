@@ -12,9 +12,9 @@ import java.util.TreeSet;
  *
  * @param voters the target voters in ascending order; 1 to {@value Configuration#VOTERS_MAX}
  * @param learners the target learners in ascending order, disjoint from the voters; at most {@value
- * Configuration#LEARNERS_MAX}
+ *     Configuration#LEARNERS_MAX}
  * @param addresses the new or changed addresses, in order of member ID; other addresses are
- * unchanged
+ *     unchanged
  */
 public record MembershipTarget(List<Long> voters, List<Long> learners, List<Address> addresses) {
   /**
@@ -43,7 +43,7 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
    *
    * @param address the member's address, or an empty string if it is already known or not needed
    * @throws IllegalArgumentException if the member is already a voter, or there would be too many
-   * voters
+   *     voters
    */
   public MembershipTarget withVoter(long member, String address) {
     require(!voters.contains(member), "member " + member + " is already a voter");
@@ -56,7 +56,7 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
    *
    * @param address as in {@link #withVoter}
    * @throws IllegalArgumentException if the member is already a learner, there would be too many
-   * learners, or no voter would remain
+   *     learners, or no voter would remain
    */
   public MembershipTarget withLearner(long member, String address) {
     require(!learners.contains(member), "member " + member + " is already a learner");

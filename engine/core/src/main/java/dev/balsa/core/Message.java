@@ -46,7 +46,7 @@ public sealed interface Message {
    * @param term the responder's currentTerm
    * @param requestTerm the {@code term} of the request, used to detect stale responses
    * @param absentSince the index of a committed configuration that excludes the requester, or 0 if
-   * there is none
+   *     there is none
    * @param diskMillis the responder's disk write latency
    */
   record PreVoteResponse(
@@ -68,7 +68,7 @@ public sealed interface Message {
    * Invoked by candidates to gather votes (§5.2).
    *
    * @param byTransfer whether the election is for a leadership transfer, in which case voters
-   * process the request even if there is an active leader (dissertation §4.2.3)
+   *     process the request even if there is an active leader (dissertation §4.2.3)
    */
   record RequestVote(
       long from, long to, long term, long lastLogIndex, long lastLogTerm, boolean byTransfer)
@@ -94,12 +94,12 @@ public sealed interface Message {
    * @param prevLogIndex the index of the entry immediately preceding the new ones
    * @param prevLogTerm the term of that entry
    * @param entries the entries to store, contiguous from {@code prevLogIndex + 1}; empty for a
-   * heartbeat
+   *     heartbeat
    * @param leaderCommit the leader's commitIndex
    * @param round the leader's heartbeat round in this term; a response that echoes it confirms
-   * leadership (dissertation §6.4)
+   *     leadership (dissertation §6.4)
    * @param matchIndex the last index that the receiver has acknowledged to this leader as durable,
-   * or 0; a receiver that is missing any of these entries has lost data
+   *     or 0; a receiver that is missing any of these entries has lost data
    */
   record AppendEntries(
       long from,
@@ -137,7 +137,7 @@ public sealed interface Message {
      * Validates the indexes and terms.
      *
      * @throws IllegalArgumentException if the entries are not contiguous, or their terms decrease
-     * or exceed {@code term}
+     *     or exceed {@code term}
      */
     public AppendEntries {
       entries = List.copyOf(entries);
@@ -175,13 +175,13 @@ public sealed interface Message {
    * @param success whether the follower's log matches the leader's at {@code prevLogIndex}
    * @param prevLogIndex the {@code prevLogIndex} of the request, used to detect stale responses
    * @param matchIndex on success, the highest index that is durable and known to match the leader's
-   * log
+   *     log
    * @param hintTerm on rejection, the term of the follower's entry at {@code hintIndex}, or 0 if
-   * there is none
+   *     there is none
    * @param hintIndex on rejection, the highest index at which the logs can match
    * @param diskFull whether the follower's disk has no space for more entries
    * @param promiseMillis how long after receiving {@code round} the follower will not vote for
-   * another server, except in a leadership transfer; 0 for no promise (dissertation §6.4.1)
+   *     another server, except in a leadership transfer; 0 for no promise (dissertation §6.4.1)
    * @param priority the follower's {@link Settings#priority()}
    * @param diskMillis the follower's disk write latency
    */

@@ -19,7 +19,8 @@ public final class Raft implements ConsensusCore {
    *
    * @param id this member's ID
    * @param configuration the initial configuration, or {@link Configuration#NONE} for a member that
-   * is waiting to be added; used only if neither the log nor the snapshot contains a configuration
+   *     is waiting to be added; used only if neither the log nor the snapshot contains a
+   *     configuration
    * @param seed the seed for randomized timeouts, which should differ between members
    * @param recovered the state recovered from disk
    * @param nowNanos as in {@link #step}
@@ -246,9 +247,7 @@ public final class Raft implements ConsensusCore {
     return state.configuration();
   }
 
-  /**
-   * Returns the index of the entry that contains {@link #configuration}, or 0 if there is none.
-   */
+  /** Returns the index of the entry that contains {@link #configuration}, or 0 if there is none. */
   public long configurationIndex() {
     return state.log().configurations().latestIndex();
   }

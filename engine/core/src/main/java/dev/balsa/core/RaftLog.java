@@ -168,9 +168,7 @@ final class RaftLog {
     return inFlight;
   }
 
-  /**
-   * Returns as many cached entries from the index as fit in {@code bytesMax}, but at least one.
-   */
+  /** Returns as many cached entries from the index as fit in {@code bytesMax}, but at least one. */
   List<Entry> slice(long fromIndex, long bytesMax) {
     long bytes = recent(fromIndex).sizeBytes();
     long end = fromIndex + 1;

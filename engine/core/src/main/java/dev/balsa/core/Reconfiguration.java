@@ -138,9 +138,7 @@ final class Reconfiguration {
     return 2 * count > voters.size();
   }
 
-  /**
-   * Returns the target voters or an intermediate set, or an empty list if the change must wait.
-   */
+  /** Returns the target voters or an intermediate set, or an empty list if the change must wait. */
   private List<Long> votersOfNextStep(Configuration staging) {
     List<Long> behind = notCaughtUp(staging);
     if (behind.isEmpty()) {

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hardState the term and vote
  * @param snapshot the latest snapshot, or null if there is none; its index is between the start of
- * the log and the last index, inclusive
+ *     the log and the last index, inclusive
  * @param start the start of the log
  * @param terms the terms of all log entries as runs, ascending in both fields; empty for an empty
- * log
+ *     log
  * @param lastIndex the index of the last entry, or that of {@code start} for an empty log
  * @param configurations the configurations in the log, in order; those covered by the snapshot may
- * be omitted
+ *     be omitted
  * @param recent a contiguous suffix of the log that ends at {@code lastIndex}; may be empty
  */
 public record Recovered(

@@ -4,26 +4,26 @@ package dev.balsa.core;
  * The timeouts and limits of the core, validated on construction.
  *
  * @param electionTimeoutMillis the minimum election timeout; each timeout is chosen randomly
- * between this value and twice this value (§5.2). 10 to 60,000; the default is 400
+ *     between this value and twice this value (§5.2). 10 to 60,000; the default is 400
  * @param heartbeatMillis the heartbeat interval. 1 to one third of the election timeout; the
- * default is 80
+ *     default is 80
  * @param commandBytesMax the maximum size of a command. 1 byte to 64 MiB; the default is 1.5 MiB
  * @param appendBytesMax the maximum size of the entries in one AppendEntries, though a single entry
- * is always allowed. 1 KiB to 64 MiB; the default is 1 MiB
+ *     is always allowed. 1 KiB to 64 MiB; the default is 1 MiB
  * @param windowBytesMax the maximum size of the unacknowledged entries per follower. {@code
- * appendBytesMax} to 1 GiB; the default is 8 MiB
+ *     appendBytesMax} to 1 GiB; the default is 8 MiB
  * @param uncommittedBytesMax the size of uncommitted entries above which the leader rejects
- * proposals. {@code commandBytesMax} to 4 GiB; the default is 64 MiB
+ *     proposals. {@code commandBytesMax} to 4 GiB; the default is 64 MiB
  * @param recentBytesMax the maximum size of the entries cached for lagging followers; 1/64 of it is
- * used if no follower lags. {@code appendBytesMax} to 4 GiB; the default is 64 MiB
+ *     used if no follower lags. {@code appendBytesMax} to 4 GiB; the default is 64 MiB
  * @param readsMax the maximum number of reads awaiting confirmation. 1 to 1,000,000; the default is
- * 100,000
+ *     100,000
  * @param priority this member's leadership priority. 0 to {@value #PRIORITY_MAX}; the default is
- * {@value #PRIORITY_MAX}. A member with a lower priority has a longer election timeout and
- * transfers leadership to an up-to-date member with a higher one, but can still be elected
+ *     {@value #PRIORITY_MAX}. A member with a lower priority has a longer election timeout and
+ *     transfers leadership to an up-to-date member with a higher one, but can still be elected
  * @param leaseDriftPermille the maximum error of any member's clock rate, in thousandths. 1 to
- * {@value #LEASE_DRIFT_PERMILLE_MAX} enables leases; the default, 0, disables them. If a clock
- * drifts by more, lease reads may be stale
+ *     {@value #LEASE_DRIFT_PERMILLE_MAX} enables leases; the default, 0, disables them. If a clock
+ *     drifts by more, lease reads may be stale
  */
 public record Settings(
     int electionTimeoutMillis,

@@ -234,7 +234,8 @@ final class State {
    * @param discardIndex the last index to discard
    */
   void snapshotTaken(SnapshotMeta meta, long discardIndex) {
-    Check.that(meta.index() <= committedHereIndex, "a snapshot must include only committed entries");
+    Check.that(
+        meta.index() <= committedHereIndex, "a snapshot must include only committed entries");
     if (snapshot == null || meta.index() > snapshot.index()) {
       snapshot = meta;
     }

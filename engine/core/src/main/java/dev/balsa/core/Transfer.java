@@ -44,7 +44,7 @@ final class Transfer {
    * Selects the transfer target.
    *
    * @param wanted a member, or {@link HardState#NONE} to prefer a responsive voter, then the
-   * highest priority, then the highest matchIndex
+   *     highest priority, then the highest matchIndex
    * @return the target, or null if no member is eligible
    */
   private @Nullable Progress choose(long wanted, ProgressTracker followers) {

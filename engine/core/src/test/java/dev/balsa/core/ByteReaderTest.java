@@ -69,15 +69,11 @@ class ByteReaderTest {
     refused(
         bytes(3, 0, 0),
         in -> in.bytes("key"),
-        "a thing of 3 bytes declares 3 for key, which exceeds the remaining bytes, at "
-            + "byte 1");
+        "a thing of 3 bytes declares 3 for key, which exceeds the remaining bytes, at " + "byte 1");
     refused(
         bytes(0, 0, 0, 2, 0),
         in -> in.elements("pairs", 1),
         "pairs declares 2 elements of at least 1 bytes; 1 bytes remain");
-    refused(
-        bytes(0, 0),
-        ByteReader::end,
-        "a thing of 2 bytes has 2 trailing bytes, at byte 0");
+    refused(bytes(0, 0), ByteReader::end, "a thing of 2 bytes has 2 trailing bytes, at byte 0");
   }
 }

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param keptMillis every revision that was current within this period is retained; 0 to 100 years
  * @param keptRevisions the number of revisions retained before the current one; not negative
  * @param atQuota whether the leader compacts to the limits of {@link #STANDARD} when history fills
- * the quota
+ *     the quota
  */
 public record AutoCompaction(
     long everyMillis, long keptMillis, long keptRevisions, boolean atQuota) {

@@ -99,7 +99,9 @@ final class Changes {
       case PutRequest put -> put(put);
       case RangeRequest range -> range(range);
       case DeleteRangeRequest delete -> deleteRange(delete);
-      case TxnRequest txn -> throw new IllegalStateException("transaction branch must be selected before execution: " + txn);
+      case TxnRequest txn ->
+          throw new IllegalStateException(
+              "transaction branch must be selected before execution: " + txn);
     };
   }
 

@@ -32,7 +32,7 @@ public final class RequestBudget {
    * @param visitedKeysMax see {@link StoreLimits#visitedKeysMax()}
    * @param answerBytesMax see {@link StoreLimits#answerBytesMax()}
    * @param isOver returns whether the request has completed or been canceled; polled every 1,024
-   * keys. If it returns true, execution stops with a {@link CancellationException}
+   *     keys. If it returns true, execution stops with a {@link CancellationException}
    */
   public RequestBudget(long visitedKeysMax, long answerBytesMax, BooleanSupplier isOver) {
     this.visitedKeysMax = visitedKeysMax;

@@ -57,9 +57,9 @@ public final class Store implements StateMachine {
    * {@link KvError#MALFORMED}.
    *
    * @return the response, for {@link Commands#decodeResponse}; its size is limited by the command's
-   * {@link StoreLimits#answerBytesMax()}
+   *     {@link StoreLimits#answerBytesMax()}
    * @throws MalformedBytesException if the command has a different format; members that support
-   * that format apply it, so this member must not skip it
+   *     that format apply it, so this member must not skip it
    */
   @Override
   public Bytes apply(Entry entry) {
@@ -130,7 +130,7 @@ public final class Store implements StateMachine {
    * during that time.
    *
    * @throws IOException if the stream cannot be read, or the snapshot is incomplete, has trailing
-   * data or has a different format
+   *     data or has a different format
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {

@@ -70,7 +70,7 @@ public final class StoreBuilder {
    * Adds or replaces a lease, which starts with its full time to live.
    *
    * @throws IllegalArgumentException if the ID is 0, or the time to live is not 1 to {@link
-   * LeaseGrantRequest#TTL_SECONDS_MAX}
+   *     LeaseGrantRequest#TTL_SECONDS_MAX}
    */
   public void lease(long id, long ttlSeconds) {
     Check.range("ttlSeconds", ttlSeconds, 1, LeaseGrantRequest.TTL_SECONDS_MAX);

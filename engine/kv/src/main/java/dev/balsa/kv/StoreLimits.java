@@ -12,28 +12,28 @@ import org.jspecify.annotations.Nullable;
  * command.
  *
  * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 1 MiB; the default
- * is 64 KiB
+ *     is 64 KiB
  * @param valueBytesMax the maximum length of a value. 0 to 64 MiB; the default is 1.5 MiB
  * @param commandBytesMax the maximum size of an encoded command, which should not exceed the core's
- * {@code commandBytesMax}. 64 bytes to 64 MiB; the default is 1.5 MiB
+ *     {@code commandBytesMax}. 64 bytes to 64 MiB; the default is 1.5 MiB
  * @param txnOpsMax the maximum number of comparisons, and of operations per branch, in a
- * transaction. For a nested transaction, the limit is reduced by the length of its parent's longest
- * list. 1 to 10,000; the default is 128
+ *     transaction. For a nested transaction, the limit is reduced by the length of its parent's
+ *     longest list. 1 to 10,000; the default is 128
  * @param txnDepthMax the maximum nesting depth of transactions, including the outermost. 1 to 64;
- * the default is 16
+ *     the default is 16
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
- * (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its members;
- * see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 2 GiB
+ *     (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its
+ *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 2 GiB
  * @param answerBytesMax the maximum size of a command's response, as measured by {@link
- * KeyValue#sizeBytes}. Every member computes the response, and a command that exceeds the limit is
- * rejected entirely. 0 to 16 MiB; the default is 4 MiB
+ *     KeyValue#sizeBytes}. Every member computes the response, and a command that exceeds the limit
+ *     is rejected entirely. 0 to 16 MiB; the default is 4 MiB
  * @param visitedKeysMax the maximum number of keys that one request may visit. Each KiB of a
- * compared value counts as one more key. 1 to 2^31; the default is 1,000,000, which takes a few
- * tenths of a second
+ *     compared value counts as one more key. 1 to 2^31; the default is 1,000,000, which takes a few
+ *     tenths of a second
  * @param historyBytesMax the maximum memory for past revisions, beyond which a write compacts the
- * oldest ones. 0 to 2^50; the default is 64 MiB. History also shrinks to free space for pairs and
- * leases, down to 1/16 of the quota, and never causes a rejection. With {@link #HISTORY_UNLIMITED},
- * writes never compact and history counts toward the quota, as in etcd
+ *     oldest ones. 0 to 2^50; the default is 64 MiB. History also shrinks to free space for pairs
+ *     and leases, down to 1/16 of the quota, and never causes a rejection. With {@link
+ *     #HISTORY_UNLIMITED}, writes never compact and history counts toward the quota, as in etcd
  */
 public record StoreLimits(
     int keyBytesMax,

@@ -212,7 +212,7 @@ public final class StoreView implements FrozenState {
    * Reads a range within a budget.
    *
    * @throws KvException if the request is invalid, its revision is unavailable, or the budget is
-   * exceeded
+   *     exceeded
    * @throws CancellationException if the budget reports that the request was canceled
    */
   public RangeResponse range(RangeRequest request, RequestBudget budget) {

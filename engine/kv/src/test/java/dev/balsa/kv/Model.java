@@ -44,9 +44,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A naive reference implementation of the store: a sorted map that is copied before each write.
- */
+/** A naive reference implementation of the store: a sorted map that is copied before each write. */
 final class Model {
   TreeMap<Bytes, KeyValue> pairs = new TreeMap<>();
   long revision = 1;

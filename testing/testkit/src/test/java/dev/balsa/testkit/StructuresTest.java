@@ -28,7 +28,7 @@ class StructuresTest {
     cluster.member(3).value("hits", String.class).set("many");
     assertThatExceptionOfType(KvException.class)
         .isThrownBy(() -> hits.add(1))
-        .withMessageContaining("no number");
+        .withMessageContaining("not an integer");
     hits.set(-1);
     assertThat(hits.addAsync(1).join()).isZero();
     assertThat(hits.compareAndSet(0, 5)).isTrue();

@@ -23,7 +23,7 @@ public final class EventJson {
    * Creates a formatter.
    *
    * @param entriesMax the maximum number of entries to write; a longer list is reduced to its last
-   * entries, and {@code omitted} counts the rest
+   *     entries, and {@code omitted} counts the rest
    * @param entryText returns a human-readable form of an entry
    */
   public EventJson(int entriesMax, Function<Entry, String> entryText) {

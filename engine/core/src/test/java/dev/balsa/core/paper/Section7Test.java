@@ -23,9 +23,7 @@ class Section7Test {
     return new SnapshotMeta(index, term, THREE);
   }
 
-  /**
-   * Returns a leader in term 2 with entries 1 to 5 committed, and only the last one in its log.
-   */
+  /** Returns a leader in term 2 with entries 1 to 5 committed, and only the last one in its log. */
   private static OneServer compacted() {
     OneServer server = OneServer.of(3, 1, 1, 1, 1).leader();
     server.persisted();

@@ -42,9 +42,7 @@ class ScenarioTest {
     }
   }
 
-  /**
-   * Keeps comments and commands, and replaces the text below the dashes with the actual output.
-   */
+  /** Keeps comments and commands, and replaces the text below the dashes with the actual output. */
   private static String play(String script) {
     Scenario scenario = new Scenario();
     StringBuilder played = new StringBuilder();

@@ -2,9 +2,7 @@ package dev.balsa.core.world;
 
 import dev.balsa.core.Event;
 
-/**
- * Maps an event to its queue. Each queue preserves order, but there is no order between queues.
- */
+/** Maps an event to its queue. Each queue preserves order, but there is no order between queues. */
 final class EventSource {
   private EventSource() {}
 

@@ -57,7 +57,8 @@ public final class Invariants {
     require(server.starts() > 1 || raft.term() >= before, "currentTerm decreased");
     require(raft.durableIndex() <= raft.lastIndex(), "durable index exceeds last index");
     require(raft.commitIndex() <= raft.durableIndex(), "commit index exceeds durable index");
-    require(raft.lastIndex() == server.memory().size(), "not all entries were submitted to the disk");
+    require(
+        raft.lastIndex() == server.memory().size(), "not all entries were submitted to the disk");
     if (raft.configurationIndex() > 0) {
       inForce(server);
     }
@@ -65,7 +66,9 @@ public final class Invariants {
       switch (effect) {
         case Effect.Persist persist -> persisted(server, persist);
         case Effect.RestoreSnapshot restore -> {
-          require(restore.meta().index() > committed(server), "snapshot does not advance the commit index");
+          require(
+              restore.meta().index() > committed(server),
+              "snapshot does not advance the commit index");
           commits.put(server.id(), restore.meta().index());
         }
         case Effect.Commit commit -> commit(server, commit.index());
@@ -183,7 +186,9 @@ public final class Invariants {
   /** Checks State Machine Safety (§5.4.3), and that committed entries are durable on a quorum. */
   private void commit(SimServer server, long index) {
     require(index > committed(server), "commit index did not increase");
-    require(index <= server.disk().entries().size(), "commit index exceeds the durable log of " + server.id());
+    require(
+        index <= server.disk().entries().size(),
+        "commit index exceeds the durable log of " + server.id());
     for (long i = committed(server) + 1; i <= index; i++) {
       Entry entry = server.disk().entries().get((int) i - 1);
       if (i <= committed.size()) {

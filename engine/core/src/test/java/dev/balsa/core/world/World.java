@@ -324,7 +324,8 @@ public final class World {
   private void sendSnapshot(SimServer from, Effect.SendSnapshot send) {
     SnapshotMeta newest = from.disk().snapshot();
     Invariants.require(
-        newest != null && newest.index() >= send.meta().index(), "the snapshot to send does not exist");
+        newest != null && newest.index() >= send.meta().index(),
+        "the snapshot to send does not exist");
     SnapshotMeta meta = newest == null ? send.meta() : newest;
     int life = from.starts();
     long slowest = healed ? 20 : 2 * chaos.delayMaxMillis();

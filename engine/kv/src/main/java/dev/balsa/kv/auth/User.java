@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  *
  * @param passwordHash the bcrypt hash; empty if {@code noPassword} is set
  * @param passwordRevision the auth revision at which the password was set or the user was restored;
- * 0 for a user imported with its revisions
+ *     0 for a user imported with its revisions
  * @param roles the role names, which the constructor sorts
  */
 public record User(

@@ -218,7 +218,8 @@ public final class RequestCodec {
   static <E extends Enum<E>> E constant(ByteReader in, E[] constants) {
     int ordinal = in.octet("an enum constant");
     if (ordinal >= constants.length) {
-      throw in.malformed("has ordinal " + ordinal + " for an enum with " + constants.length + " constants");
+      throw in.malformed(
+          "has ordinal " + ordinal + " for an enum with " + constants.length + " constants");
     }
     return constants[ordinal];
   }

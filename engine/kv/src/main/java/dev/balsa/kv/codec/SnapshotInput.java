@@ -63,7 +63,8 @@ public final class SnapshotInput {
   }
 
   private IOException outOfRange(String name, long number, long least, long most) {
-    return malformed("has " + number + " for " + name + ", outside the range " + least + " to " + most);
+    return malformed(
+        "has " + number + " for " + name + ", outside the range " + least + " to " + most);
   }
 
   /**

@@ -45,7 +45,7 @@ public sealed interface AuthRequest extends ControlRequest {
    * Records a token after a member has verified the password. Only members may send this request.
    *
    * @param passwordRevision the revision of the verified password; the login fails if it has
-   * changed
+   *     changed
    * @param ttlMillis how long the token is valid without renewal, in log time
    */
   record Authenticate(String user, long passwordRevision, Bytes tokenHash, long ttlMillis)

@@ -27,8 +27,6 @@ public sealed interface Caller {
   /** A user whose name the member has verified, for example in a certificate. */
   record Named(String user) implements Caller {}
 
-  /**
-   * The claims of a JSON Web Token whose signature and validity period the member has verified.
-   */
+  /** The claims of a JSON Web Token whose signature and validity period the member has verified. */
   record Signed(String user, long authRevision) implements Caller {}
 }

@@ -11,7 +11,7 @@ public final class CapacityExceededException extends RuntimeException {
   public CapacityExceededException(long sizeBytes, long capacityBytes) {
     super(
         ("the cluster's store is at least %,d bytes, but this member's heap supports a "
-            + "quota of only %,d bytes; give it as much heap (-Xmx) as the other members")
+                + "quota of only %,d bytes; give it as much heap (-Xmx) as the other members")
             .formatted(sizeBytes, capacityBytes));
   }
 }

@@ -9,7 +9,7 @@ import dev.balsa.core.Bytes;
  * @param rangeEnd as in {@link KeyRange#of}; every key in the range must satisfy the condition
  * @param relation the required relation between the stored field and the operand
  * @param target the field to compare. For a missing key, numeric fields are 0 and value comparisons
- * fail
+ *     fail
  * @param number the operand for numeric targets
  * @param value the operand if the target is the value
  */

@@ -25,7 +25,7 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
    *
    * @param key the first key
    * @param rangeEnd empty for a single key, {@link #NO_END} for all keys from {@code key} onward,
-   * or otherwise the exclusive end
+   *     or otherwise the exclusive end
    */
   public static KeyRange of(Bytes key, Bytes rangeEnd) {
     if (rangeEnd.isEmpty()) {

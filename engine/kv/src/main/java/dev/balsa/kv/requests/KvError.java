@@ -35,21 +35,14 @@ public enum KvError {
   SEQUENCE_EXHAUSTED(12, Code.OUT_OF_RANGE, "balsa: sequence numbers for the prefix are exhausted"),
   /** The response would be larger than {@link StoreLimits#answerBytesMax()}. */
   ANSWER_TOO_LARGE(
-      13,
-      Code.INVALID_ARGUMENT,
-      "balsa: response is too large; request fewer keys, or keys only"),
+      13, Code.INVALID_ARGUMENT, "balsa: response is too large; request fewer keys, or keys only"),
   /** The request would visit more than {@link StoreLimits#visitedKeysMax()} keys. */
   TOO_MANY_KEYS(
-      14,
-      Code.INVALID_ARGUMENT,
-      "balsa: request scans too many keys; use a smaller range"),
+      14, Code.INVALID_ARGUMENT, "balsa: request scans too many keys; use a smaller range"),
   /** The command cannot be decoded. */
   MALFORMED(15, Code.INVALID_ARGUMENT, "balsa: malformed command"),
   /** The value is not an integer, or the sum overflows. */
-  NO_SUM(
-      16,
-      Code.INVALID_ARGUMENT,
-      "balsa: value is not an integer, or the sum overflows 64 bits"),
+  NO_SUM(16, Code.INVALID_ARGUMENT, "balsa: value is not an integer, or the sum overflows 64 bits"),
   /** A lease with this ID already exists. */
   LEASE_EXISTS(17, Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
   /** The time to live exceeds {@link LeaseGrantRequest#TTL_SECONDS_MAX}. */
@@ -69,9 +62,7 @@ public enum KvError {
   PERMISSION_NOT_GIVEN(43, Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
   /** The change would lock root out, or a permission covers no key. */
   INVALID_AUTH_MANAGEMENT(44, Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
-  /**
-   * Users or roles have changed since the token was signed. The client must authenticate again.
-   */
+  /** Users or roles have changed since the token was signed. The client must authenticate again. */
   AUTH_OLD_REVISION(45, Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
   /** None of the user's roles permits the request. */
   PERMISSION_DENIED(46, Code.PERMISSION_DENIED, "etcdserver: permission denied"),
@@ -165,6 +156,7 @@ public enum KvError {
         return error;
       }
     }
-    throw new MalformedBytesException("error number " + number + " is not supported by this version");
+    throw new MalformedBytesException(
+        "error number " + number + " is not supported by this version");
   }
 }

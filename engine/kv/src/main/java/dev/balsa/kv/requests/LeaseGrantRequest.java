@@ -6,7 +6,7 @@ package dev.balsa.kv.requests;
  *
  * @param id the lease ID, or 0 to let the store choose a positive one
  * @param ttlSeconds the time to live, at most {@link #TTL_SECONDS_MAX}; values below 1 are treated
- * as 1
+ *     as 1
  */
 public record LeaseGrantRequest(long id, long ttlSeconds) implements ControlRequest {
   /** The maximum time to live, as in etcd. */

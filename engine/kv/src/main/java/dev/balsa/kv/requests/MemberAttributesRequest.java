@@ -5,6 +5,6 @@ package dev.balsa.kv.requests;
  * dev.balsa.kv.responses.RevisionResponse}.
  *
  * @param attributes the new attributes; {@linkplain MemberAttributes#isEmpty empty} attributes
- * delete the record
+ *     delete the record
  */
 public record MemberAttributesRequest(MemberAttributes attributes) implements ControlRequest {}

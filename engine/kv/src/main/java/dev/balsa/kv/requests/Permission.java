@@ -9,9 +9,7 @@ import dev.balsa.core.Bytes;
  * @param rangeEnd as in {@link KeyRange#of}
  */
 public record Permission(Type type, Bytes key, Bytes rangeEnd) {
-  /**
-   * The access types. The order matches etcd's and is part of the command and snapshot formats.
-   */
+  /** The access types. The order matches etcd's and is part of the command and snapshot formats. */
   public enum Type {
     READ,
     WRITE,

@@ -8,7 +8,7 @@ import dev.balsa.core.Bytes;
  * @param key the key; not empty
  * @param value the value, which may be empty; must be empty if {@code ignoreValue} is set
  * @param lease the lease to attach the key to, or 0 for none; an unknown lease yields {@link
- * KvError#LEASE_NOT_FOUND}
+ *     KvError#LEASE_NOT_FOUND}
  * @param prevKv whether to return the previous pair
  * @param ignoreValue whether to keep the current value; the key must exist
  * @param ignoreLease whether to keep the current lease; the key must exist

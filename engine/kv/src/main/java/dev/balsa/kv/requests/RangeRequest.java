@@ -9,7 +9,7 @@ import dev.balsa.core.Bytes;
  * @param rangeEnd as in {@link KeyRange#of}
  * @param limit the maximum number of pairs to return, or 0 for no limit
  * @param revision the revision to read at, or 0 for the current one; a compacted revision yields
- * {@link KvError#COMPACTED} and a future one {@link KvError#FUTURE_REVISION}
+ *     {@link KvError#COMPACTED} and a future one {@link KvError#FUTURE_REVISION}
  * @param sortOrder the sort order; ascending by default
  * @param sortTarget the field to sort by
  * @param serializable whether the member may serve the read from its local, possibly stale, state

@@ -7,7 +7,7 @@ package dev.balsa.kv.requests;
  *
  * @param fromMillis the log time that the proposer observed in its store
  * @param elapsedMillis the real time since that observation; more than {@link #ELAPSED_MILLIS_MAX}
- * may expire leases early
+ *     may expire leases early
  */
 public record TickRequest(long fromMillis, long elapsedMillis) implements ControlRequest {
   /**

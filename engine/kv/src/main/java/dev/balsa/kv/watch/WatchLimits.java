@@ -7,9 +7,9 @@ package dev.balsa.kv.watch;
  * @param batchBytesMax the total size of pairs at which a batch is complete; at least 1
  * @param batchChangesMax the number of changes read at which a batch is complete; at least 1
  * @param watcherBytesMax the maximum memory for all watchers, in bytes; see {@link
- * WatchRequest#sizeBytes()}
+ *     WatchRequest#sizeBytes()}
  * @param progressIntervalMillis the idle time after which a watcher with {@link
- * WatchRequest.Option#PROGRESS_NOTIFY} is notified; at least 1
+ *     WatchRequest.Option#PROGRESS_NOTIFY} is notified; at least 1
  */
 public record WatchLimits(
     long batchBytesMax, int batchChangesMax, long watcherBytesMax, long progressIntervalMillis) {

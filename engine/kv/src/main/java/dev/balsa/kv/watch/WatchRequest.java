@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param keys the keys to watch
  * @param startRevision the first revision to send, which may be past or future; 0 for the next
- * revision
+ *     revision
  * @param watchId the watcher's ID within its stream, or 0 to let the stream choose one
  * @param options the filters and flags
  */

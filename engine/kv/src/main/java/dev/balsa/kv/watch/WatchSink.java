@@ -1,8 +1,6 @@
 package dev.balsa.kv.watch;
 
-/**
- * Receives the messages of one {@link WatchStream}. Its methods are called on the hub's thread.
- */
+/** Receives the messages of one {@link WatchStream}. Its methods are called on the hub's thread. */
 public interface WatchSink {
   /**
    * Accepts a message without blocking. It may call stream methods, but not {@link
