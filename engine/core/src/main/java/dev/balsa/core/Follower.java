@@ -13,11 +13,11 @@ final class Follower implements Role {
    * that starts a new round or contains no new entries gets an immediate response, which covers the
    * entries that are both verified and durable.
    *
-   * <p>promisedIndex is the highest index in any response that was sent or attached to a write.
+   * promisedIndex is the highest index in any response that was sent or attached to a write.
    * Entries can be verified while they are still being written for an earlier leader. No response
    * is attached to that write, so rules() sends one when it completes.
    *
-   * <p>No entry is acknowledged before the term is durable. Otherwise, a crash could return this
+   * No entry is acknowledged before the term is durable. Otherwise, a crash could return this
    * server to an older term, whose leader could overwrite the entry. Rejections are sent
    * immediately and individually; the successful requests of a turn share one immediate and one
    * deferred response.

@@ -15,7 +15,7 @@ final class Lease {
    * most l/(1-d), so the leader relies on the promise for p(1-d)/(1+d). Any candidate needs a vote
    * from the majority that promised.
    *
-   * <p>A promise survives a term change (State stores it separately from the leader) and a restart
+   * A promise survives a term change (State stores it separately from the leader) and a restart
    * (a voter does not vote just after starting). The only exception is a vote request for a
    * leadership transfer. TimeoutNow can be delayed indefinitely, so a leader that has sent it has
    * no lease for the rest of its term.

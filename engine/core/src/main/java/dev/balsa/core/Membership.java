@@ -11,7 +11,7 @@ final class Membership {
    * counting its own vote, as long as the entry is not known to be committed and it is a voter in
    * the previous configuration. After that, it stops campaigning.
    *
-   * <p>A removed server that missed the commit would request pre-votes forever. To prevent this, a
+   * A removed server that missed the commit would request pre-votes forever. To prevent this, a
    * server whose committed configuration excludes the requester returns the index of that
    * configuration. The requester accepts this only if it has no later configuration. Its own
    * configurations are then identical, older, or will never commit, so the removal is the latest

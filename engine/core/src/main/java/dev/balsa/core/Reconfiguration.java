@@ -17,10 +17,10 @@ final class Reconfiguration {
    * configuration that the other does not, and their majorities might not overlap (Ongaro's note of
    * 2015).
    *
-   * <p>During staging, only the old voters count, and another change may replace the current one.
+   * During staging, only the old voters count, and another change may replace the current one.
    * Otherwise, a new voter that never catches up would block all membership changes.
    *
-   * <p>A slow new voter does not delay the others. Those that have caught up are promoted an
+   * A slow new voter does not delay the others. Those that have caught up are promoted an
    * election timeout later, in a separate joint phase, and the change continues with the rest. In
    * the meantime, a departing voter is retained if the cluster would otherwise shrink.
    */

@@ -21,7 +21,7 @@ final class HistorySnapshot {
    * first. Each change consists of its revision delta, sub-revision and kind, and then the replaced
    * pair if there is one, or else the key if it is a deletion.
    *
-   * <p>The new pair of a put is not written with its change. It appears later, as a replaced or
+   * The new pair of a put is not written with its change. It appears later, as a replaced or
    * live pair, and identifies its change by revision and sub-revision. Each pair is therefore
    * stored once, and decoding needs no key lookups.
    */

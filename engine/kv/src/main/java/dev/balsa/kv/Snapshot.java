@@ -21,19 +21,17 @@ import java.io.UncheckedIOException;
 public final class Snapshot {
   /*
    * Format, with numbers encoded by ByteWriter:
-   * <ol>
-   * <li>"balsakv" and a one-byte format version
-   * <li>applied index and revision
-   * <li>log time, leases, alarms, members and quotas (ControlState)
-   * <li>history (HistorySnapshot)
-   * <li>number of pairs
-   * <li>each pair, in key order: length-prefixed key and value, create revision, mod revision,
-   * version, lease and sub-revision
-   * <li>state hash
-   * <li>CRC32C of all preceding bytes
-   * </ol>
+   * - "balsakv" and a one-byte format version
+   * - applied index and revision
+   * - log time, leases, alarms, members and quotas (ControlState)
+   * - history (HistorySnapshot)
+   * - number of pairs
+   * - each pair, in key order: length-prefixed key and value, create revision, mod revision,
+   *   version, lease and sub-revision
+   * - state hash
+   * - CRC32C of all preceding bytes
    *
-   * <p>The checksum detects corruption after writing. The state hash is recomputed from the decoded
+   * The checksum detects corruption after writing. The state hash is recomputed from the decoded
    * pairs, so it also detects a field that the format or the reader omits.
    */
 

@@ -10,12 +10,12 @@ final class Ticks {
    * L. The lease expires at L + TTL + S, so it suffices that no tick proposed at time t targets a
    * log time above L + S + max(0, t - c).
    *
-   * <p>A tick targets a log time that this member has observed, plus at most S of the time since
+   * A tick targets a log time that this member has observed, plus at most S of the time since
    * that observation. If the observed time is at most L, the bound holds trivially. Otherwise, it
    * was observed after c, and the tick that set it was within the bound. The argument does not
    * depend on which member is leader, or on the delay, duplication or order of ticks.
    *
-   * <p>This alone would lose the time that each tick is in flight, and long leases would expire
+   * This alone would lose the time that each tick is in flight, and long leases would expire
    * late. After its own tick of e milliseconds, a member therefore counts from the end of that
    * interval, but goes back at most S - e, the part of S that remains for a renewal that overtook
    * the tick.

@@ -17,7 +17,7 @@ public final class Tree {
    * million pairs. Branches store their subtree sizes, so counting a range or finding the n-th pair
    * needs no scan.
    *
-   * <p>A node that overflows or underflows is repaired by its parent, which splits it, or merges it
+   * A node that overflows or underflows is repaired by its parent, which splits it, or merges it
    * with a sibling and splits the result if necessary. The tree grows a level when the root
    * overflows, and loses one when the root has a single child.
    */
