@@ -28,8 +28,8 @@ final class RequestRules {
    * The duplicate-key rule is checked exactly as in etcd, because every transaction that etcd
    * accepts must be accepted here.
    * - Nested transactions are checked in order, each against its earlier siblings and the
-   *   deletions of the enclosing level. A put in an earlier one may therefore overlap a deletion in a
-   *   later one.
+   *   deletions of the enclosing level. A put in an earlier one may therefore overlap a deletion in
+   *   a later one.
    * - The two branches of a transaction are mutually exclusive and may share keys.
    * - An open-ended deletion, or one whose end is not greater than its key, covers no keys. The
    *   former was observed in etcd 3.4.23, which accepts a delete-all together with a put.

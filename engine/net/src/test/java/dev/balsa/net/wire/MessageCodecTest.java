@@ -158,7 +158,8 @@ public class MessageCodecTest {
         "20" + "0000000000000001" + "7FFFFFFF" + "00000000",
         "commands declares 2147483647 elements of at least 4 bytes; 4 bytes remain");
     refused(
-        "20" + "0000000000000001" + "FFFFFFFF", "commands is 4294967295; the maximum is 2147483647");
+        "20" + "0000000000000001" + "FFFFFFFF",
+        "commands is 4294967295; the maximum is 2147483647");
     refused("23" + "0000000000000001" + "63", "rejection reason 99 is unknown to this version");
     refused("06" + "0000000000000001".repeat(4) + "04", "flags 4 are unknown to this version");
     refused(
